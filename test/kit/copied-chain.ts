@@ -57,7 +57,7 @@ export async function openLedger(store: LedgerStore): Promise<Ledger> {
   });
 }
 
-/** Commits a block with one transaction of the first wallet, certified by the validators of its epoch. */
+/** Commits a block with one transaction from the first wallet. The current validators sign the block's certificate. */
 export async function append(
   ledger: Ledger,
   call: { readonly to: Hex | null; readonly data?: Hex; readonly value?: bigint },
@@ -74,8 +74,8 @@ export async function append(
 }
 
 /**
- * Builds a chain with two contracts, written and cleared slots, and a transfer to a new account. It also has a failed creation, a
- * failed call and an epoch change.
+ * Builds a chain with two contracts, written and cleared storage slots, and a transfer to a new account. The chain also has a failed
+ * contract creation, a failed call and an epoch change.
  */
 export async function makeChain(): Promise<{ store: LedgerStore; ledger: Ledger }> {
   const store = memoryStore();

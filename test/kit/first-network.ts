@@ -1,7 +1,7 @@
 /**
- * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with a trade in every state, and the
- * homes of an owner and a buyer. The chain's clock resumes at the archived time.
- * The current code cannot recreate the archive, because it makes no version 1 proofs.
+ * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with one trade for each offer state,
+ * and the homes of an owner and a buyer. The chain's clock resumes at the archived time.
+ * The current code cannot recreate the archive, because it cannot make version 1 proofs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -79,7 +79,7 @@ export async function startFirstNetwork() {
       people.push(participant);
       return participant;
     },
-    /** Adds a version 2 market. A home sees the new market only after it is reopened. */
+    /** Adds a version 2 market. Tests must reopen a member's home to see the new market. */
     async upgrade(): Promise<void> {
       await upgradeNetwork({ home, lock });
       await stopServices();

@@ -57,7 +57,7 @@ async function openLedger(store: LedgerStore, genesis: GenesisDocument): Promise
   });
 }
 
-/** Compares the flat state and the trie nodes, not only the root in the header. */
+/** Compares the stored accounts, storage slots and trie nodes, not only the state root in the header. */
 async function requireSameState(store: LedgerStore, replayedStore: LedgerStore): Promise<void> {
   for (const kind of ['a', 's', 'n', 'm']) {
     const range = { from: Uint8Array.of(kind.charCodeAt(0)), to: Uint8Array.of(kind.charCodeAt(0) + 1), limit: 1_000_000 };

@@ -1,6 +1,6 @@
 /**
- * Replaces consensus in ledger tests: every proposed block is final. It proposes as soon as a transaction is executable, and never
- * proposes an empty block. It tolerates no faults. Its certificates have the kind `local` and carry no votes.
+ * Replaces consensus in ledger tests: every proposed block is final. `LocalProposer` proposes as soon as a transaction is executable,
+ * and never proposes an empty block. It tolerates no faults. Its certificates have the kind `local` and carry no votes.
  */
 import type { BlockCertificate } from '../../core/ledger/block.ts';
 import type { OrderedLedger, Ordering } from '../../core/ledger/ordering.ts';
@@ -13,7 +13,7 @@ export class LocalProposer implements Ordering {
   #running: Promise<void> | null = null;
   #stopped = false;
 
-  /** Calls `onFailure` and stops proposing if a block cannot be executed or written. */
+  /** If a block cannot be executed or written, the proposer stops and calls `onFailure`. */
   constructor(onFailure: (error: unknown) => void) {
     this.#onFailure = onFailure;
   }
@@ -53,7 +53,7 @@ export class LocalProposer implements Ordering {
   }
 }
 
-/** Orders the blocks of a single validator. */
+/** Lets a single validator make blocks without consensus. */
 export const alone: StartOrdering = async (ledger, { onFailure }) => {
   const proposer = new LocalProposer(onFailure);
   proposer.start(ledger);

@@ -20,8 +20,8 @@ const element2 = (point: G2Point): G2Element => point as unknown as G2Element;
 const elementT = (value: Fp12Element): GtElement => value as unknown as GtElement;
 
 /**
- * Computes base^exponent for a base of order p. Since p < |u|^4, the exponent has four digits in radix |u|. The Frobenius map cheaply
- * gives the power of `base` for each digit.
+ * Computes base^exponent for a base of order p. Since p < |u|^4, the exponent has four digits in radix |u|, where u is the curve's
+ * parameter. Digit i needs base^(|u|^i), which the Frobenius map computes cheaply.
  */
 function power(base: Fp12Element, exponent: bigint): Fp12Element {
   let result = Fp12.ONE;
@@ -40,7 +40,7 @@ interface Point {
   toBytes(compressed: boolean): Uint8Array;
 }
 
-/** `fromBytes` checks curve and order. Encoding the result again rejects non-canonical input. */
+/** `fromBytes` checks that the point is on the curve and has order p. An input is canonical if the point encodes to the same bytes. */
 function decodePoint<P extends Point>(group: string, length: number, fromBytes: (bytes: Uint8Array) => P, bytes: Uint8Array): P {
   if (bytes.length !== length) throw new DecodeError(`an element of ${group} must have ${length} bytes`);
   let point: P;

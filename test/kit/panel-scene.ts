@@ -25,7 +25,7 @@ export interface Company {
 
 export type PanelScene = Awaited<ReturnType<typeof startPanel>>;
 
-/** Starts the companies A to E in a network whose PKG was split. A was that PKG. */
+/** Starts the authorities of companies A to E. In this network, A ran the only PKG and then split its secret among the five. */
 export async function startPanel(world: World) {
   const { engine, pkg, publicParameters: parameters } = world;
   const companies = await Promise.all([company('A'), company('B'), company('C'), company('D'), company('E')]);
@@ -60,7 +60,7 @@ export async function startPanel(world: World) {
     });
     return { client, warnings };
   }
-  /** Returns a network file that lists other cards. */
+  /** Returns a network file that lists `members` as the authorities. */
   const listing = (members: AuthorityCard[]) => ({ ...network, authorities: { ...authorities, members } });
   return { companies, state, trade, network, earlier, contract: authorities.contract, member, listing };
 }

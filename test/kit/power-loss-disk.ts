@@ -38,7 +38,7 @@ export class PowerLossDisk implements LogFiles {
     this.#syncedNames.set(name, content);
   }
 
-  /** Returns the folder as it is after the power loss. */
+  /** Returns a new disk with the data that survives the power loss. */
   survivor(random: Seeded): PowerLossDisk {
     const disk = new PowerLossDisk();
     const names = random.chance(0.5) ? this.#names : this.#syncedNames;

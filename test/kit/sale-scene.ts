@@ -138,7 +138,7 @@ export function setOffer(
   return offerId;
 }
 
-/** Creates the grant for a market's proxies. `change` lets a test falsify it. */
+/** Creates the grant for a market's proxies. `change` lets a test make the grant invalid. */
 export async function makeGrant(
   world: World,
   market: TradeMarket,

@@ -45,7 +45,7 @@ export const network = {
   sharingMarket: `0x${'33'.repeat(20)}` as Hex,
 };
 
-/** Unsealed documents that survive a restart of the service. Sealing has its own tests. */
+/** Unencrypted documents in memory. They survive a restart of the service under test. Encryption has its own tests. */
 export class MemoryDocuments implements Documents {
   readonly texts = new Map<string, string>();
 
@@ -64,7 +64,7 @@ export class MemoryDocuments implements Documents {
   }
 }
 
-/** The final state of the chain, in memory. */
+/** The chain's state at the latest final block, in memory. */
 export class MemoryChain implements ChainReader {
   readonly entities = new Map<Hex, ChainEntity>();
   readonly records = new Map<Hex, ChainDataRecord>();

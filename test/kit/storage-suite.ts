@@ -66,14 +66,14 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     expect((await ask('GET', { range: 'bytes=1000-' })).status).toBe(416);
   });
 
-  test('does not store a file that differs from its hash', async () => {
+  test('does not store a file that does not match its hash', async () => {
     const { upload, ask, file } = await storageScene(choice());
     writeFileSync(file.path, randomBytes(file.bytes));
     expect(await codeOf(upload())).toBe('PROXY_UPLOAD_DIGEST_MISMATCH');
     expect((await ask('HEAD')).status).toBe(404);
   });
 
-  test('deletes a file, but not the copy of another proxy', async () => {
+  test('deletes a file, but not the copy that another proxy stores', async () => {
     const one = await storageScene(choice());
     const other = await storageScene(choice(), one.file.bytes, one.content);
     for (const { upload } of [one, other]) await upload();

@@ -14,7 +14,7 @@ const chainId = 76_402;
 const portsFrom = 10_000;
 const portsTo = 20_000;
 
-/** The services of one process, all of one kind, and their homes. */
+/** The homes of the services that share one process. These services are all of the same kind. */
 export interface ServiceHomes {
   readonly name: string;
   readonly kind: ServiceName;

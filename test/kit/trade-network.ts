@@ -40,7 +40,7 @@ export async function startTradeNetwork(log: TestLog = () => undefined) {
   });
 }
 
-/** Starts the chain, and returns the plan of a network on it. */
+/** Starts the chain, and returns the settings (`plan`) for creating a network on that chain. */
 export async function startSite(log: TestLog) {
   const folder = mkdtempSync(join(tmpdir(), 'trade-'));
   const anvil = await startAnvil();

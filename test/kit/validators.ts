@@ -17,7 +17,7 @@ export interface ValidatorNetwork {
   readonly rpcUrls: readonly string[];
 }
 
-/** Creates the homes in `folder`. Each wallet has a million coins, and the first wallet may change the membership. */
+/** Creates the homes in `folder`. Each wallet has a million coins, and the first wallet may change the validator list. */
 export async function makeValidators(options: {
   readonly folder: string;
   readonly groups: readonly number[];

@@ -199,7 +199,7 @@ describe('2. three decryption keys open every identity', () => {
   });
 });
 
-/** Whether these key parts re-encrypt the target's header for a receiver who knows X and the mask's context. */
+/** Whether a receiver who knows `mask` can open the target's header after re-encryption with K1 and K2. */
 const serves = (key: Pick<ReEncryptionKey, 'k1' | 'k2'>, mask: G2Element) => {
   const point = identityPoint(engine, parameters, scalarOf(1));
   const fits = reEncryptionKeyFits(engine, parameters, point, key.k1, mask, commitmentOf(engine, key.k2));
@@ -215,7 +215,7 @@ const reKey = (dataset: typeof target, key: IdentityKey, offer: bigint) => {
   return { ...rk, context, mask: maskOf(engine, x, encodeGrantContext(context)) };
 };
 
-describe('3. a proxy with two unrelated re-encryption keys forges one between any identities', () => {
+describe('3. a proxy with two unrelated re-encryption keys forges a key between any two identities', () => {
   test('succeeds against the paper’s scheme', () => {
     const grants = [
       {
@@ -276,7 +276,7 @@ describe('3. a proxy with two unrelated re-encryption keys forges one between an
   });
 });
 
-describe('4. two grants of one source give a grant to a third receiver', () => {
+describe('4. two grants from one identity combine into a grant to a third receiver', () => {
   test('succeeds against the paper’s scheme', () => {
     const owner = paperKeyGen(engine, secret, victim, random);
     const [first, second] = [identityScalar('consumer 1'), identityScalar('consumer 2')];
@@ -299,7 +299,7 @@ describe('4. two grants of one source give a grant to a third receiver', () => {
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('fails against our scheme: a third receiver cannot open a mixture of K2 and R', () => {
+  test('fails against our scheme: a third receiver opens nothing by combining the K2 and R of two grants', () => {
     const ownerKey = net.keyOf(target.sourceContext.ownerIdentity);
     const grants = [reKey(target, ownerKey, 1n), reKey(target, ownerKey, 2n)];
     const accomplice = net.keyOf(receivingIdentityOf(3n));

@@ -81,7 +81,7 @@ export function paperEncrypt(engine: PairingEngine, secret: MasterSecret, identi
   };
 }
 
-/** Equation 10, with the missing e(A3, C3). */
+/** Equation 10, plus the factor e(A3, C3), which the paper omits. */
 export function paperDecrypt(engine: PairingEngine, key: DecryptionKey, ciphertext: Ciphertext): GtElement {
   const opened = engine.pairingProduct([ciphertext.c2, key.a2], [key.a3, ciphertext.c3]);
   return engine.divideGt(engine.multiplyGt(ciphertext.c1, opened), engine.powerGt(ciphertext.c4, key.a1));

@@ -1,6 +1,6 @@
 /**
- * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. They reach a target only if
- * its exponent is in the span of the known exponents.
+ * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. They can compute a target
+ * element only if its exponent is a linear combination of the known exponents.
  * The test checks this on many random samples, with an error probability of about 2^-240. Hashes are modelled as independent random
  * values.
  */
@@ -47,7 +47,7 @@ function isInReach(world: () => World): boolean {
 const identities = { victim: 11n, other: 13n, first: 17n, second: 19n, mine: 23n, mineToo: 29n };
 type Name = keyof typeof identities;
 
-/** Samples a network. The attacker starts with the public parameters. The returned functions reveal keys, headers and grants. */
+/** Samples a network. The attacker starts with the public parameters. The returned functions give it keys, headers and grants. */
 function network() {
   const [a, b, c] = [draw(), draw(), draw()];
   const exponent = (name: Name) => add(a, times(b, toScalar(identities[name])));
@@ -64,8 +64,8 @@ function network() {
     return { m, r };
   };
   /**
-   * Creates a 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`. It also gets
-   * the mask if it can open R.
+   * Creates a 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`.
+   * `mask` gives it the mask too, which models an attacker who can open R.
    */
   const grant = (
     owner: { a1: Scalar; a2: Scalar },

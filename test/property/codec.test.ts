@@ -45,7 +45,7 @@ describe('the fast codec', () => {
     expect(toHex(Uint8Array.from({ length: 256 }, (_, byte) => byte))).toBe(plainHex(Uint8Array.from({ length: 256 }, (_, byte) => byte)));
   });
 
-  it('reads and refuses consecutive integers like the reference', () => {
+  it('returns the same values and errors as the reference for a sequence of integers', () => {
     let refused = 0;
     let taken = 0;
     fc.assert(
@@ -57,7 +57,7 @@ describe('the fast codec', () => {
           expect(outcome(() => decoder.count(length))).toBe(expected);
           if (typeof expected === 'number') taken++;
           else refused++;
-          // A truncated integer leaves the offset unchanged. An integer that is too large advances it.
+          // A truncated integer leaves the offset unchanged. An integer that is too large advances the offset.
           if (expected !== 'input ends early') offset += length;
         }
         expect(outcome(() => decoder.finish())).toBe(offset === value.length ? undefined : 'bytes after the end');

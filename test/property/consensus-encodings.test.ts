@@ -206,7 +206,7 @@ describe('the limits', () => {
     expect(largest.length + blockTransactionsMax).toBeLessThanOrEqual(proposedBlockBytesMax);
   });
 
-  it('let the largest message of each kind be sent without splitting', () => {
+  it('are high enough to send the largest message of each kind without splitting', () => {
     // Block bytes cost 4 gas each. The remaining gas of a full block goes to logs, at 8 gas per byte.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [

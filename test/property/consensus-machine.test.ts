@@ -262,7 +262,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
     records.push(...persist);
     tally.records += persist.length;
     for (const packet of send) {
-      // Output per receiver is bounded by the member's stored messages, plus a few for each message received.
+      // Each receiver gets at most the messages that the machine has stored, plus a few for each incoming message.
       expect(packet.messages.length).toBeLessThanOrEqual(500 + 10 * given);
       tally.sent += packet.messages.length;
       for (const message of packet.messages) {

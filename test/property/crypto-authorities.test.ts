@@ -1,4 +1,4 @@
-/** Any majority of authorities can make a key, also after the list changes. The checks refuse every modified value. */
+/** Any majority of authorities can make a key, also after the list of authorities changes. The checks refuse every modified value. */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -48,7 +48,7 @@ function keyFrom(twins: Twins, shares: readonly { index: number; share: G2Elemen
   );
 }
 
-test('data encrypted before a split opens after each change of the list', () => {
+test('data encrypted under a single PKG still opens after each change of the authorities', () => {
   const { masterSecret, publicParameters: parameters } = setUp(engine, random);
   const message = randomElement(engine, random);
   const header = encapsulateElement(engine, parameters, identity, message, context);
@@ -82,14 +82,14 @@ describe('five founders', () => {
   );
   const shares = open(deal);
 
-  test('a group can make a key only if it has at least three members', () => {
+  test('any three or more can make a key, and fewer cannot', () => {
     for (let mask = 1; mask < 32; mask++) {
       const group = shares.filter((_, position) => mask & (1 << position));
       expect(checkIdentityKey(engine, parameters, identity, keyFrom(twins, group))).toBe(group.length >= 3);
     }
   });
 
-  test('a part matches only its own authority and identity', () => {
+  test('a key part matches only its own authority and identity', () => {
     const part = keyFrom(twins, shares.slice(1, 2));
     const matches = (name: string) =>
       checkDeal(engine, deal, parameters.zc)?.map((commitment) => checkKeyPart(engine, parameters, commitment, name, part));
@@ -97,7 +97,7 @@ describe('five founders', () => {
     expect(matches('another dataset')).toEqual([false, false, false, false, false]);
   });
 
-  test('two parts for the same identity differ', () => {
+  test('two key parts for the same identity differ', () => {
     const part = () => engine.encodeG2(keyFrom(twins, shares.slice(0, 1)).a1);
     expect(part()).not.toEqual(part());
   });
@@ -110,7 +110,7 @@ describe('five founders', () => {
       expect(checkPublishedShares(engine, parameters, { twins: { ...twins, [name]: engine.g2 }, deal })).toBeNull();
   });
 
-  test('a deal is refused if it shares another secret or needs more than a majority', () => {
+  test('a deal is refused if its shares belong to a different secret, or if its threshold is above the majority', () => {
     expect(checkDeal(engine, deal, engine.gt)).toBeNull();
     expect(checkDeal(engine, deal.slice(0, 3), parameters.zc)).toBeNull();
   });

@@ -1,4 +1,4 @@
-/** Checks that both engines refuse 10,000 malformed encodings. Also shows the attack that the order check in GT prevents. */
+/** Checks that both engines refuse 10,000 malformed encodings. Also shows why decoders must check that GT elements have order p. */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -67,7 +67,7 @@ const points = times(24, () => {
 });
 const point = (kind: 'g1' | 'g2' | 'gt', position: number) => (points[position % points.length] as (typeof points)[number])[kind];
 
-/** Adds q to a coefficient if the sum fits beside the flags. The result is a non-canonical encoding of the same element. */
+/** Adds q to a coefficient to get a non-canonical encoding of the same element. Returns null if the sum needs more than `bits` bits. */
 const raised = (bytes: Uint8Array, offset: number, bits: number): Uint8Array | null => {
   const flags = (bytes[offset] ?? 0) & (bits === 381 ? 0xe0 : 0);
   const value = (fromBigEndian(bytes.slice(offset, offset + 48)) & ((1n << BigInt(bits)) - 1n)) + q;
@@ -253,14 +253,14 @@ describe('well-formed encodings', () => {
     for (const engine of engines) expect(toHex(again(engine, bytes))).toBe(toHex(bytes));
   });
 
-  test('a newer format version is reported as such', () => {
+  test('the error for a newer format version says that the format is newer', () => {
     expect(() => decodeHeader(noble, concatBytes(Uint8Array.of(2), encodeHeader(noble, dataset.header).slice(1)))).toThrow(
       'newer than this program reads',
     );
   });
 });
 
-describe('the order check in GT', () => {
+describe('the check that an element of GT has order p', () => {
   const parameter = -bls12_381.params.ateLoopSize;
 
   test('has two conditions that imply order p: gcd(q^4 - q^2 + 1, q - u) = p', () => {
@@ -277,7 +277,7 @@ describe('the order check in GT', () => {
     const coefficients = fc.array(fc.bigInt({ min: 0n, max: q - 1n }), { minLength: 12, maxLength: 12 });
     const anywhere = coefficients.filter((list) => list.some((coefficient) => coefficient !== 0n)).map(fp12);
     const inCyclotomic = anywhere.map(cyclotomic);
-    // Raising to p leaves an order that divides the cofactor. The result is cyclotomic, but outside GT.
+    // The order of value^p divides the cofactor. So value^p is in the cyclotomic subgroup, but outside GT.
     const inCofactor = inCyclotomic.map((value) => Fp12.pow(value, groupOrder));
     const withRoot = inGroup.map((value) => Fp12.mul(value, rootOfUnity));
     fc.assert(
@@ -297,7 +297,7 @@ describe('the order check in GT', () => {
     const forge = () => {
       for (let tries = 1; tries <= 30; tries++) {
         const { respond, ...claim } = fragmentOf(noble, dataset.header.c2, share.share, randomScalar(random));
-        // The forgery is F * w, where w has order 3. One challenge in three leaves w unchanged, and t2 * w^2 then cancels it.
+        // The forgery is F * w, where w has order 3. For one challenge in three, w^challenge = w. The factor w^2 in t2 then cancels w.
         const f = made(Fp12.mul(raw(claim.f), rootOfUnity));
         const t2 = made(Fp12.mul(raw(claim.t2), Fp12.sqr(rootOfUnity)));
         const statement = { index: 1, f, t1: claim.t1, t2 };

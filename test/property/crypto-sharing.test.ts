@@ -126,7 +126,7 @@ describe('refusals', () => {
   const delivery = deliveryOf(net, dataset, grantContext, grant, fragments.slice(0, 2));
   const tweak = (element: GtElement) => engine.multiplyGt(element, engine.gt);
 
-  /** Records a dishonest owner's grant and tries to open it through honest proxies. */
+  /** Records a dishonest owner's grant and tries to open the header with fragments from honest proxies. */
   const openWith = (dishonest: Grant, points = shares, context = grantContext, header = dataset.header, source = dataset.sourceContext) => {
     const answers = fragmentsOf(net, context, dishonest, points.slice(0, 2), header);
     return open(engine, parameters, receiverKey, deliveryOf(net, { sourceContext: source, header }, context, dishonest, answers));
@@ -352,7 +352,7 @@ describe('leaked shares', () => {
     // Interpolates K2 from two shares: K2_1^2 / K2_2.
     return engine.subtractG2(engine.multiplyG2(one.share, toScalar(2n)), two.share);
   };
-  /** The key of the source identity that a receiver recovers with t shares. */
+  /** The dataset's identity key, which a receiver can compute from t shares. */
   const stolen = (() => {
     const encoded = encodeGrantContext(granted.grantContext);
     const x = decapsulationOf(engine, receiverKey, granted.grant.receiverHeader);

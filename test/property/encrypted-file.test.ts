@@ -1,4 +1,4 @@
-/** Tests encrypted files on disk: round trips at sizes near chunk and block boundaries, and changes to every region. */
+/** Tests encrypted files on disk: round trips at sizes near chunk and block boundaries, and tampering with each part of a file. */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Compares our BN254 precompiles on mcl with the stock implementation, on valid, malformed and out-of-group points. */
+/** Compares our BN254 precompiles on mcl with the stock implementation (ethereumjs), on valid, malformed and out-of-group points. */
 import { NobleBN254 } from '@ethereumjs/evm';
 import { bn254 } from '@noble/curves/bn254.js';
 import fc from 'fast-check';

@@ -1,4 +1,4 @@
-/** Compares the lazily hashed trie with the stock trie after random changes. Its store must hold only the current nodes. */
+/** Compares our trie with the stock trie of ethereumjs after random changes. Our trie's store must hold only the current nodes. */
 
 import { genTransactionsTrieRoot } from '@ethereumjs/block';
 import { MerklePatriciaTrie as StockTrie } from '@ethereumjs/mpt';
@@ -33,7 +33,7 @@ function apply(nodes: Map<string, Uint8Array>, trie: MerklePatriciaTrie): Uint8A
 }
 
 describe('the trie', () => {
-  it('has the root of the stock trie and stores exactly its own nodes', async () => {
+  it('has the same root as the stock trie, and stores all current nodes and no others', async () => {
     await fc.assert(
       fc.asyncProperty(rounds, async (plan) => {
         const nodes = new Map<string, Uint8Array>();

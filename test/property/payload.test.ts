@@ -39,7 +39,7 @@ const column = fc.constantFrom('number', 'time', 'text').chain((kind) =>
         : fc.tuple(cell, cell).map((cells) => encodeIntegers(BigInt64Array.from(cells))),
   }),
 );
-/** Bytes to overwrite, counted from the end, where the frame is. */
+/** Pairs of position and new byte. Positions count back from the payload's end, where the compressed cells are. */
 const changes = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 1 });
 
 test('a payload with extreme cells, unusual units or a changed byte gets a verdict and throws no error', async () => {

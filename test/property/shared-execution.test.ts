@@ -39,7 +39,7 @@ const genesis = createGenesisDocument({
 interface Validator {
   readonly ledger: Ledger;
   readonly port: OrderedConsensusLedger;
-  /** Never resolves. Rejects with the error that stopped the port. */
+  /** Never resolves. Rejects with the error that stopped `port`. */
   readonly failed: Promise<never>;
 }
 
@@ -106,10 +106,10 @@ async function entriesOf(store: LedgerStore): Promise<string[]> {
 }
 
 const who = fc.nat({ max: validators - 1 });
-/** Validator 0 builds most blocks, so the others can fall so far behind that the results they need have left the cache. */
+/** Validator 0 builds most blocks. The others can then fall far behind, and need results that the cache has already dropped. */
 const builder = fc.constantFrom(0, 0, 0, 0, 1, alone);
 const step = fc.oneof(
-  // One validator builds a block of writes, transfers and creations. All validators that are up to date execute it.
+  // One validator builds a block of storage writes, transfers and contract creations. All up-to-date validators execute the block.
   {
     weight: 3,
     arbitrary: fc.record({

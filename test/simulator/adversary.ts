@@ -1,6 +1,6 @@
 /**
- * The Byzantine members, which collude and share their keys. Each runs an honest machine whose messages the adversary withholds or
- * changes. The adversary also signs conflicting votes and proposals, hides locks in view changes, and disrupts elections.
+ * The Byzantine members, which collude and share their keys. Each runs the real state machine, but the adversary withholds or
+ * changes its messages. The adversary also signs conflicting votes and proposals, hides locks in view changes, and disrupts elections.
  */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
@@ -21,7 +21,7 @@ const keptMax = 60;
 interface AdversaryOptions {
   /** Maps the public key of each Byzantine node to its key number. */
   readonly keyOf: ReadonlyMap<Hex, number>;
-  /** Members that campaign, and then send only heartbeats. */
+  /** Members that try to become leader, and then send only heartbeats. */
   readonly idleLeaders: ReadonlySet<Hex>;
   /** Leaders that serve their own group but send nothing to other groups. */
   readonly selfishLeaders: ReadonlySet<Hex>;
@@ -225,7 +225,7 @@ export class Adversary {
     return [this.#prePrepare(from, rival, view)];
   }
 
-  /** Resends the forged messages for the group's latest view. Adds the group's vote if there is one. */
+  /** Resends the latest forged NEW-VIEW and its conflicting block to all members, if the group of `from` is that view's primary. */
   #press(from: MemberId): void {
     const [view, newView] = [...this.#crafted].at(-1) ?? [];
     if (view === undefined || newView === undefined || this.#committee.primaryOf(view) !== this.#committee.groupOf(from)) return;
@@ -256,7 +256,7 @@ export class Adversary {
       }
   }
 
-  /** Builds a signed VIEW-CHANGE that hides the member's lock or final height. */
+  /** Builds a signed VIEW-CHANGE that may hide the member's lock or its latest final block. */
   #viewChange(from: MemberId, newView: number): ProvenViewChange {
     const finals = this.#certificates.filter(({ phase }) => phase === 'commit');
     const finalCertificate = this.#random.pick([null, ...finals, finals.at(-1) ?? null]);
@@ -446,7 +446,7 @@ export class Adversary {
     ]);
   }
 
-  /** Campaigns without cause or in a far higher term, and votes for every candidate. */
+  /** Starts an unnecessary election, sometimes with a far higher term, and votes for every candidate. */
   #campaign(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const term = this.#term + (this.#random.chance(0.3) ? 1 + this.#random.below(1_000_000) : 1);

@@ -1,7 +1,7 @@
 /**
- * Plays seeded changes of the authorities with the product's rules. Two proposers compete, and messages are reordered, lost or falsified.
- * Processes restart, calls arrive late, and one disk is lost or restored from an old backup.
- * Invariants: a majority can make keys after every step, and an authority that has read the chain holds no replaced share.
+ * Simulates changes of the authorities with the real code and a seed. Two proposers compete. Messages are reordered, lost or falsified.
+ * Processes restart, contract calls arrive late, and one disk is lost or restored from an old backup.
+ * Invariants: a majority can make keys after every step, and an authority that has read the chain holds no outdated share.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -23,7 +23,7 @@ class Play extends ChangeScene {
     return this.state.accounts.map((account) => this.company(account));
   }
 
-  /** The one company that lies and loses its disk. It is a minority in every list. */
+  /** The one company that lies and loses its disk. Every list has at least three authorities, so the honest ones are a majority. */
   get faulty(): Company {
     return this.companies[0] as Company;
   }

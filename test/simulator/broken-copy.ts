@@ -1,4 +1,4 @@
-/** Creates patched copies of the sources for the canaries. */
+/** Creates patched copies of the sources for the canaries (deliberately broken consensus variants, see canaries.ts). */
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

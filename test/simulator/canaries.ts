@@ -1,6 +1,6 @@
 /**
- * Canaries are variants of the consensus that each break one rule. The simulator must catch each within a set number of seeds. They
- * patch a copy of the sources, so the product needs no test hooks. A pattern that does not match fails the test.
+ * Canaries are variants of the consensus that each break one rule. The simulator must catch each within a set number of seeds.
+ * Each canary patches a copy of the sources, so the product needs no test hooks. The test fails if a patch does not apply.
  */
 
 /** A text replacement. `find` must occur exactly once in the file. */

@@ -36,7 +36,7 @@ export class VirtualDisk implements VoteLog {
     return this.#unsynced.length > 0;
   }
 
-  /** Group commit: makes all pending appends durable. */
+  /** Makes all pending appends durable at once. */
   sync(): void {
     const batches = this.#unsynced;
     this.#unsynced = [];
@@ -44,7 +44,7 @@ export class VirtualDisk implements VoteLog {
     for (const { done } of batches) done();
   }
 
-  /** Drops the unsynced records after the first `kept`. Returns the number lost. */
+  /** Keeps the first `kept(count)` of the `count` unsynced records, and drops the rest. Returns the number of dropped records. */
   crash(kept: (count: number) => number): number {
     const records = this.#unsynced.flatMap((batch) => batch.records);
     this.#unsynced = [];
@@ -53,7 +53,7 @@ export class VirtualDisk implements VoteLog {
     return records.length - count;
   }
 
-  /** Drops the durable records after the first `kept`, as damage or an old backup would. */
+  /** Keeps only the first `kept` durable records. This simulates damage or an old backup. */
   cut(kept: number): void {
     this.durable.length = Math.min(this.durable.length, kept);
   }
