@@ -1,6 +1,6 @@
 /**
- * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". Quorums are computed
- * independently here, so an error in the product's formulas cannot hide itself.
+ * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". This file computes quorums
+ * with its own formulas, so it also detects an error in the product's formulas.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';
@@ -43,7 +43,7 @@ export class Invariants {
   readonly #votes = new Map<string, Map<Hex, Count>>();
   readonly #commits = new Map<string, MemberVote[]>();
   readonly #viewChanges = new Map<string, ViewChange[]>();
-  /** Hashes of PREPARE certificates that could be formed, by epoch and height, then by view. */
+  /** The hashes of blocks that have enough votes for a PREPARE certificate. Keyed by epoch and height, then by view. */
   readonly #prepared = new Map<string, Map<number, Hex>>();
   /** By height: the block that could be final, and the lowest view that could certify it. */
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
@@ -75,7 +75,7 @@ export class Invariants {
     return this.#epochs.length;
   }
 
-  /** Highest height that is final anywhere. */
+  /** The height of the newest block that any honest node has committed. */
   get finalHeight(): number {
     return this.#chain.length;
   }
@@ -135,7 +135,7 @@ export class Invariants {
     return true;
   }
 
-  /** Checks that an honest node's outgoing signature is durable. */
+  /** Checks that an honest node saved a signature durably before sending it. */
   onLeaves(node: number, isDurable: boolean, what: string): void {
     if (!isDurable) throw new Violation(`S6: node ${node} sent a ${what} that was not durable`);
   }
@@ -219,7 +219,7 @@ export class Invariants {
   onLogs(epochNumber: number, group: number, left: GroupLog, right: GroupLog): void {
     const epoch = this.#epoch(epochNumber);
     if (!this.#isSafe(epoch, epoch.groupOf.indexOf(group))) return;
-    // A Byzantine leader may send different entries for one index.
+    // Compare only logs from the same honest leader, because a Byzantine leader may send different entries for one index.
     if (left.term !== right.term || !this.#leaders.has(`${epochNumber} ${group} ${left.term}`)) return;
     const first = Math.max(left.base, right.base);
     const last = Math.min(left.base + left.entries.length, right.base + right.entries.length);
@@ -228,7 +228,7 @@ export class Invariants {
         throw new Violation(`S8: the logs of group ${group} differ at index ${index + 1}`);
   }
 
-  /** Checks a proof that an honest member reported. */
+  /** Checks a proof of misbehaviour that an honest member has reported. */
   onEvidence(epochNumber: number, evidence: Evidence, holds: boolean): void {
     if (!holds) throw new Violation('S10: a proof of misbehaviour is invalid');
     const epoch = this.#epoch(epochNumber);
@@ -250,7 +250,8 @@ export class Invariants {
 
   #isSafe(epoch: Epoch, member: number): boolean {
     const group = epoch.groupOf[member] ?? 0;
-    // Recovery does not restore Raft votes, because block safety does not depend on them.
+    // A member that lost records may vote twice in a Raft term. Recovery does not restore Raft votes, because block safety does not
+    // depend on them.
     if (epoch.names.some((name, other) => epoch.groupOf[other] === group && this.#forgetful.has(name))) return false;
     const size = epoch.groupOf.filter((other) => other === group).length;
     return (epoch.byzantineIn[group] ?? 0) < 2 * (epoch.majorities[group] ?? 0) - size;

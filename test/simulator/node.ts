@@ -1,4 +1,4 @@
-/** One node of the simulated network: the runtime that validators run, on a virtual disk and a toy ledger. */
+/** One node of the simulated network: the real consensus runtime with a virtual disk and a toy ledger. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { type Evidence, isProof } from '../../core/consensus/evidence.ts';
 import type { Members } from '../../core/consensus/membership.ts';
@@ -59,7 +59,7 @@ export class SimulatedNode {
   /** Blocks that stay in the ledger even if the log is truncated. */
   #settled: readonly CertifiedBlock[] = [];
   #wasMute = false;
-  /** Counts restarts, so events from an earlier run can be ignored. */
+  /** Counts restarts, so events from before the last restart can be ignored. */
   #life = 0;
   #ledgerWork: (() => void)[] = [];
   #isLedgerBusy = false;

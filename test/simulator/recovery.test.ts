@@ -1,4 +1,4 @@
-/** Measures the pause after the primary's leader crashes. Time is virtual, so the result is the same on every machine. */
+/** Measures how long the chain stops after the leader of the proposing group crashes. Time is virtual, so results are reproducible. */
 import { expect, test } from 'vitest';
 import { tickMs } from '../../core/consensus/limits.ts';
 import { quickKeys } from './keys.ts';

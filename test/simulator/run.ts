@@ -26,15 +26,15 @@ interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   readonly forgets: boolean;
 }
 
-/** All transactions must be final within two virtual minutes after healing. That is four maximum view timeouts. */
+/** All transactions must be final within two virtual minutes after healing. That is four times the longest view timeout. */
 const healedTicksMax = 4_800;
-/** An idle chain must have no election or view change for three seconds, which is three maximum election timeouts. */
+/** An idle chain must have no election or view change for three seconds, which is three times the longest election timeout. */
 const idleTicks = 120;
-/** The number of attempts to see a quiet period. A view change may still be running during the first attempts. */
+/** The maximum number of attempts to observe `idleTicks` quiet ticks. During the first attempts, a view change may still be running. */
 const idleWindowsMax = 20;
 /** Three seconds, which is usually enough for a member with `campaignsFirst` to be elected. */
 const electedTicks = 120;
-/** Under load, an idle leader must be replaced within thirty seconds. */
+/** Under load, an idle leader (one that sends only heartbeats) must be replaced within thirty seconds. */
 const deposedTicksMax = 1_200;
 
 export function setUpOf(seed: number): SeedOptions {
@@ -75,7 +75,7 @@ export function setUpOf(seed: number): SeedOptions {
     spares: members >= 3 && groups >= 4 ? 1 : 0,
     keys: random.chance(0.02) ? ed25519Keys : quickKeys,
     faultTicks: 200 + random.below(300),
-    // A permanently failed group counts towards F.
+    // A permanently failed group counts towards F, the number of faulty groups that the network tolerates.
     deadGroups: unsafe < unsafeMax && random.chance(0.5) ? shuffled.slice(unsafe, unsafeMax) : [],
     changesMembers: random.chance(0.3),
     forgets: members >= 3 && !areOthersNeeded && new Seeded(seed * 104_729).chance(0.3),
@@ -139,7 +139,7 @@ class Run {
       if (byzantine.length > 0 && random.chance(0.35)) world.adversary.act();
       world.turn();
     }
-    // A one-member group in recovery counts as failed, and needs replies from all other groups.
+    // A one-member group in recovery counts as failed, and needs replies from all other groups. So no other group may fail then.
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
@@ -182,7 +182,7 @@ class Run {
   /** Checks that idle leaders are replaced under load, in groups with enough honest members. */
   #depose(world: World): void {
     const { coverage } = world;
-    // Pick one member per group, regardless of its earlier behaviour.
+    // In each group, make one Byzantine member an idle leader, regardless of its earlier behaviour.
     const idle = new Set<Hex>();
     const idleGroups = new Set<number>();
     const { committee } = world;
@@ -204,7 +204,7 @@ class Run {
           isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
       ),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
-    // A restart clears the cooldowns, and idle leaders campaign first.
+    // Restart the honest members, so they forget which leaders they have deposed. The idle leaders campaign first and can then win.
     for (const node of groups.flat()) {
       world.crash(node);
       world.restart(node);

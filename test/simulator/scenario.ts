@@ -1,6 +1,6 @@
 /**
- * Plays a scenario from a Markdown file. Each indented `> command` line is run, and the lines below it are its transcript. An event on
- * several nodes takes one line, with its first and last time in virtual milliseconds.
+ * Plays a scenario from a Markdown file. Each indented `> command` line is run, and the lines below it are its transcript. If several
+ * nodes report the same event, the transcript has one line for it, with the first and last time in virtual milliseconds.
  */
 import { tickMs } from '../../core/consensus/limits.ts';
 import { Violation } from './invariants.ts';

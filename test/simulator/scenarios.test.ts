@@ -1,4 +1,4 @@
-/** Plays each scenario and compares it with its transcript. `SCENARIOS=write` updates the transcripts instead. */
+/** Plays each scenario and compares the output with the saved transcript. `SCENARIOS=write` updates the transcripts instead. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';

@@ -23,11 +23,11 @@ export interface NetworkOptions {
   readonly members: number;
   /** Nodes that are Byzantine. */
   readonly byzantine: readonly number[];
-  /** Byzantine nodes that run twice with the same key. */
+  /** Byzantine nodes that run as two instances with the same key. */
   readonly twins: readonly number[];
   /** Byzantine nodes that send heartbeats when they lead, and nothing else. */
   readonly idleLeaders: readonly number[];
-  /** Byzantine nodes that serve their group but withhold its votes from other groups. */
+  /** Byzantine nodes that lead their group normally, but do not send the group's votes to other groups. */
   readonly selfishLeaders: readonly number[];
   /** Nodes that start as observers. */
   readonly spares: number;
@@ -203,8 +203,8 @@ export class World {
   }
 
   /**
-   * Whether the rest of a node's group can answer its recovery requests. A recovering member counts as crashed, and only a minority may
-   * crash.
+   * Whether the rest of a node's group can answer its recovery requests. A recovering member counts as crashed, and only a minority of
+   * a group may crash.
    */
   isAnswered(node: SimulatedNode): boolean {
     const { member } = node;
@@ -354,7 +354,7 @@ export class World {
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };
   }
 
-  /** Reports each outgoing signature to the invariants once. */
+  /** Passes each outgoing signature to the invariant checks, but only once. */
   #observe(from: SimulatedNode, epoch: number, message: Message): void {
     if (message.kind === 'raft') {
       if (message.message.kind === 'append') for (const entry of message.message.entries) this.#observe(from, epoch, entry);
@@ -422,7 +422,10 @@ export class World {
     return this.#isAuthentic({ committee, epochStart: start, verify: keys.verify, isWellFormed }, 0, 0, message);
   }
 
-  /** Caches verification for the whole network, because messages are immutable. Raft messages also depend on sender and receiver. */
+  /**
+   * Verifies a message. All nodes share the cached result, because messages are immutable. Raft messages are handled separately,
+   * because their validity also depends on sender and receiver.
+   */
   #isAuthentic(trust: Trust, from: number, to: number, message: Message): boolean {
     const { committee } = trust;
     const { epoch } = committee;
@@ -451,7 +454,7 @@ export class World {
     return true;
   }
 
-  /** Caches the check of a leader's votes, which every append repeats. */
+  /** Checks the votes that elected a leader. The result is cached, because every append message carries the same votes. */
   #isElected(trust: Trust, from: number, to: number, votes: object, term: number, message: Message): boolean {
     const elected = `${trust.committee.epoch} ${from} ${term}`;
     if (this.#elected.get(votes) === elected) return true;

@@ -34,7 +34,7 @@ interface Plan {
   readonly awayMs: number;
 }
 
-/** Yields every kind equally often, in seeded order. */
+/** Yields every kind of disturbance equally often, in an order that the seed determines. */
 export function* disturbanceOrder(random: Seeded): Generator<Disturbance, never> {
   for (;;) yield* random.shuffled(disturbances);
 }

@@ -1,5 +1,5 @@
 /**
- * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs that is filled by shrinking it.
+ * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs, and `fill` shrinks it to its contents.
  * Otherwise the process gets a file size limit, which gives EFBIG instead of ENOSPC.
  */
 import { execFile } from 'node:child_process';
@@ -17,7 +17,7 @@ export interface SmallDisk {
   remove(): Promise<void>;
 }
 
-/** Creates a home folder, on its own disk if possible. Returns null if neither method is available. */
+/** Creates a home folder, on its own disk if possible. Returns null on systems other than Linux. */
 export async function smallDisk(home: string): Promise<SmallDisk | null> {
   if (process.platform !== 'linux') return null;
   await mkdir(home, { recursive: true, mode: 0o700 });

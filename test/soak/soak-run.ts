@@ -35,7 +35,7 @@ const restMs = { min: 1_000, max: 4_000 };
 const recoveryMsMax = 300_000;
 /** Memory is measured only after this uptime. Until then, V8 is still growing its heap. */
 const warmMs = 45_000;
-/** The largest allowed ratio of final memory to memory after warm-up. */
+/** The largest allowed ratio of memory use at the end of the run to memory use after warm-up. */
 const growthMax = 2;
 
 const counterSource = `// SPDX-License-Identifier: GPL-3.0-or-later
@@ -294,7 +294,7 @@ class SoakRun {
     };
   }
 
-  /** Waits until all validators are up and have reached the first reported height. */
+  /** Waits until all validators answer, and then until each has reached the greatest height in those answers. */
   async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<Member, OrderingStatus>> {
     const begunMs = performance.now();
     await processes.untilReady();
@@ -326,7 +326,7 @@ class SoakRun {
       await delay(followMs);
     }
     await this.#untilRecovered(processes, 'when all was final');
-    // A lagging validator learns that blocks are final before it executes them. The final check reports any validator that stays behind.
+    // A lagging validator learns that blocks are final before it executes them. `examineChain` reports any validator that stays behind.
     const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);

@@ -1,7 +1,7 @@
 /**
  * Sends a steady load from many accounts to random validators. Every fifth transaction calls a counter contract, and the rest are
  * transfers. The first account trades on the market instead.
- * An answered transaction counts as acknowledged. An unanswered one is sent unchanged to another validator.
+ * A transaction is acknowledged once a validator accepts it. Until then, the same transaction is sent to one validator after another.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type BaseWallet, Interface, Transaction } from 'ethers';

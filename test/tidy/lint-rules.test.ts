@@ -1,6 +1,7 @@
 /**
- * Checks that the lint rules enforce the layers of ARCHITECTURE.md, by planting violations under the project's biome.json. There is one
- * file per ordered pair of core's folders. Each restriction on the pure layers, the renderer and Electron also has a file.
+ * Checks that the lint rules enforce the layers of ARCHITECTURE.md. The test writes (plants) files that break the rules, and lints them
+ * with the project's biome.json. It plants one file for each possible import between two folders of core. It also plants one file for
+ * each restriction on the pure layers, the renderer and Electron.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -151,7 +152,7 @@ describe('lint rules', () => {
 
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('every planted violation is reported, by its rule', () => {
+  test('every planted violation is reported by the expected rule', () => {
     const missed = planted.filter(({ file, rule }) => rule !== null && !(reported.get(file) ?? []).includes(rule));
     expect(missed).toEqual([]);
   });

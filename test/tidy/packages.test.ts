@@ -21,7 +21,7 @@ describe('packages', () => {
     expect(wanted.filter(([, version]) => !/^\d+\.\d+\.\d+(?:-[\w.]+)?$/.test(version))).toEqual([]);
   });
 
-  test('the lock file agrees and pins every package by its hash', () => {
+  test('the lock file matches package.json and pins every package by its hash', () => {
     expect(wanted.filter(([name, version]) => lock.packages[`node_modules/${name}`]?.version !== version)).toEqual([]);
     expect(Object.entries(lock.packages).filter(([place, { integrity }]) => place !== '' && !integrity?.startsWith('sha512-'))).toEqual([]);
   });

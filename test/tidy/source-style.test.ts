@@ -16,7 +16,7 @@ function linesMatching(pattern: RegExp, among: readonly string[]): string[] {
 }
 
 describe('names', () => {
-  test('files are named in kebab-case, contracts after the contract', () => {
+  test('file names are in kebab-case, except Solidity files, which are in PascalCase', () => {
     const kebab = /^[a-z0-9]+(?:-[a-z0-9]+)*(?:(?:\.long)?\.test|\.config|\.t|\.d)?\.[a-z]+$/;
     const contract = /^[A-Z][A-Za-z0-9]*(?:\.t|\.s)?\.sol$/;
     const misnamed = code.filter((file) => {
@@ -71,11 +71,11 @@ describe('text', () => {
 describe('tests', () => {
   const tests = withExtension('.test.ts');
 
-  test('no test is skipped, left to do, or run alone', () => {
+  test('no test is marked with skip, todo or only', () => {
     expect(linesMatching(/\b(?:describe|it|test)(?:\.\w+)*\.(?:only|skip|skipIf|runIf|todo|fails)\b/, tests)).toEqual([]);
   });
 
-  test('no test draws from an unseeded generator', () => {
+  test('no test uses unseeded random numbers', () => {
     expect(
       linesMatching(
         /Math\.random\(/,

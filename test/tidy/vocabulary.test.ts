@@ -42,7 +42,7 @@ const exceptions = /\{\{.*?\}\}|user account|web[ -]proxy/gi;
 const operatorAreas = ['network', 'overview', 'members', 'storage', 'settlement'];
 /** Texts that are shown under "Details", as `area:key`. */
 const details = /^activity:field\./;
-/** Sources of the menu, of notifications, and of the errors of a trade. */
+/** Matches the source files that hold the texts of the menu, of notifications and of trade errors. */
 const saidToTraders =
   /^electron\/(?:main\/(?:menu|tray)|processes\/vault-(?!first))|^core\/(?:sharing\/trade\/|services\/(?:buying|selling|catalogue|terms|origin))/;
 

@@ -172,7 +172,7 @@ describe('phase 1', () => {
     await expect(check(await changed(source, 'ptau', overwriteEnd(id, timesGenerator(group, 2n))))).rejects.toThrow('do not match');
   });
 
-  it("refuses consistent points under another file's contributions", async () => {
+  it("refuses a file with valid points if its contributions were copied from another file", async () => {
     const honest = new Map(await readSections(open, 'ptau'));
     const forged = await changed(empty, 'ptau', (sections) =>
       Object.values(chainSection).map((id) => sections.set(id, sectionOf(honest, id))),
@@ -246,7 +246,7 @@ describe('phase 2', () => {
     overwriteEnd(keySection.privateWires, inputPoint)(new Map(planted.sections));
     await expectRefusal(written(...piecesOf('zkey', planted.sections)));
 
-    // Without the check, an honest member divides the planted point by its secret. The transcript does not reveal this.
+    // Without the check, an honest member divides the planted point by the member's secret factor. The transcript does not reveal this.
     const unchecked = await extendKey(arithmetic, planted, 'Careless', 13n ** 60n);
     const facts = keyFactsOf(curve, unchecked);
     expect(await checkTranscript({ ...facts, fixedPart: firstKey.fixedPart })).toHaveLength(1);
@@ -300,7 +300,7 @@ describe('the transcript', () => {
   });
 });
 
-describe('the process', () => {
+describe('the child process for a contribution', () => {
   it('contributes a new secret and reports progress', async () => {
     const fractions: number[] = [];
     const facts = await contribute({ first, latest: first, name: 'Ada', out }, { onProgress: (fraction) => fractions.push(fraction) });

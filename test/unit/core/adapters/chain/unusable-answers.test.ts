@@ -74,7 +74,7 @@ test.each([
   expect(await codeOf(connection.request({ method: 'GET', path: '/v1/info' }))).toBe(code);
 });
 
-test('both clients report a rejected certificate', async () => {
+test('the chain client and the service client report a rejected certificate', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'unusable-answers-'));
   const files = writeCertificate(folder);
   server = createSecureServer(readCertificate(files));

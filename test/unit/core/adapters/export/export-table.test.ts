@@ -73,7 +73,7 @@ describe.each(exportFormats)('a table exported as %s', (format) => {
   test.each([
     ['Europe/Berlin', 'Europe/Berlin'],
     ['+01:00', 'UTC+01:00'],
-  ])('keeps the zone %s, in a description that the public schema accepts', async (zone, timeZone) => {
+  ])('keeps the zone %s, and its datapackage.json matches the public schema', async (zone, timeZone) => {
     const path = join(folder, 'zoned');
     const zoned = { ...table, columns: columns.with(0, { ...(columns[0] as Column), zone }) };
     const { description } = await exportTable(zoned, { path, format, replaces: false }, 'Offer 1', {});
@@ -120,7 +120,7 @@ test('texts that look like formulas stay text, and get a leading space in CSV', 
   expect(readFileSync(join(folder, 'comma.csv'), 'utf8').split('\n')[1]).toBe('2026-01-31 23:59:58,0;-12,34;1;running');
 });
 
-test("exports in one folder share a description, and another program's description is kept", async () => {
+test("exports in one folder share a datapackage.json, but never overwrite one from another program", async () => {
   await write('csv');
   await write('parquet');
   await write('csv', 'data.csv', true);

@@ -1,4 +1,4 @@
-/** Tests the scope of trust in a network's own certificate authority. */
+/** Tests which connections trust a network's own certificate authority. */
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -22,12 +22,12 @@ async function serve(pair: CertificatePair, host = '127.0.0.1'): Promise<string>
 
 const ask = (destination: Destination) => send(destination, { method: 'GET', signal: AbortSignal.timeout(30_000) }).then(text);
 
-it.each(['127.0.0.1', 'localhost'])('trusts the authority of a network at %s', async (host) => {
+it.each(['127.0.0.1', 'localhost'])('trusts the certificate authority of a network at %s', async (host) => {
   const url = await serve(issueCertificate(ours, host), host);
   expect(await ask({ url, authority: { ...authority, host } })).toBe('hello');
 });
 
-it('does not extend the trust to other networks or to the process', async () => {
+it('does not extend the trust to other networks or to other connections of the process', async () => {
   const url = await serve(issueCertificate(ours, '127.0.0.1'));
   expect(await ask({ url, authority })).toBe('hello');
   await expect(ask({ url })).rejects.toThrow(/certificate/);
@@ -35,7 +35,7 @@ it('does not extend the trust to other networks or to the process', async () => 
   await expect(fetch(url)).rejects.toMatchObject({ cause: { message: expect.stringMatching(/certificate/) } });
 });
 
-it('does not trust the authority for another host', async () => {
+it('does not trust the certificate authority for another host', async () => {
   const url = await serve(issueCertificate(ours, 'localhost'), 'localhost');
   await expect(ask({ url, authority })).rejects.toThrow(/certificate/);
 });

@@ -8,7 +8,7 @@ import { keepCertificateFresh, readCertificate } from '../../../../../core/adapt
 import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
 import { withFolder } from '../../../../kit/ledger-network.ts';
 
-test('still refuses TLS 1.2 after an hour', () =>
+test('still refuses TLS 1.2 after the hourly reload of the certificate', () =>
   withFolder(async (folder) => {
     const files = writeCertificate(folder);
     const server = createServer(readCertificate(files));

@@ -68,7 +68,7 @@ test('reports which hop failed, without revealing the password', async () => {
   await expectOf('service.test', /not of the form/);
 });
 
-test('trusts the authority in SSL_CERT_FILE', () =>
+test('trusts the certificate authority in SSL_CERT_FILE', () =>
   withFolder(async (folder) => {
     const SSL_CERT_FILE = join(folder, 'company.pem');
     writeFileSync(SSL_CERT_FILE, company.cert);

@@ -31,7 +31,7 @@ const [one, two] = ['2024-01-30T13:00:00Z', '2024-01-30T14:00:00Z'];
 const rows = `${one},1.5\n${two},2.5`;
 
 test.each([
-  ['a date with its hour in ten digits', 'MESS_DATUM;T\n2024013013;1.5\n2024013014;2.5'],
+  ['date and hour as one ten-digit number', 'MESS_DATUM;T\n2024013013;1.5\n2024013014;2.5'],
   ['PM in a column of its own', 'Date,Time,Half,T\n1/30/2024,1:00,PM,1.5\n1/30/2024,2:00,PM,2.5'],
   ['p for PM', 'Date,Time,T\n1/30/2024,1:00 p,1.5\n1/30/2024,2:00 p,2.5'],
   ['the day before the year', 'Day,Month,Year,Hour,T\n30,1,2024,13,1.5\n30,1,2024,14,2.5'],
@@ -108,7 +108,7 @@ describe('a table with one row per sensor and time', () => {
 });
 
 describe('two tables in a file', () => {
-  test.each([3, 1500])('are kept apart after %i rows', async (count) => {
+  test.each([3, 1500])('are kept apart if the first has %i rows', async (count) => {
     const content = `time,T\n${`${one},7\n`.repeat(count)}\nEvents\nstamp,p\n${rows}`;
     const reading = await read(content);
     expect(reading.rows).toBe(count);

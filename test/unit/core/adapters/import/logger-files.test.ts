@@ -69,7 +69,7 @@ describe('a Sea-Bird file', () => {
     ['timeJ: Julian Days', '30.500000', '12:00'],
     ['timeK: Time, Instrument [seconds]', '759916800', '08:00'],
     ['scan: Scan Count', '1', '06:01'],
-  ])('gets names, units and times with %s', async (column, count, clock) => {
+  ])('has names, units and times if its first column is %s', async (column, count, clock) => {
     const reading = await read(file(column, count));
     expect(reading.time?.last).toBe(`2024-01-30T${clock}:00Z`);
     expect(reading.columns.slice(-2)).toMatchObject([
@@ -144,7 +144,7 @@ test.each([
 test.each([
   ['an unlabelled sum', ',21\n'],
   ['a subtotal', `Total,21\n${first},0\n`],
-  ['zero bytes at the end', '\0'.repeat(50)],
+  ['NUL bytes at the end', '\0'.repeat(50)],
   ['the error value of a sensor', `${first},-127\n`],
   ['an overflow', `${first},3.4028235E+38\n`],
   ['the declared missing value', `${first},-1\n`],

@@ -190,7 +190,7 @@ describe('numbers', () => {
     ['thousands with points', ['1.234,5', '12', '1.000.000'], '1001246.5'],
     ['thousands with commas', ['1,234.5', '12', '1,000,000'], '1001246.5'],
     ['thousands with narrow spaces', ['1\u202f234,5', '12,5'], '1247'],
-    ['thousands beside smaller numbers', ['987', '1.234', '2.345'], '4566'],
+    ['thousands separators in a column that also has numbers below 1000', ['987', '1.234', '2.345'], '4566'],
     ['exponents', ['1.5E-03', '2e2', '+.5'], '200.5015'],
     ['minus signs of all kinds', ['-1.5', '−1.5', '(1.5)', '1.5-'], '-6'],
     ['more digits than a double can hold', ['0.1234567890123456789', '0.0000000000000000001'], '0.123456789012345679'],
