@@ -30,7 +30,7 @@ describe('text', () => {
     },
   );
 
-  test('gets markers both in views and in requests from the window', () => {
+  test('gets markers both on its way to the window and on its way from the window', () => {
     const person = { address: `0x${'11'.repeat(20)}`, mine: false, roles: [], trades: 0 };
     expect(personView.parse({ ...person, name: 'Ada\u202e' }).name).toBe('Ada\ufffd');
     expect(contract['person.name'].request.parse({ address: person.address, name: ' Ada\u200b ' }).name).toBe('Ada\ufffd');
@@ -38,7 +38,7 @@ describe('text', () => {
 });
 
 test('an out-of-range time is capped, so the rest of the trade is still shown', () => {
-  // The contract accepts any time below 2^64 seconds.
+  // The market contract accepts any time below 2^64 seconds.
   const liveUntil = secondsView(2n ** 64n - 1n);
   expect(offerView.shape.dueAt.parse(liveUntil)).toBe(liveUntil);
   expect(new Date(liveUntil * 1000).getTime()).toBe(liveUntil * 1000);

@@ -10,7 +10,7 @@ const printLoaded = `import { registerHooks } from 'node:module';
 registerHooks({ load: (url, context, next) => { console.error(url); return next(url, context); } });`;
 
 it('keeps the help text of every command', async () => {
-  // If a command changes on purpose, vitest's -u writes the new text.
+  // After you change a command, run vitest with -u to update help.txt.
   await expect(helpOf(commandLine()).join('\n')).toMatchFileSnapshot('./help.txt');
 });
 

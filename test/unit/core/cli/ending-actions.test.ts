@@ -1,4 +1,4 @@
-/** Tests when the commands that end an offer succeed. */
+/** Tests the commands that end an offer. Each succeeds only in certain states of the offer. */
 import { expect, test } from 'vitest';
 import { requireDone } from '../../../../core/cli/ending-actions.ts';
 import { saleStates } from '../../../../core/sharing/trade/market.ts';

@@ -29,7 +29,7 @@ import {
 
 const committee = committeeOf(4, 3);
 const epochStart = { height: 0, blockHash: genesisHash };
-/** A follower of a group that is not the primary of the first views. */
+/** The member under attack is a follower in group 3. That group is not the primary in views 0 to 2. */
 const self = 11;
 const trust = { committee, verify, epochStart, isWellFormed: () => true };
 
@@ -45,7 +45,7 @@ class Victim {
     this.machine = this.#boot();
   }
 
-  /** Delivers only authentic messages, as the runtime does. */
+  /** Delivers only authentic messages, as the consensus `Runtime` does. */
   hear(...messages: Message[]): this {
     this.machine.step({ kind: 'messages', from: 0, messages: messages.filter((message) => isAuthentic(trust, 0, self, message)) });
     return this.#pump();
@@ -149,7 +149,7 @@ describe('V1: NEW-VIEW', () => {
       }),
     ],
     [
-      'a final height',
+      'a final block',
       newViewOf(1, [viewChange(committee, 0, 1, prove('commit', a, 0), null), ...honest.slice(1)], { lockCertificate: lock }),
     ],
   ])('refuses a NEW-VIEW and its block if the NEW-VIEW hides %s', (_, newView) => {
@@ -170,7 +170,7 @@ describe('V1: NEW-VIEW', () => {
     expect(new Victim().hear(enter(1)).prePrepare(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
   });
 
-  test('prepares nothing below the final height of the NEW-VIEW', () => {
+  test('prepares nothing at a height that the NEW-VIEW reports as final', () => {
     const victim = new Victim().hear(enter(1, null, prove('commit', a, 0))).prePrepare(b, 1);
     expect(victim.machine.status.view).toBe(1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
@@ -178,7 +178,7 @@ describe('V1: NEW-VIEW', () => {
 });
 
 describe('V2: votes and locks', () => {
-  test('signs nothing below the view of its VIEW-CHANGE, even after a restart', () => {
+  test('signs nothing in a view lower than that of its VIEW-CHANGE, even after a restart', () => {
     const victim = new Victim().addPendingWork().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {
@@ -228,7 +228,7 @@ describe('V2: votes and locks', () => {
     expect(victim.vote('commit', 1, 0)).toBe(hashOf(7));
   });
 
-  test('does not prepare a second proposal for a slot, even after a restart', () => {
+  test('does not prepare a second proposal for the same height and view, even after a restart', () => {
     const victim = new Victim().prePrepare(a, 0).prePrepare(blockOf(7, 1), 0).restart().prePrepare(blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
   });

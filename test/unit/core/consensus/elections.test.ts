@@ -1,4 +1,7 @@
-/** Checks that a group elects a working leader while one member attacks with saved pre-votes, term jumps or idle leadership. */
+/**
+ * Checks that a group elects a working leader while one member attacks. The attacker saves pre-votes for later, skips terms, or gets
+ * elected and then does no work.
+ */
 import { describe, expect, test } from 'vitest';
 import { electionMs, heartbeatMs, tickMs } from '../../../../core/consensus/limits.ts';
 import { Raft, type RaftMessage, type RaftState } from '../../../../core/consensus/raft/raft.ts';
@@ -10,7 +13,7 @@ type Said = RaftMessage<number>;
 const signature = new Uint8Array(64);
 const liar = 0;
 
-/** One group on a virtual network, without signature checks. The test controls member 0 if it is Byzantine. */
+/** One group on a virtual network, without signature checks. If member 0 is not in `honest`, the test sends its messages. */
 class Group {
   readonly size: number;
   readonly #hasLiar: boolean;
@@ -68,7 +71,10 @@ class Group {
     for (const member of to) this.#sent.push({ from: liar, to: member, message, at: this.#now + this.delayTicks });
   }
 
-  /** Returns the latest term for which the Byzantine member holds a majority, with the signatures. Ignores terms below `minTerm`. */
+  /**
+   * Returns the latest term for which the Byzantine member has signatures from a majority, and those signatures. Ignores terms below
+   * `minTerm`.
+   */
   held(
     signatures: ReadonlyMap<number, readonly MemberSignature[]>,
     minTerm: number,
@@ -147,7 +153,7 @@ describe.each(Object.entries(campaigns))('a member that %s', (_, campaign) => {
   });
 });
 
-test.each([3, 4, 5])('a member that exploits short leader delays cannot keep winning in a group of %i', (size) => {
+test.each([3, 4, 5])('a member that exploits short leader delays cannot keep winning elections in a group of %i', (size) => {
   for (let seed = 1; seed <= 3; seed++) {
     const group = new Group(
       size,
@@ -190,7 +196,7 @@ test.each([
   ['soon after the last restart', 20],
   ['around the end of the cooldown', 60],
   ['after a stable period', 180],
-])('replaces a repeatedly killed leader within one timeout %s', (_, ticksBetween) => {
+])('replaces a repeatedly killed leader within one timeout if the kill comes %s', (_, ticksBetween) => {
   for (let seed = 1; seed <= 20; seed++) {
     const group = new Group(3, seed, [0, 1, 2]);
     for (let kill = 1; kill <= 50; kill++) {

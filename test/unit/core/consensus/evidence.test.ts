@@ -14,7 +14,7 @@ const ballot = (phase: 'prepare' | 'commit', height: number, view: number, numbe
 const vote = (member: number, ...[phase, height, view, number]: Parameters<typeof ballot>) =>
   memberVote(committee, member, ballot(phase, height, view, number));
 
-describe('two votes for one slot', () => {
+describe('two votes for the same phase, height and view', () => {
   const first = vote(4, 'commit', 2, 1, 1);
 
   test('prove that their member is faulty', () => {
@@ -38,7 +38,7 @@ describe('two votes for one slot', () => {
   });
 });
 
-describe('two proposals for one slot', () => {
+describe('two proposals for the same height and view', () => {
   const first = proposal(committee, 3, 2, 1, hashOf(1));
 
   test('prove that their proposer is faulty', () => {
@@ -71,7 +71,7 @@ describe('amnesia (a member forgets its COMMIT)', () => {
 
   test.each([
     ['no lock', viewChange(committee, 0, 3, parent, null)],
-    ['an earlier final height', viewChange(committee, 0, 3, null, null)],
+    ['an older last final block', viewChange(committee, 0, 3, null, null)],
     ['a lock of a lower view', viewChange(committee, 0, 3, parent, older)],
     ['another lock of the same view', viewChange(committee, 0, 3, parent, rival)],
   ])('is proved by a later VIEW-CHANGE with %s', (_, forgetful) => {

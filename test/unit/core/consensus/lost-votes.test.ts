@@ -229,7 +229,7 @@ describe('a signature that a peer reports', () => {
   test.each<[string, Partial<Known>]>([
     ['a vote', { votes: [vote] }],
     ['a VIEW-CHANGE', { viewChange: left.viewChange }],
-  ])("stops the member from signing if it is missing from the member's log: %s", (_, known) => {
+  ])("stops the member from signing if the member's log lacks that signature: %s", (_, known) => {
     const member = new Forgetful().answered([4], known).answered(quorum);
     expect(member.actions).toContain('votes-lost');
     expect(member.machine.status.isMute).toBe(true);

@@ -1,4 +1,4 @@
-/** Tests the runtime's epoch changes, restarts, rate limits and log lines, with an in-memory ledger and vote log. */
+/** Tests the consensus `Runtime` with an in-memory ledger and vote log: epoch changes, restarts, rate limits and log lines. */
 
 import { describe, expect, test } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -32,7 +32,7 @@ const committee = committeeOf(4, 3);
 const self = 11;
 const own = committee.nameOf(self);
 
-/** A node whose ledger accepts everything. Another node can restart from its log. */
+/** A node whose ledger accepts everything. To simulate a restart, create a new `Node` from this node's `log`. */
 class Node {
   readonly runtime: Runtime;
   readonly sent: { readonly to: Hex; readonly envelope: Envelope }[] = [];
@@ -241,7 +241,7 @@ describe('an observer', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test("shares at most half of the ledger's time with all other observers", () => {
+  test("and all other observers together get at most half of the ledger's time", () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     let asked = 0;
     const askFor = (ticks: number) => {
@@ -272,7 +272,7 @@ describe('an observer', () => {
     const certified: Message = { kind: 'certificate', certificate: certificate(committee, 'prepare', place) };
     node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'pre-prepare', prePrepare: offered }, certified] });
     expect(node.log).toEqual([]);
-    // An irrelevant block is not verified. A relevant one is verified, and counts against its sender if invalid.
+    // A block far ahead is ignored without verification. The next block is verified, and its sender is reported if the block is invalid.
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 9))] });
     expect(node.refused).toEqual([]);
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 1))] });
@@ -371,7 +371,7 @@ test('logs each change of role, view and epoch once', () => {
   ]);
 });
 
-test('a validator that refills its ledger as an observer does not report the heartbeats of its leader as invalid', () => {
+test('a validator that downloads its lost ledger as an observer does not report the heartbeats of its leader as invalid', () => {
   const node = new Node([], '0x');
   node.runtime.receive(committee.nameOf(9), { epoch: 0, messages: [heartbeat] });
   expect(node.refused).toEqual([]);

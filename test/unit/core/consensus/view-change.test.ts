@@ -1,4 +1,4 @@
-/** Attacks rule V1 of docs/consensus.md. Unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest lock. */
+/** Attacks rule V1 of docs/consensus.md. Unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest member's lock. */
 import { describe, expect, test } from 'vitest';
 import { isNewView, isProvenViewChange, type NewView, type ProvenViewChange } from '../../../../core/consensus/view-change.ts';
 import { isCertificate, isGroupVote } from '../../../../core/consensus/vote.ts';
@@ -119,7 +119,7 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(2, both, { finalCertificate: final, lockCertificate: next }))).toBe(true);
   });
 
-  test('cannot omit an honest lock', () => {
+  test('cannot omit the lock of an honest member', () => {
     expect(holds(newViewOf(2, locked))).toBe(false);
     expect(holds(newViewOf(2, twice, { lockCertificate: lockA }))).toBe(false);
     expect(holds(newViewOf(2, twice))).toBe(false);
@@ -139,14 +139,14 @@ describe('a NEW-VIEW', () => {
     }
   });
 
-  test('cannot hide a final height or claim an unproven height', () => {
+  test('cannot hide a final block or claim one without proof', () => {
     expect(holds(newViewOf(2, ahead))).toBe(false);
     const lie = viewChange(committee, 3, 2, null, null, { finalHeight: 2, finalHash: hashOf(3) });
     expect(holds(newViewOf(2, viewChanges(lie)))).toBe(false);
     expect(holds(newViewOf(2, viewChanges(lie), { finalCertificate: final }))).toBe(false);
   });
 
-  test('cannot use a lock below the highest final height', () => {
+  test('cannot use a lock at a height that is already final', () => {
     const mixed = viewChanges(viewChange(committee, 0, 2, final, null), (member) => viewChange(committee, member, 2, null, lockB));
     expect(holds(newViewOf(2, mixed, { finalCertificate: final, lockCertificate: lockB }))).toBe(false);
     expect(holds(newViewOf(2, mixed, { finalCertificate: final }))).toBe(true);

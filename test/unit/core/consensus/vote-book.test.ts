@@ -26,7 +26,7 @@ describe('vote book', () => {
     expect(votes.vote({ ...ballot, view: 1, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('refuses votes and proposals below the view of its VIEW-CHANGE (V2)', () => {
+  test('refuses votes and proposals in a view lower than that of its VIEW-CHANGE (V2)', () => {
     const votes = book();
     expect(votes.signViewChange(3, 0, genesisHash, null).outcome).toBe('new');
     for (const phase of ['prepare', 'commit'] as const)
@@ -52,7 +52,7 @@ describe('vote book', () => {
     expect(votes.view).toBe(5);
   });
 
-  test('signs nothing at a final height', () => {
+  test('signs nothing at a height whose block is already final', () => {
     const votes = book();
     votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
     votes.settle(1);

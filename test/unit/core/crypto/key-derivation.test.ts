@@ -1,4 +1,4 @@
-/** Compares every key of the standard test phrase with ethers and node:crypto's HKDF. Also tests invalid phrases. */
+/** Derives every key from the standard test phrase, and compares it with ethers or node:crypto's HKDF. Also tests invalid phrases. */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { HDNodeWallet } from 'ethers';

@@ -9,7 +9,7 @@ import { textSource } from '../../../kit/text-source.ts';
 
 const berlin = { zone: 'Europe/Berlin' };
 
-/** Imports the times. Returns their hours in UTC, the decisions and the questions. */
+/** Imports the times. Returns them as UTC clock times, with the import's decisions and its questions for the user. */
 async function read(times: readonly string[], answers: ReadingAnswers = berlin) {
   const reading = await readTable(textSource(`time,x\n${times.map((time, row) => `${time},${row}`).join('\n')}\n`), answers);
   const table = await tableOf(reading);

@@ -162,7 +162,7 @@ describe('answers', () => {
     expect(await ledger.blocks.logs(all, 0, 9)).toMatchObject({ ok: false, reason: expect.stringContaining('bytes') });
   });
 
-  it('share one size limit within a batch, and other requests are served between them', async () => {
+  it('share one size limit within a batch, and other requests are served between the calls of a batch', async () => {
     let running = 0;
     let most = 0;
     let pauses = 0;

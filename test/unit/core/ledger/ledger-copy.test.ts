@@ -28,7 +28,7 @@ beforeAll(async () => {
   }
 }, 60_000);
 
-/** Copies the given blocks and state. Returns the copy, or the step that refused them. */
+/** Copies the given blocks and state. Returns the copy, or the name of the step that failed. */
 async function copyOf(given: readonly PastBlock[], state: readonly (readonly StateEntry[])[]): Promise<LedgerStore | string> {
   const store = memoryStore();
   const copy = await begunIn(store);
@@ -91,7 +91,7 @@ describe('a copy', () => {
     expect(refused).toBeGreaterThan(120);
   });
 
-  test('is abandoned if the state is larger than the gas used by its blocks could have paid for', async () => {
+  test('is abandoned if its blocks used too little gas to create a state of that size', async () => {
     const copy = await begunIn(memoryStore());
     await copy.addBlocks(blocks);
     let bytes = 0;

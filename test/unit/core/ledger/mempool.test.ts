@@ -49,7 +49,7 @@ const reasonOf = (mempool: Mempool, of: SignedTransaction): string => {
 };
 
 describe('the mempool', () => {
-  it('serves accounts in turn by arrival, and orders each account by nonce', () => {
+  it('serves accounts in turn by arrival, and sorts the transactions of each account by nonce', () => {
     const mempool = pool();
     for (const [sender, nonce] of [
       [1, 1],
@@ -172,13 +172,13 @@ describe('the mempool', () => {
     for (const waiting of [early, behindGap, poor]) mempool.add(waiting);
     const together = transaction(3, 0);
     mempool.add(together);
-    // Transactions from the same block interval may reach other validators in a different order.
+    // Transactions that arrive between the same two blocks may reach other validators in a different order.
     expect(mempool.passedOver([together])).toEqual([]);
     mempool.remove(together.hash);
     const later = transaction(5, 0);
     mempool.add(later);
     expect(mempool.passedOver([])).toEqual([]);
-    // A transaction that this pool never saw is no evidence about order.
+    // This pool never saw the block's transaction, so it cannot tell whether that transaction arrived later.
     expect(mempool.passedOver([transaction(6, 0)])).toEqual([]);
     expect(mempool.passedOver([later])).toEqual([early.hash]);
     // An account was not skipped if the block includes any of its transactions.
@@ -220,7 +220,7 @@ describe('the mempool', () => {
     expect(order(mempool).map(([sender]) => sender)).toEqual([2, 3, 1].map(address));
   });
 
-  it('evicts unfunded transactions, newest first, when funded accounts need the room', () => {
+  it('evicts transactions of unfunded accounts, newest first, when funded accounts need the room', () => {
     const poor = Object.fromEntries([1, 3, 4, 5, 6].map((sender) => [address(sender), 0n]));
     const mempool = pool({}, poor);
     const [first, second, behindGap, fundedBehindGap] = [transaction(1, 0), transaction(1, 1), transaction(1, 3), transaction(2, 1)];

@@ -50,7 +50,7 @@ async function transfer(from: number, nonce: number, value = 1n): Promise<Uint8A
   return fromHex(await testWallet(from).signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 21_000n, to, nonce, value }));
 }
 
-/** Returns a store whose journal holds a transaction that was acknowledged under different rules. */
+/** Returns a store that already holds `raw` as a pending transaction, as if it had been accepted under different quotas. */
 async function storeWith(raw: Uint8Array): Promise<LedgerStore> {
   const store = memoryStore();
   await openLedger({ store });
@@ -189,7 +189,7 @@ describe('the ordering port', () => {
         await ledger.commit(verdict.executed, certificate);
       }
     }
-    // The first block does not count, because its transaction arrived in the same block interval.
+    // The first block does not count, because its transaction and the skipped transaction arrived with no block between them.
     expect(reports).toBe(1);
   });
 
@@ -263,10 +263,10 @@ describe('quotas', () => {
       expect(await open.submit(await burn(0, 11, transactionGasMax))).toMatchObject({ ok: false, quota: true });
       await open.submit(await transfer(1, 0));
     }
-    // The heavy account's second transaction does not fit. The light account and the unfunded account still get in.
+    // The second large transaction of account 0 does not fit. The block still includes account 1 and the unfunded account 20.
     await ledger.submit(await burn(20, 0, unfundedTransactionGasMax));
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 20]);
-    // If a block has time for only one transaction, the light account starts the next block.
+    // If a block has time for only one transaction, account 1 comes first in the next block.
     const first = await slow.propose(place);
     expect(senders(first)).toEqual([0]);
     await slow.commit(first, certificate);
@@ -290,7 +290,7 @@ describe('quotas', () => {
     expect([balance(ledger, 0), ledger.head().header.gasUsed]).toEqual([0n, 21_000n]);
     const dropped: string[] = [];
     const reopened = await openLedger({ store, dropped, nowMs: slowClock() });
-    // The restored transactions come after the regular allowance of other unfunded accounts.
+    // Account 0 is now unfunded, and its restored transactions exceed the gas limit of such accounts. So account 20 comes first.
     await reopened.submit(await burn(20, 0, unfundedTransactionGasMax));
     for (const expected of [20, 0, 0]) {
       const block = await reopened.propose(place);

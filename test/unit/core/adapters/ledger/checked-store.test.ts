@@ -49,7 +49,7 @@ test('keeps every value of a format 1 store, even if the upgrade is interrupted 
     await store.close();
   }));
 
-test.each(['missing', 'outdated', 'hidden from get'])('finds an entry that is %s', (fault) =>
+test.each(['missing', 'outdated', 'hidden from get'])('reports damage if an entry is %s', (fault) =>
   withFolder(async (folder) => {
     const plain = await openLevel(folder);
     const store = await checkedStore(plain, damaged);

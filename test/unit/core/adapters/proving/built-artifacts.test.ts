@@ -17,7 +17,7 @@ describe('built artifacts', () => {
     mkdirSync(join(path, '..'), { recursive: true });
     writeFileSync(path, content);
   };
-  /** Creates the layout of a package, with a plain folder in place of the archive. */
+  /** Creates the layout of a package, with a plain folder in place of the app.asar archive. */
   const layOut = (files: object) => {
     write(at('app.asar', manifestName), JSON.stringify({ version: 1, files }));
     return artifactsOf(at('app.asar'));

@@ -1,4 +1,4 @@
-/** A network keeps its ports permanently, so they must be outside the ephemeral range used for outgoing connections. */
+/** A network keeps its ports permanently, so the ports must be outside the ephemeral range used for outgoing connections. */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { freePorts, requireFreePorts } from '../../../../../core/adapters/system/free-ports.ts';

@@ -53,7 +53,7 @@ interface Node {
   readonly received: { readonly from: Hex; readonly envelope: Envelope }[];
 }
 
-/** Returns keys sorted by name. Each node dials the nodes after it. */
+/** Returns private keys, sorted by public key. Of two nodes, the one with the lower public key dials the other. */
 function keys(count: number): KeyObject[] {
   const pairs = Array.from({ length: count }, () => generateKeyPairSync('ed25519').privateKey);
   return pairs.sort((left, right) => (publicKeyName(left) < publicKeyName(right) ? -1 : 1));
@@ -385,7 +385,7 @@ describe('observers', () => {
     }
   });
 
-  it('follow the dialling order once they are members, and removed members become observers', async () => {
+  it('dial only higher keys once they are members, and removed members become observers', async () => {
     const pairs = keys(3);
     for (const which of [0, 1, 2]) {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2, orphanMs: 100 } })));
@@ -579,7 +579,7 @@ describe('a peer', () => {
     const proofs = { finalCertificate: null, lockCertificate: null, viewChange: null, proposals: [] };
     const frame = frameOf(encodeEnvelope({ epoch: 0, messages: [{ kind: 'votes-known', nonce: 0, view: 0, votes, ...proofs }] })[0]!);
     const enough = Math.ceil(inboundRate.burst / partCostBytes / knownVotesMax);
-    // Send far more than the limit, because the allowance refills while the messages arrive, especially on a slow machine.
+    // Send far more than the limit, because the token bucket refills while the messages arrive, especially on a slow machine.
     socket.resume().write(concatBytes(...Array.from({ length: 4 * enough }, () => frame)));
     await closed(socket);
     expect(statusOf(node, name)).toMatchObject({ state: 'cut-off', fault: { code: 'PEER_FLOOD' } });

@@ -317,7 +317,7 @@ describe('the folder of a ledger', () => {
 
   afterAll(() => rmSync(home, { recursive: true }));
 
-  /** Runs a copy that is killed after `steps` steps. Returns its last reported step and the state at the next start. */
+  /** Runs a copy that is killed after `steps` steps. Returns the last reported step and the ledger's entries after a restart. */
   async function killedAfter(steps: number): Promise<{ step: string | undefined; content: string[] }> {
     const folder = join(home, `ledger-${steps}`);
     await cp(join(home, 'old'), folder, { recursive: true });

@@ -1,4 +1,6 @@
-/** Tests the vote log. Acknowledged records survive every crash, damage is refused, and nothing is acknowledged after an error. */
+/**
+ * Tests the vote log. Acknowledged records survive every crash, a damaged log is refused, and nothing is acknowledged after a disk error.
+ */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -114,7 +116,7 @@ describe('acknowledgements', () => {
     openGate();
     await log.close();
     expect(acknowledged).toEqual(Array.from({ length: 51 }, (_, index) => index));
-    expect(disk.syncs - syncs).toBe(3); // the first append, the other fifty, and the closing mark
+    expect(disk.syncs - syncs).toBe(3); // the first append, the other fifty, and the write that closes the log
   });
 
   it('are immediate for an empty append to an idle log', async () => {
@@ -159,8 +161,8 @@ async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await Promise.resolve();
 }
 
-describe('a torn tail', () => {
-  it('loses only its own batch, wherever the file ends', async () => {
+describe('a partly written last batch', () => {
+  it('is the only batch that is lost, wherever the file ends', async () => {
     const whole = new PowerLossDisk();
     const logId = await FileVoteLog.create(whole);
     const { log } = await open(whole, logId);
@@ -183,7 +185,7 @@ describe('a torn tail', () => {
       expect(opened.records).toEqual(all.slice(0, wholeBatches).flat());
       expect(opened.isCut).toBe(length > (ends[wholeBatches] ?? 0));
       expect(disk.bytesOf(voteLogName)).toHaveLength(ends[wholeBatches] ?? 0);
-      // The next append replaces the torn batch.
+      // The next append replaces the partly written batch.
       await written(opened.log, votes(1, 99));
       await opened.log.close();
       expect((await open(disk, logId)).records).toEqual([...all.slice(0, wholeBatches).flat(), ...votes(1, 99)]);
@@ -198,7 +200,7 @@ it('a truncation is reported at every start until the validator has asked its pe
   const { log } = await open(whole, logId);
   await written(log, votes(2));
   const torn = whole.bytesOf(voteLogName).slice(0, -1);
-  // Simulates a second power failure at each system call that opens the log.
+  // Simulates a second power failure while the log is being opened, at each system call in turn.
   for (let failAt = 1; failAt < 12; failAt++) {
     let disk = new PowerLossDisk();
     disk.put(voteLogName, torn);

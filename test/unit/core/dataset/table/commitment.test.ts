@@ -71,7 +71,7 @@ describe('the commitment to a table', () => {
     expect(String(committed.root)).toBe(answers.root);
   });
 
-  test('has the known states between the segments of a long column', async () => {
+  test('has the known state hashes between the segments of a long column', async () => {
     const table = tableOf([long]);
     const { columns: committed } = await commitTable(table, { seed, original: null, datasetId: 1n }, hash);
     const { summary, segments } = committed[0] as Commitment['columns'][number];

@@ -27,7 +27,7 @@ test('counts empty cells and pauses between batches as gaps, but not late or rep
   });
 });
 
-test('computes the typical interval from the whole column, and lists five gaps', async () => {
+test('computes the typical interval from the whole column, and lists only the five longest gaps', async () => {
   const times = Array.from({ length: 50_000 }, (_, row) => (row <= 10_000 ? row * 60 : 590_000 + row));
   const { time } = await of({ values: times, times });
   expect(time).toMatchObject({ step: 1, gaps: 10_000, longest: { length: 5 } });

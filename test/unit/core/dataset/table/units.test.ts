@@ -1,4 +1,7 @@
-/** Tests converting units to SI. The roots of recorded datasets depend on these values, so any change needs a new format version. */
+/**
+ * Tests converting units to SI. The root hashes of recorded datasets depend on the conversion factors, so any change needs a new format
+ * version.
+ */
 import { describe, expect, test } from 'vitest';
 import { conversionOf, recordedUnit } from '../../../../../core/dataset/table/conversion.ts';
 import { unitInSi } from '../../../../../core/dataset/table/units.ts';
