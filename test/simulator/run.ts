@@ -204,7 +204,7 @@ class Run {
           isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
       ),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
-    // Restart the honest members, so they forget which leaders they have deposed. The idle leaders campaign first and can then win.
+    // Members refuse to vote for a recent candidate, but forget this in a restart. The idle leaders campaign first and can then win.
     for (const node of groups.flat()) {
       world.crash(node);
       world.restart(node);
