@@ -81,7 +81,8 @@ function count(
 }
 
 async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sample> {
-  const isSampled = (key: bigint) => BigInt.asUintN(64, key * MIXER) % step === 0n;
+  // Use the high bits of the product, because the low bits are zero for all times in whole seconds.
+  const isSampled = (key: bigint) => (BigInt.asUintN(64, key * MIXER) >> 32n) % step === 0n;
   const indexByKey = new Map<bigint, number>();
   /** Rows of the table that are in the sample. */
   const rows: number[] = [];
