@@ -22,7 +22,7 @@ const coinsMax = 2n ** 128n;
 const address = z.string().regex(/^0x[0-9a-f]{40}$/, 'must be an address of 20 bytes in lower-case hexadecimal');
 const coins = z
   .string()
-  .regex(/^(0|[1-9][0-9]{0,38})$/, 'must be a whole number of wei in decimal digits')
+  .regex(/^(0|[1-9][0-9]{0,38})$/, { error: 'must be a whole number of wei in decimal digits', abort: true })
   .refine((text) => BigInt(text) < coinsMax, 'must be below 2^128');
 
 /** The maximum size of a contract's code (EIP-170). */

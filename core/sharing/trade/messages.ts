@@ -12,7 +12,7 @@ export const tradeMessagesVersion = 2;
 const version = z.literal(tradeMessagesVersion);
 const offerId = z
   .string()
-  .regex(/^(0|[1-9][0-9]{0,77})$/)
+  .regex(/^(0|[1-9][0-9]{0,77})$/, { abort: true })
   .refine((text) => BigInt(text) < 1n << 256n);
 const contextBytesMax = 2 * 1024;
 

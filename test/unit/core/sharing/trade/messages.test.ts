@@ -1,10 +1,11 @@
 /** An owner must accept only receipts that the market accepts. One invalid receipt would make the market refuse the offer. */
+
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { Signature } from 'ethers';
 import { expect, test } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { addressOfPrivateKey } from '../../../../../core/crypto/key-derivation.ts';
-import { isReceiptOf, signReceipt } from '../../../../../core/sharing/trade/messages.ts';
+import { isReceiptOf, judgementRequestSchema, signReceipt } from '../../../../../core/sharing/trade/messages.ts';
 import { repeated } from '../../../../kit/network-file.ts';
 
 const privateKey = new Uint8Array(32).fill(1);
@@ -29,4 +30,9 @@ test.each([
 ])('refuses the same signature with %s', (_, otherS, otherV) => {
   const other = `${r}${otherS.toString(16).padStart(64, '0')}${otherV.toString(16).padStart(2, '0')}` as Hex;
   expect(isReceiptOf(address, other, place, 5n, grantHash)).toBe(false);
+});
+
+test('refuses an offer id that is not a number, without throwing', () => {
+  const accepts = (offerId: string) => judgementRequestSchema.safeParse({ version: 2, offerId, decide: false }).success;
+  expect(['7', 'seven'].map(accepts)).toEqual([true, false]);
 });
