@@ -381,9 +381,10 @@ export class ProxyUploads {
         remedy: 'Upload it again. If this repeats, the file changed after it was encrypted: encrypt it again.',
       });
     }
+    const isNew = (await blobs.size(upload.sha256)) === null;
     try {
       // Check the total quota again, because another upload may have used the remaining space.
-      if ((await blobs.size(upload.sha256)) === null) this.#requireRoom(upload.size);
+      if (isNew) this.#requireRoom(upload.size);
     } catch (error) {
       await this.#drop(upload.id);
       throw error;
