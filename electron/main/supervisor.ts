@@ -281,14 +281,14 @@ export class Services {
     this.#logs.add(service.plan.id, `ended unexpectedly with code ${code}`);
     service.deathsAtMs = [...service.deathsAtMs.filter((atMs) => nowMs - atMs < deathsWindowMs), nowMs];
     const deaths = service.deathsAtMs.length;
+    // Replace the resolved `ready` promise, so new calls wait for the restart. A pending promise is kept, because callers are already
+    // waiting on it.
+    if (service.state === 'running') service.ready = newReady();
     if (deaths >= deathsMax) {
       const error = failing(service.plan.kind, deaths, service.error);
       this.#giveUp(service, viewOfError(error), error);
       return;
     }
-    // Replace the resolved `ready` promise, so new calls wait for the restart. A pending promise is kept, because callers are already
-    // waiting on it.
-    if (service.state === 'running') service.ready = newReady();
     service.restarts++;
     service.state = 'restarting';
     this.#changed();

@@ -213,6 +213,7 @@ test('the error of a failed service includes the reason', async () => {
   const error = services.views()[0]?.error;
   expect(error?.code).toBe('SERVICE_FAILING');
   expect(english(error?.what ?? '')).toMatch(/not restarted\. The disk is full\.$/);
+  await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
 });
 
 test('connected services get a new channel whenever one of them starts', async () => {
