@@ -70,7 +70,7 @@ export class DataTable {
     if (first >= end) return series;
 
     const from = await at(first);
-    const width = Math.max((await at(end - 1)) - from, 0) / buckets;
+    const width = Math.max((await at(end - 1)) - from, 0) / buckets || 1;
     let bucket = -1;
     for (let row = first; row < end; row += BATCH_ROWS) {
       signal.throwIfAborted();
