@@ -1,5 +1,5 @@
 /**
- * Identity-based encryption: Setup, KeyGen, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the
+ * Identity-based encryption: Setup, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the
  * fixes in docs/paper-scheme.md).
  * Invariant: a tampered header is refused instead of yielding a wrong key.
  * To detect tampering, decapsulation encapsulates its result again and compares the new header with the original.
@@ -15,7 +15,6 @@ import {
   type Header,
   type IdentityKey,
   identityKeyFits,
-  identityKeyOf,
   identityPoint,
   type MasterSecret,
   type PublicParameters,
@@ -28,14 +27,6 @@ import { identityScalar, keyOf, randomnessOf } from './scheme-hashes.ts';
 export function setUp(engine: PairingEngine, random: Random): { masterSecret: MasterSecret; publicParameters: PublicParameters } {
   const masterSecret = { a: randomScalar(random), b: randomScalar(random), c: randomScalar(random) };
   return { masterSecret, publicParameters: publicParametersOf(engine, masterSecret) };
-}
-
-/** KeyGen: generates a key for `identity`. Each call returns a different key, but all keys of one identity open the same headers. */
-export function generateIdentityKey(engine: PairingEngine, masterSecret: MasterSecret, identity: string, random: Random): IdentityKey {
-  for (;;) {
-    const key = identityKeyOf(engine, masterSecret, identityScalar(identity), randomScalar(random));
-    if (key !== null) return key;
-  }
 }
 
 /** Returns whether `key` belongs to `identity` under these parameters. Every received key must pass this check. */

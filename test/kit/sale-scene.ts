@@ -1,4 +1,5 @@
 /** Builds version 2 sales on an in-memory chain: a dataset with header and file, a request, and an offer's grant. */
+
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +8,7 @@ import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import { encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from '../../core/crypto/context.ts';
 import { ciphertextLength } from '../../core/crypto/file-stream.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
-import { encapsulateElement, generateIdentityKey, randomElement } from '../../core/crypto/identity-encryption.ts';
+import { encapsulateElement, randomElement } from '../../core/crypto/identity-encryption.ts';
 import type { PseudonymKeys } from '../../core/crypto/key-derivation.ts';
 import { sealBox } from '../../core/crypto/message-box.ts';
 import { generateReEncryptionKey, shareReEncryptionKey } from '../../core/crypto/re-encryption.ts';
@@ -20,6 +21,7 @@ import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { SaleState, TradeOffer, TradeRequest } from '../../core/sharing/trade/market.ts';
 import { acrossMarkets, type Markets } from '../../core/sharing/trade/markets.ts';
+import { generateIdentityKey } from './first-identity-key.ts';
 import { freshPseudonym, network, type World } from './services-scene.ts';
 
 export const DAY = 24n * 3600n;

@@ -14,7 +14,7 @@ import { assert } from '../../core/base/assert.ts';
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { encodeGrantContext, encodeSourceContext, type GrantContext, type SourceContext } from '../../core/crypto/context.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
-import { encapsulate, generateIdentityKey, setUp } from '../../core/crypto/identity-encryption.ts';
+import { encapsulate, setUp } from '../../core/crypto/identity-encryption.ts';
 import { addressOfPrivateKey, type PseudonymKeys } from '../../core/crypto/key-derivation.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { messageKeyFrom, sealBox } from '../../core/crypto/message-box.ts';
@@ -36,6 +36,7 @@ import {
 } from '../../core/sharing/chain-reader.ts';
 import type { Documents } from '../../core/sharing/documents.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
+import { generateIdentityKey } from './first-identity-key.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
 
 export const network = {

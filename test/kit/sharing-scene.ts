@@ -1,14 +1,16 @@
 /** Set-up for the re-encryption tests: a PKG, a dataset, an offer, and a grant for t of n proxies. */
+
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';
 import type { GrantContext, SourceContext } from '../../core/crypto/context.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
-import { encapsulate, generateIdentityKey, setUp } from '../../core/crypto/identity-encryption.ts';
+import { encapsulate, setUp } from '../../core/crypto/identity-encryption.ts';
 import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { createFragment, type Delivery, generateReEncryptionKey, shareReEncryptionKey } from '../../core/crypto/re-encryption.ts';
 import type { Fragment, Header } from '../../core/crypto/scheme-algebra.ts';
 import type { Grant, ProxyShare } from '../../core/crypto/scheme-encodings.ts';
 import { grantHash, headerHash } from '../../core/crypto/scheme-hashes.ts';
+import { generateIdentityKey } from './first-identity-key.ts';
 import { seededRandom } from './seeded-random.ts';
 
 const repeated = (byte: string, length: number) => `0x${byte.repeat(length)}` as Hex;

@@ -1,14 +1,16 @@
 /** Compares the fast pairing engine with the reference engine. Every operation must return the same bytes on random inputs. */
+
 import fc from 'fast-check';
 import curveOfProofs from 'mcl-wasm';
 import { describe, expect, test } from 'vitest';
 import { toBigEndian, toHex } from '../../core/base/bytes.ts';
-import { generateIdentityKey, setUp } from '../../core/crypto/identity-encryption.ts';
+import { setUp } from '../../core/crypto/identity-encryption.ts';
 import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { generateReEncryptionKey, shareReEncryptionKey } from '../../core/crypto/re-encryption.ts';
 import { groupOrder, type Scalar } from '../../core/crypto/scalar.ts';
 import { encodeFragment, encodeGrant, encodeHeader, encodeIdentityKey, encodeProxyShare } from '../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../core/crypto/scheme-hashes.ts';
+import { generateIdentityKey } from '../kit/first-identity-key.ts';
 import { engines } from '../kit/pairing-engines.ts';
 import { seededRandom } from '../kit/seeded-random.ts';
 import { fragmentsOf, grantContextOf, network, proxyKeys, receivingIdentityOf } from '../kit/sharing-scene.ts';

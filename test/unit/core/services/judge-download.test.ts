@@ -8,9 +8,9 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { pseudonymSigner } from '../../../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
 import { toHex } from '../../../../core/base/bytes.ts';
-import { generateIdentityKey } from '../../../../core/crypto/identity-encryption.ts';
 import { Judge, type JudgeOptions } from '../../../../core/services/judge.ts';
 import type { TradeMarket } from '../../../../core/sharing/network-file.ts';
+import { generateIdentityKey } from '../../../kit/first-identity-key.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, type RecordedDataset, recordDataset, setOffer } from '../../../kit/sale-scene.ts';
 import { createWorld, network, type World } from '../../../kit/services-scene.ts';
 

@@ -5,7 +5,7 @@ import { systemRandom } from '../../../../core/adapters/system/system-random.ts'
 import { AppError } from '../../../../core/base/app-error.ts';
 import { toHex } from '../../../../core/base/bytes.ts';
 import { encodeGrantContext, type GrantContext } from '../../../../core/crypto/context.ts';
-import { decapsulate, generateIdentityKey } from '../../../../core/crypto/identity-encryption.ts';
+import { decapsulate } from '../../../../core/crypto/identity-encryption.ts';
 import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '../../../../core/crypto/re-encryption.ts';
 import { encodeFragment, encodeGrant } from '../../../../core/crypto/scheme-encodings.ts';
 import { grantHash } from '../../../../core/crypto/scheme-hashes.ts';
@@ -14,6 +14,7 @@ import type { SaleProxy } from '../../../../core/sharing/trade/ports.ts';
 import { type BoughtPorts, type BoughtWork, boughtMachine } from '../../../../core/sharing/trade/purchase-workflow.ts';
 import { receiverOf, type TradeTools } from '../../../../core/sharing/trade/tools.ts';
 import { advance } from '../../../../core/sharing/workflow.ts';
+import { generateIdentityKey } from '../../../kit/first-identity-key.ts';
 import { askOnChain, DAY, MemoryTrade, marketOfOne, recordDataset, setOffer } from '../../../kit/sale-scene.ts';
 import { createWorld, freshPseudonym, MemoryDocuments, network, type World } from '../../../kit/services-scene.ts';
 

@@ -172,7 +172,7 @@ describe('phase 1', () => {
     await expect(check(await changed(source, 'ptau', overwriteEnd(id, timesGenerator(group, 2n))))).rejects.toThrow('do not match');
   });
 
-  it("refuses a file with valid points if its contributions were copied from another file", async () => {
+  it('refuses a file with valid points if its contributions were copied from another file', async () => {
     const honest = new Map(await readSections(open, 'ptau'));
     const forged = await changed(empty, 'ptau', (sections) =>
       Object.values(chainSection).map((id) => sections.set(id, sectionOf(honest, id))),
