@@ -1,6 +1,7 @@
 /** Assembles and runs the command line. */
 
 import { Command, CommanderError } from 'commander';
+import { keepMemoryOutOfCoreFiles } from '../adapters/system/core-files.ts';
 import { english } from '../base/sentence.ts';
 import { authoritiesCommand } from './authorities-commands.ts';
 import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
@@ -57,6 +58,7 @@ function addSharedRules(command: Command): void {
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */
 export async function runCommandLine(args: readonly string[]): Promise<void> {
+  keepMemoryOutOfCoreFiles();
   watchOutput();
   try {
     await commandLine().parseAsync(args, { from: 'user' });

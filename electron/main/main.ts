@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, dialog, session } from 'electron';
-import { keepMemoryOutOfCoreFiles } from '../core-files.ts';
+import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { isHeadless, runHeadless } from '../headless.ts';
 import type { RunningApp } from './app.ts';
 import { declareAppScheme, serveApp } from './app-protocol.ts';

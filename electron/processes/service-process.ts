@@ -3,9 +3,9 @@
  * includes the service's keys, only once.
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
+import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import { keepMemoryOutOfCoreFiles } from '../core-files.ts';
 import { type Handlers, Link, type Port } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 

@@ -8,6 +8,6 @@ export function keepMemoryOutOfCoreFiles(): void {
     // The value is a bit mask of the memory types to dump.
     writeFileSync('/proc/self/coredump_filter', '0');
   } catch {
-    // If the system forbids this write, its own core dump settings apply. That is no reason to stop the app.
+    // If the system forbids this write, its own core dump settings apply. That is no reason to stop the program.
   }
 }
