@@ -1,20 +1,30 @@
 /**
- * `npm run check:secrets` searches files, traffic and memory for planted secrets. It checks the command line first, then the app on a
- * virtual desktop. Pass `headless` to check only the command line, or `app` to check only the app.
+ * `npm run check:secrets -- [PART...] [--rows NUMBER]` searches files, traffic and memory for known secrets.
+ * All parts run by default. `--rows` applies to the part `headless`.
  */
 import { inSession } from './e2e.mjs';
 import { runElectronNode } from './setup/processes.mjs';
 
-export async function checkSecrets([half, ...options]) {
-  const only = ['headless', 'app'].includes(half) ? half : undefined;
-  const args = only === undefined && half !== undefined ? [half, ...options] : options;
-  let code = 0;
-  if (only !== 'app') code = await runElectronNode(['test/secrets/main.ts', ...args]);
-  if (only === 'headless') return code;
-  if (process.platform !== 'linux') {
-    console.log('\nThe app was NOT searched: that needs Linux, where the memory of other processes can be read.');
-    return code;
+const parts = {
+  headless: (options) => runElectronNode(['test/secrets/main.ts', ...options]),
+  app: () => inSession((_, runNode) => runNode(['test/secrets/app-main.ts'])),
+  authorities: () => runElectronNode(['test/secrets/authorities-main.ts']),
+};
+
+export async function checkSecrets(args) {
+  const all = Object.keys(parts);
+  const named = all.filter((name) => args.includes(name));
+  const chosen = named.length === 0 ? all : named;
+  const options = args.filter((arg) => !all.includes(arg));
+  if (options.length > 0 && !(chosen.includes('headless') && /^--rows[ =]\d+$/.test(options.join(' ')))) {
+    console.error('usage: npm run check:secrets -- [headless [--rows NUMBER]] [app] [authorities]');
+    return 2;
   }
-  console.log('\nThe app, used with planted secrets:');
-  return (await inSession((_, runNode) => runNode(['test/secrets/app-main.ts']))) || code;
+  let code = 0;
+  for (const name of chosen) {
+    console.log(`\nPart "${name}":`);
+    if (name === 'headless' || process.platform === 'linux') code = (await parts[name](options)) || code;
+    else console.log('NOT searched: this part needs Linux, where the memory of other processes can be read.');
+  }
+  return code;
 }

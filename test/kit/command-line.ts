@@ -77,6 +77,7 @@ export function begin(args: readonly string[], run: Run = {}) {
       text += chunk.toString();
     });
   return {
+    pid: child.pid as number,
     /** Returns the output so far. */
     said: () => text,
     /** Waits until the output contains `what` at least `times` times. */

@@ -64,8 +64,9 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   },
   {
     file: /^memory\/PKG$/,
-    secret: /^(the (real name|contact|home key of the PKG|enrolment key)|[abc] of the master secret|A[12] of the )/,
-    reason: 'the PKG holds its master secret, the applications and the keys that it issued',
+    secret: /^(the (real name|contact|(home|request|message) key of the PKG|enrolment key|share of the PKG)|A[12] of the )/,
+    reason: 'the PKG holds its keys, its share, the applications and the keys that it issued',
+    mustHold: true,
   },
   ...proxies,
   ...groups,

@@ -1,5 +1,5 @@
 /**
- * The second half of `npm run check:secrets`. Runs the app with planted secrets and searches for them. Needs a desktop
+ * The part `app` of `npm run check:secrets`. Runs the app with planted secrets and searches for them. Needs a desktop
  * (scripts/secrets.mjs).
  */
 import { checkAppSecrets } from './app-run.ts';

@@ -145,8 +145,8 @@ export const appPlaces: readonly AllowedPlace[] = [
   },
   {
     file: /^memory\/[^/]+\/pkg-network$/,
-    secret: /^(the (home key of the PKG|enrolment key)|[abc] of the master secret|A[12] of the (dataset|receiver))$/,
-    reason: 'the PKG holds its master secret and the keys that it issued',
+    secret: /^(the ((home|request|message) key of the PKG|enrolment key|share of the PKG)|A[12] of the (dataset|receiver))$/,
+    reason: 'the PKG holds its keys, its share and the keys that it issued',
     mustHold: true,
   },
   ...groups,

@@ -18,17 +18,17 @@ import { applicantKey, pseudonymKeys, seedOfPhrase } from '../../core/crypto/key
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { messageKeyFrom, openBox } from '../../core/crypto/message-box.ts';
 import { type G2Element, g2Bytes, type PairingEngine } from '../../core/crypto/pairing-engine.ts';
-import { encodeScalar, lagrangeCoefficient } from '../../core/crypto/scalar.ts';
-import { publicParametersOf } from '../../core/crypto/scheme-algebra.ts';
+import { lagrangeCoefficient } from '../../core/crypto/scalar.ts';
 import {
   decodeHeader,
   decodeIdentityKey,
-  decodeMasterSecret,
   decodeProxyShare,
+  decodePublicParameters,
   type ProxyShare,
 } from '../../core/crypto/scheme-encodings.ts';
 import { type DocumentLock, openDocument } from '../../core/crypto/sealed-document.ts';
 import type { networkFolders } from '../../core/services/network-folders.ts';
+import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { Secret } from './encodings.ts';
 
@@ -68,6 +68,13 @@ function point(engine: PairingEngine, name: string, element: G2Element): Secret 
   return key(name, engine.encodeG2(element).subarray(g2Bytes / 2));
 }
 
+/** Returns a share as it is stored, and its first coordinate as mcl holds it after decoding. */
+export function shareForms(engine: PairingEngine, name: string, share: G2Element): Secret[] {
+  const decoded = engine.decodeG2(engine.encodeG2(share));
+  assert(decoded instanceof Uint32Array, 'the share must come from the mcl engine');
+  return [point(engine, name, share), { name, bytes: new Uint8Array(decoded.buffer, 0, g2Bytes / 2), form: 'bytes' }];
+}
+
 /** Reads the secrets from the homes, which must be closed. */
 export async function knownSecrets({ passphrase, lock, owner, consumer, network, data }: KnownPlaces): Promise<Secret[]> {
   const engine = await createMclEngine();
@@ -86,10 +93,7 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
   secrets.push(key('the network key', operator.networkKey), key('the decision key', operator.decisionKey));
   secrets.push(key('the treasury key', operator.treasuryKey));
 
-  const authority = await documentOf(network.pkg, lock, 'pkg-authority', z.object({ masterSecret: hex, enrolmentKey: hex }));
-  const master = decodeMasterSecret(fromHex(authority.masterSecret));
-  for (const part of ['a', 'b', 'c'] as const) secrets.push(key(`${part} of the master secret`, encodeScalar(master[part])));
-  secrets.push(key('the enrolment key', authority.enrolmentKey), await homeKey('the PKG', network.pkg, lock));
+  secrets.push(...(await pkgSecrets(engine, network.pkg, lock)));
 
   for (const [position, home] of network.proxies.entries()) {
     const own = await documentOf(home, lock, 'proxy-keys', z.object({ signingKey: hex, messageKey: hex }));
@@ -113,13 +117,28 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
     z.object({ datasetId: hex, seed: hex, identityKey: hex, header: hex, context: hex }),
   );
   const identityKey = decodeIdentityKey(engine, fromHex(dataset.identityKey));
-  const parameters = publicParametersOf(engine, master);
+  const { pkg } = readNetworkFile(await readFile(network.networkFile, 'utf8')).network;
+  const parameters = decodePublicParameters(engine, fromHex(pkg.parameters));
   const encapsulated = decodeHeader(engine, fromHex(dataset.header));
   const dataKey = decapsulate(engine, parameters, identityKey, encapsulated, decodeSourceContext(fromHex(dataset.context)));
   assert(dataKey !== null, 'the header must open with the key of its identity');
   secrets.push(key('the seed of the dataset', dataset.seed), key('the data-encryption key', dataKey));
   secrets.push(point(engine, 'A1 of the dataset', identityKey.a1), point(engine, 'A2 of the dataset', identityKey.a2));
   return [...secrets, ...(await grantSecrets(engine, network.proxies, lock)), ...(await readings(owner.home, dataset.datasetId, data))];
+}
+
+async function pkgSecrets(engine: PairingEngine, home: string, lock: DocumentLock): Promise<Secret[]> {
+  // The strict schema refuses a stored master secret.
+  const { enrolmentKey } = await documentOf(home, lock, 'pkg-authority', z.strictObject({ version: z.literal(1), enrolmentKey: hex }));
+  const { requestKey, messageKey } = await documentOf(home, lock, 'judge-keys', z.object({ requestKey: hex, messageKey: hex }));
+  const { shares } = await documentOf(home, lock, 'authority-shares', z.object({ shares: z.tuple([z.object({ share: hex })]) }));
+  return [
+    ...shareForms(engine, 'the share of the PKG', engine.decodeG2(fromHex(shares[0].share))),
+    key('the enrolment key', enrolmentKey),
+    key('the request key of the PKG', requestKey),
+    key('the message key of the PKG', messageKey),
+    await homeKey('the PKG', home, lock),
+  ];
 }
 
 /** Returns the proxies' sealed shares of the re-encryption keys, and the secret that the shares combine to. */

@@ -1,5 +1,5 @@
 /**
- * The first half of `npm run check:secrets`. Runs the demo trade with planted secrets and searches everything that a process writes or
+ * The part `headless` of `npm run check:secrets`. Runs the demo trade with planted secrets and searches everything that a process writes or
  * sends.
  */
 import { parseArgs } from 'node:util';

@@ -12,14 +12,14 @@ import { ready, spawnService } from '../../core/cli/service-processes.ts';
 import { createPhrase } from '../../core/crypto/key-derivation.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
 import { createParticipant } from '../../core/services/participant-home.ts';
-import { readServiceDescription, writeServiceDescription } from '../../core/services/service-home.ts';
+import { readServiceDescription } from '../../core/services/service-home.ts';
 import { createStoryNetwork, freePortsInARow, type ServiceHomes, storyShape, writeSampleRows } from '../kit/story-network.ts';
 import type { StoryLine } from '../kit/story-process.ts';
 import { allowedPlaces } from './allowed-places.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets, type Person } from './known-secrets.ts';
 import { copyMemory } from './process-memory.ts';
-import { TrafficRecorder } from './traffic-recorder.ts';
+import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
@@ -119,7 +119,6 @@ class SecretsRun {
     return { name, contact: `${home}@example.org`, home: this.#path(home), phrase };
   }
 
-  /** Moves every service to a new port. A recorder takes over the original port, which clients read from the network file. */
   async #startRecorded(services: readonly ServiceHomes[]): Promise<void> {
     const listening = await Promise.all(
       services.flatMap(({ homes }) => homes.map(async (home) => (await readServiceDescription(home)).listen.port)),
@@ -128,12 +127,8 @@ class SecretsRun {
     for (const { name, kind, homes } of services) {
       const label = fileName(name);
       for (const [position, home] of homes.entries()) {
-        const description = await readServiceDescription(home);
-        const { port } = description.listen;
-        const listen = { ...description.listen, port: target, publicHosts: [`127.0.0.1:${port}`] };
-        await writeServiceDescription(home, { ...description, listen });
         const recorded = homes.length === 1 ? label : `${label}-${position + 1}`;
-        const recorder = await TrafficRecorder.start({ name: recorded, folder: this.#path('traffic'), port, target });
+        const recorder = await recordService(home, { name: recorded, folder: this.#path('traffic'), target });
         this.#recorders.push({ service: kind === 'validator' ? 'the validators' : name, recorder });
         target++;
       }

@@ -1,8 +1,10 @@
 /** A TCP relay in front of a service. It records all traffic, in one file per connection and direction. */
+
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { finished } from 'node:stream/promises';
+import { readServiceDescription, writeServiceDescription } from '../../core/services/service-home.ts';
 
 export class TrafficRecorder {
   readonly #server: Server;
@@ -68,4 +70,13 @@ export class TrafficRecorder {
       to.destroySoon();
     });
   }
+}
+
+/** Moves a stopped service to the port `target`. A recorder takes over the original port, which clients read from the network file. */
+export async function recordService(home: string, options: { name: string; folder: string; target: number }): Promise<TrafficRecorder> {
+  const description = await readServiceDescription(home);
+  const { port } = description.listen;
+  const listen = { ...description.listen, port: options.target, publicHosts: [`127.0.0.1:${port}`] };
+  await writeServiceDescription(home, { ...description, listen });
+  return TrafficRecorder.start({ ...options, port });
 }

@@ -1,0 +1,55 @@
+/**
+ * Lists where and when the secrets of authorities-run.ts are allowed. The first matching entry counts.
+ * A, B and C found the network, and then D replaces C. During the founding, A's authority runs in the process `A-create`.
+ * No entry may allow the network's secret, or any secret in traffic, a log or an unencrypted file.
+ */
+import type { AllowedPlace } from './allowed-places.ts';
+
+/** `file` and `secret` are regular expressions. */
+function may(file: string, secret: string, reason: string): AllowedPlace {
+  return { file: new RegExp(`^${file}\\.\\d+$`), secret: new RegExp(`^${secret}$`), reason };
+}
+
+function must(...place: Parameters<typeof may>): AllowedPlace {
+  return { ...may(...place), mustHold: true };
+}
+
+const orItsBytes = '( \\(random bytes\\))?';
+
+/** `lifetime` matches the moments in which the share is pending or current. */
+function placesOf(change: 'founding' | 'change', lifetime: string, company: string, process = company): AllowedPlace[] {
+  const share = `${change}: share of ${company}`;
+  const scalars = `${change}: (sealing key|founding secret|blinding) of ${process}${orItsBytes}`;
+  return [
+    must(`unsealed/(${lifetime})/${company}/pkg/authority-shares`, share, 'an authority stores its share in one sealed document'),
+    must(`memory/(${lifetime})/(${company}|${process})`, share, 'an authority holds its pending or current share'),
+    must(`memory/${change}/${process}`, `${change}: sealing key of ${process}`, 'an authority holds its sealing key during the change'),
+    may(`memory/${change}/${process}`, scalars, 'an authority draws random values for its pieces'),
+    may(
+      `memory/(?!restarted/)[^/]+/${company}`,
+      process === company ? `(${share}|${scalars})` : share,
+      'NOT ERASED after use: JavaScript cannot wipe strings and big integers, so copies can stay in their own process until it restarts',
+    ),
+  ];
+}
+
+export const authoritiesPlaces: readonly AllowedPlace[] = [
+  ...placesOf('founding', 'founding|founded|change', 'A', 'A-create'),
+  ...['B', 'C'].flatMap((company) => placesOf('founding', 'founding|founded|change', company)),
+  ...['A', 'B', 'D'].flatMap((company) => placesOf('change', 'change|changed|phase \\d|end|restarted', company)),
+  ...['phase 1', 'phase 2'].flatMap((phase) => {
+    const [file, secret] = [`memory/${phase}/member-job`, `${phase}: contribution of member-job`];
+    const reason = "a contribution's own process, which exits before the command does";
+    return [must(file, secret, reason), may(file, secret + orItsBytes, reason)];
+  }),
+  // Public values prove that the recordings work.
+  ...['chain', 'B', 'C', 'D'].map(
+    (service): AllowedPlace => ({
+      file: new RegExp(`^traffic/${service}-\\d+-request$`),
+      secret: /^a public sealing key$/,
+      reason: 'the control value proves that the traffic of the changes was recorded',
+      mustHold: true,
+    }),
+  ),
+  { file: /./, secret: /^a public sealing key$/, reason: 'the control value is public' },
+];

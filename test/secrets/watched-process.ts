@@ -1,0 +1,48 @@
+/**
+ * Preloaded into the processes of authorities-run.ts. Records the random bytes of each secret scalar, because the product stores none.
+ * The process pauses for a memory dump after it has drawn such bytes, and before it exits.
+ * Invariant: this module makes no copy of a secret in memory, and changes no random value.
+ */
+import crypto from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { join } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
+
+const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' } = process.env;
+const name = process.argv[1]?.endsWith('ceremony-process.ts') ? `${parent}-job` : parent;
+
+/** The first pattern that matches the call stack names the secret. */
+const kinds = [
+  [/randomSecret/, 'contribution'],
+  [/randomScalar.*setUp/s, 'founding secret'],
+  [/randomScalar.*(makeDeal|makeKeyPart)/s, 'blinding'],
+  [/randomScalar/, 'sealing key'],
+] as const;
+export type DrawKind = (typeof kinds)[number][1];
+
+const parentPid = process.ppid;
+let draws = 0;
+let isPauseDue = false;
+
+/** Blocks until the watcher deletes the marker or the parent exits. */
+function pause(): void {
+  isPauseDue = false;
+  const marker = join(folder, 'paused', `${name}.${process.pid}`);
+  writeFileSync(marker, '');
+  while (existsSync(marker) && existsSync(`/proc/${parentPid}`)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+}
+
+function record(bytes: Buffer): Buffer {
+  const { stack = '' } = new Error();
+  const kind = kinds.find(([caller]) => caller.test(stack))?.[1];
+  if (kind === undefined) return bytes;
+  writeFileSync(join(folder, 'drawn', `${name}.${process.pid}.${kind}.${draws++}`), bytes);
+  if (!isPauseDue) queueMicrotask(pause);
+  isPauseDue = true;
+  return bytes;
+}
+
+crypto.randomBytes = new Proxy(crypto.randomBytes, { apply: (draw, self, args) => record(Reflect.apply(draw, self, args)) });
+syncBuiltinESMExports();
+if (isMainThread) process.once('exit', pause);
