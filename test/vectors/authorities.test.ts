@@ -1,4 +1,4 @@
-/** Known answers for key parts, deals and founding. Both engines must reproduce them, and plain exponent arithmetic confirms them. */
+/** Known answers for key parts, deals and founding. Both pairing engines must reproduce them. Arithmetic on exponents confirms them. */
 import { describe, expect, test } from 'vitest';
 import { toBigEndian, toHex, utf8 } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';

@@ -1,4 +1,4 @@
-/** Checks both engines against the known answers for the cryptography in docs/formats.md. */
+/** Checks both pairing engines against the known answers for the cryptography in docs/formats.md. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';

@@ -1,4 +1,4 @@
-/** Checks every equation of the scheme on both engines, against known answers from an independent program. */
+/** Checks every equation of the re-encryption scheme on both pairing engines, against known answers from an independent program. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';

@@ -47,7 +47,7 @@ test('imports a file as a dataset, computes its commitment, and removes the data
   await tables.finishImport(datasetId);
   expect(await tables.document(datasetId)).toMatchObject({ rows: 3 });
 
-  // The workflow passes the whole record, including the dataset's identity key.
+  // The workflow passes the whole record, including the dataset's identity key. That key must not reach the data process.
   const record = { datasetId, seed: `0x${'3'.repeat(64)}`, identityKey: '0xfeed' } as unknown as ReadyDataset;
   const progress: number[] = [];
   const { datasetRoot } = await tables.commit(record, { onProgress: (done, total) => void progress.push(done / total) });

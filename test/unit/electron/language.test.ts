@@ -7,6 +7,6 @@ test.each([
   ['system', ['fr-CH', 'de-CH', 'en'], 'de'],
   ['system', [], 'en'],
   ['de', ['en-US'], 'de'],
-] as const)('the setting %s and the languages %j give %s', (wish, preferred, language) => {
+] as const)('the setting %s and the system languages %j give %s', (wish, preferred, language) => {
   expect(chosenLanguage(wish, preferred)).toBe(language);
 });

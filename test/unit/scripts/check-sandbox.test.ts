@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { withFolder } from '../../kit/ledger-network.ts';
 
-test('suggests a working fix only if user namespaces are forbidden', () =>
+test('fails only if user namespaces are forbidden, and then suggests a fix that works', () =>
   withFolder(async (tools) => {
     const folder = join(tools, "Ada's app");
     mkdirSync(folder);

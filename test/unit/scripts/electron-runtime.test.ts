@@ -1,4 +1,7 @@
-/** Tests the choice between the official Electron build and the pinned copy. Electron's real installer runs against a local server. */
+/**
+ * Tests the choice between the official Electron build and the pinned copy, an unofficial fallback build with a fixed version.
+ * Electron's real installer runs against a local server.
+ */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * Tests that the set-up lock has one owner at a time, also after a kill. The processes run in a copy of scripts/, because each checkout
- * has its own lock.
+ * Tests that the set-up lock has one owner at a time, also after a kill. The processes run in a copy of scripts/. The copy has its
+ * own lock, so the tests never take the lock of the real checkout.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';

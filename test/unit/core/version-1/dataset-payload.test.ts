@@ -115,7 +115,7 @@ describe('a payload', () => {
     await sent.close();
   });
 
-  test('is not written if a file in the folder has changed its length', async () => {
+  test('is not written if the length of a dataset file differs from the manifest', async () => {
     const folder = await DatasetFolder.open(join(built, 'sent'));
     const manifest = payloadManifest({ ...folder.document, rows: 1499 }, seed, []);
     const writing = async () => {
@@ -155,7 +155,7 @@ describe('an original file that does not match the cells', () => {
 
   test.each<[string, string | Uint8Array, string]>([
     ['random bytes', Buffer.alloc(5000, 0xfb), 'not UTF-8'],
-    ['zero bytes', new Uint8Array(5000), 'binary file'],
+    ['NUL bytes', new Uint8Array(5000), 'binary file'],
     ['an empty file', '', 'no rows'],
     ['only a header', `${header}\n`, 'no rows'],
     ['other text', 'You have been had.\n'.repeat(1501), 'the file has 1'],
@@ -192,7 +192,7 @@ describe('an original file that does not match the cells', () => {
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
   });
 
-  test('is compared again after an interrupted attempt', async () => {
+  test('leftovers of an interrupted comparison do not block a matching file', async () => {
     await mkdir(join(home, 'received.imported'));
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
     expect(await readdir(home)).toEqual(['received']);

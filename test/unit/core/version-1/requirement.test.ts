@@ -32,7 +32,7 @@ function refusesDocument(change: Record<string, unknown>): void {
 }
 
 describe('the JSON description of a requirement', () => {
-  it('writes numbers in one canonical form that the window accepts', () => {
+  it('accepts numbers only in plain decimal notation', () => {
     const between = (low: string, high: string) => ({ columns: [{ ...document.columns[0], between: [low, high] }] });
     for (const text of ['+1', '.5', '5.', '1e1', '1E+1', ' 1', '', '-']) {
       refusesDocument(between(text, '9999'));
@@ -61,7 +61,7 @@ describe('the JSON description of a requirement', () => {
     expect(requirementProblems(fields)).toEqual([]);
   });
 
-  it('rounds a bound in the strict direction, so every accepted cell meets the original bound', () => {
+  it('rounds lower bounds up and upper bounds down, so every accepted cell meets the original bound', () => {
     fc.assert(
       fc.property(fc.integer({ min: -1e7, max: 1e7 }), fc.integer({ min: 0, max: 1e7 }), (from, length) => {
         const decimal = (thousandths: number): string =>
@@ -100,7 +100,7 @@ describe('the JSON description of a requirement', () => {
     ['a non-numeric bound', { columns: [{ ...document.columns[0], between: ['low', '3'] }] }],
     ['reversed bounds', { columns: [{ ...document.columns[0], between: ['3', '2'] }] }],
     ['no storable value between the bounds', { columns: [{ ...document.columns[0], between: ['1.001', '1.009'] }] }],
-    ['a mean finer than the scale', { columns: [{ ...document.columns[0], mean: ['0', '1.005'] }] }],
+    ['a mean with more decimals than the column', { columns: [{ ...document.columns[0], mean: ['0', '1.005'] }] }],
     ['a mean outside the range', { columns: [{ ...document.columns[0], mean: ['5', '6'] }] }],
     ['one column twice', { columns: [document.columns[0], document.columns[0]] }],
     ['a category of 32 bits', { columns: [{ type: 'category', name: 'kind', equals: 'a' }] }],

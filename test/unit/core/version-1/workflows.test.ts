@@ -77,7 +77,7 @@ interface Chain {
   now: bigint;
   readonly terms: { grantWindow: bigint; deliverWindow: bigint };
   readonly sent: ContractCall[];
-  /** Called when a transaction is simulated. */
+  /** Called before a transaction is sent. It can throw to simulate a refusal by the contract. */
   onSend: (call: ContractCall) => void;
 }
 let chain: Chain;
@@ -199,7 +199,7 @@ describe('the owner', () => {
     expect(await run({ ...granted, state: 'grant-made' })).toMatchObject({ state: 'ended', outcome: 'revoked' });
   });
 
-  test('makes a grant that lasts long enough for the contract, even with a long delivery window', async () => {
+  test('makes a grant that stays valid as long as the contract requires, even with a long delivery window', async () => {
     chain.terms.deliverWindow = 30n * 24n * HOUR;
     const limits: bigint[] = [];
     chain.onSend = ({ method, arguments: values }) => {
@@ -491,7 +491,7 @@ describe('the buyer', () => {
     expect(unpacked).toEqual([toHex(dataset.key)]);
   });
 
-  test('reports that the funds are used up if the contract cannot lock another price', async () => {
+  test('reports that the funds are used up if the contract cannot lock the price for another offer', async () => {
     chain.state = 'verified';
     chain.onSend = () => {
       const text = { what: 'refused', consequence: '', remedy: '' };
@@ -510,7 +510,7 @@ describe('the buyer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test('refuses a context that does not match the recorded file, before the price is locked', async () => {
+  test('refuses an encryption context that does not match the recorded file, before the price is locked', async () => {
     const downloads: string[] = [];
     const leaving = (context: SourceContext) => {
       const header = net.dataset(1).header;
@@ -526,7 +526,7 @@ describe('the buyer', () => {
     expect(downloads).toEqual([]);
   });
 
-  test('blames a proxy that changed a fragment, and pays nothing if the other fragments are too few', async () => {
+  test('blames a proxy that changed a fragment, and pays nothing if too few valid fragments remain', async () => {
     const [first, second] = fragments as [(typeof fragments)[number], (typeof fragments)[number]];
     const changed = { ...first, f: second.f };
     opens(await run(accepted, [served(0, { fragment: changed }), served(1), served(2)]), [1]);

@@ -40,7 +40,7 @@ test('the main process answers its own channels', async () => {
   expect(await perform('app.copy', { text: 'hello' })).toEqual({ ok: true, value: {} });
 });
 
-test('only the installation and lock channels answer while the app is locked', async () => {
+test('only the app.* and lock.* channels answer while the app is locked', async () => {
   const locked = () => {
     throw new AppError('LOCKED', { what: 'Vouchsafe is locked.', consequence: 'Nothing was done.', remedy: 'Unlock it.' });
   };

@@ -1,4 +1,4 @@
-/** Tests the main process's settings files. They are private and written atomically, and a lost window position is harmless. */
+/** Tests the main process's settings files. Only their owner can read them, and writes are atomic. A lost window position is harmless. */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const place = { x: 1, y: 2, width: 1280, height: 820, maximized: false };
 
-test('the installation survives a round trip, and a disk error is reported', () => {
+test('the installation state can be saved and read back, and a disk error is reported', () => {
   const { store, unreadable } = openInstallationFile(folder);
   expect(unreadable).toBeNull();
   expect(store.read()).toBeUndefined();
@@ -28,7 +28,7 @@ test('the installation survives a round trip, and a disk error is reported', () 
   expect(() => openInstallationFile(occupied)).toThrow(expect.objectContaining({ code: 'DISK_NOT_WRITABLE' }));
 });
 
-test('the window position is saved, and a broken, foreign or unwritable file is ignored', () => {
+test('the window position is saved, and a malformed or unwritable file is ignored', () => {
   keepPlace(folder, place);
   expect(keptPlace(folder)).toEqual(place);
   for (const text of ['{"main": ', 'null', '{"main": null}', '{"main": {"x": "1"}}', JSON.stringify({ main: { ...place, width: 1 } })]) {

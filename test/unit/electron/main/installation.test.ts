@@ -25,7 +25,7 @@ const profile = {
   lastBackupAtMs: null,
 };
 
-test('a change is saved and announced', () => {
+test('a change is saved and reported to the listener', () => {
   let kept: InstallationState | undefined;
   let changes = 0;
   const store = {

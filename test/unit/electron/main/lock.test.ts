@@ -100,7 +100,7 @@ test('with a keychain the key needs no passphrase', async () => {
   expect(events).toEqual(['unlocked', 'locking', 'unlocked']);
 });
 
-test('without a keychain, the prompt explains the passphrase and allows a retry', async () => {
+test('without a keychain, the prompt explains why a passphrase is needed and allows a retry', async () => {
   const { lock, asked, texts, problems, state } = installation(keychain('none', false));
   texts.push('short', 'correct horse');
   await lock.begin(false);
@@ -207,7 +207,7 @@ test('the app locks after the idle time, on sleep, and when the screen locks', (
   expect(locked).toBe(3);
 });
 
-test('the app detects each screen lock, even without an event', async () => {
+test('the app detects each screen lock, even if the system sends no event', async () => {
   const screen = [false, true, true, false, true];
   const lockedAt: number[] = [];
   let look = 0;

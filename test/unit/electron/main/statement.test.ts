@@ -12,7 +12,7 @@ const statement: StatementView = {
   total: ['Total', '', { wei: '0' }],
 };
 
-test('the CSV has exact amounts, local days and no formulas', () => {
+test('the CSV has exact amounts, dates in local time and no formulas', () => {
   expect(statementCsv(statement)).toBe('\uFEFFDay,Name,Coins\r\n2026-03-05," =A1,""<img>""",-1.500000000000000001\r\n');
 });
 
@@ -20,7 +20,7 @@ test('the German CSV has semicolons and a decimal comma', () => {
   expect(statementCsv({ ...statement, language: 'de' })).toContain('";-1,500000000000000001\r\n');
 });
 
-test('the page shows markup as text, and has the total', () => {
+test('the HTML page shows markup as text, and has the total', () => {
   const page = statementPage(statement);
   expect(page).not.toMatch(/<(b|script|img)>/);
   expect(page).toContain('&#60;img&#62;');

@@ -241,7 +241,7 @@ test('a stopped service exits, is removed and takes no calls', async () => {
   await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
 });
 
-test('a service requested while it is stopping starts after it has exited', async () => {
+test('starting a service that is still stopping waits until its old process has exited', async () => {
   const slow: Behaviour = (process, message) => void setTimeout(() => obedient(process, message), message.name === 'stop' ? 5000 : 0);
   const { services, forked } = supervisor(() => slow);
   const starting = services.start(plan());

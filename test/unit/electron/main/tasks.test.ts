@@ -122,7 +122,7 @@ test('a vault cannot report a task on behalf of the main process or another vaul
   expect(cancelled).toEqual(['ada']);
 });
 
-test("only a vault's own tasks are removed when its process exits", async () => {
+test("when a vault exits, only the unfinished tasks of that vault are removed", async () => {
   const { tasks } = registry();
   const work = { kind: 'dataset.publish', subject: 'pump', about: null, progress: null, error: null, cancellable: true };
   const note = (service: string, id: string, state: string) => tasks.noteWork(service, { ...work, id, state }, () => undefined);
@@ -136,7 +136,7 @@ test("only a vault's own tasks are removed when its process exits", async () => 
   expect(tasks.views()).toHaveLength(3);
 });
 
-test('the list limits finished tasks and keeps all running ones', async () => {
+test('the list limits the number of finished tasks and keeps all running ones', async () => {
   const { tasks } = registry();
   const endless = Promise.withResolvers<void>();
   const running = tasks.run({ ...about, subject: 'runs' }, () => endless.promise);

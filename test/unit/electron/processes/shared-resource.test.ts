@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { SharedResource } from '../../../../electron/processes/shared-resource.ts';
 
-test('exclusive work waits for a long use without blocking other uses, and the next use reopens the resource', async () => {
+test('exclusive work waits for a slow call but lets other calls run meanwhile, and the next call reopens the resource', async () => {
   const events: string[] = [];
   const note = (event: string) => async () => void events.push(event);
   const shared = new SharedResource(() => note('open')().then(() => ({ close: note('close') })));

@@ -50,7 +50,7 @@ describe('a draft', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
   });
 
-  test('made from a file has bounds that the file meets', () => {
+  test('has bounds that the example file meets, if it is made from that file', () => {
     const column = {
       name: 'Flow',
       unit: 'm3/h',
@@ -68,7 +68,7 @@ describe('a draft', () => {
     });
   });
 
-  test('made from a catalogue entry lacks only a price, and reserves one of the eight columns for the time', () => {
+  test('lacks only a price if it is made from a catalogue entry, and reserves one of the eight columns for the time', () => {
     const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
     const { draft, isWhole } = startFromListing({
       title: 'Oven',

@@ -232,7 +232,7 @@ describe('money', () => {
   });
 });
 
-describe('the guide to the first trade outside the sample network', () => {
+describe('the first-trade guide in a network other than the sample', () => {
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;

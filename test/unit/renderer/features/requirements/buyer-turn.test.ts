@@ -94,7 +94,7 @@ test.each<[string, Partial<OfferView>, string | null, string]>([
   ['the offer that a link points to', { chainState: 'open' }, '7', '7'],
   ['a sale that has begun', { chainState: 'sold', workState: 'bought' }, null, '7'],
   ['data that has arrived', { chainState: 'paid', received: true }, null, '7'],
-])('the primary button goes to %s', (_, last, sought, offerId) => {
+])('the primary button is shown for %s', (_, last, sought, offerId) => {
   const offers = [offer({ offerId: '0', chainState: 'unsold' }), offer({ offerId: '1', chainState: 'open' }), offer(last)];
   expect(leadingOffer(offers, sought, NOW)?.offerId).toBe(offerId);
 });

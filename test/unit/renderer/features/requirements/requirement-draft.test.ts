@@ -42,7 +42,7 @@ describe('numbers', () => {
     expect(readNumber(typed, mark)).toEqual({ ok: false, problem });
   });
 
-  test('coins are exact to one wei, and finer or negative amounts are refused', () => {
+  test('coins are exact to one wei, and negative amounts or fractions of a wei are refused', () => {
     expect(readCoins('0.000000000000000001', '.')).toBe(1n);
     expect(readCoins('12345678901234567890', '.')).toBe(12345678901234567890n * 10n ** 18n);
     expect(readCoins('0.0000000000000000001', '.')).toBeNull();
