@@ -220,7 +220,7 @@ describe('a transaction that changes the validators', () => {
     );
   });
 
-  test('can change the connection details of a member, add a member and remove it', async () => {
+  test('can change the connection details of a member, add a member, and remove a member', async () => {
     const ledger = await openLedger();
     const steps: ValidatorList[] = [
       replaced(2, { ...listed(2), host: '::1', transportKey: listed(30).transportKey }),
@@ -271,7 +271,7 @@ describe('a transaction that changes the validators', () => {
   });
 });
 
-describe('validators under the authorities', () => {
+describe('the validator list under the control of the authorities', () => {
   const authorities = getCreateAddress({ from: testWallet(1).address, nonce: 0 }).toLowerCase() as Hex;
   const account = { address: testWallet(1).address.toLowerCase() as Hex, privateKey: fromHex(testWallet(1).privateKey) };
   const { abi, bytecode } = loadContractArtifact('authorities');
@@ -305,7 +305,7 @@ describe('validators under the authorities', () => {
     return signed(1, { to: authorities, data: fromHex(abi.encodeFunctionData('make', [call, [signature]])), nonce: 1 });
   }
 
-  test('are handed over only by the operator, unchanged, and to a contract', async () => {
+  test('is handed over only if the operator sends the unchanged list and names a contract', async () => {
     const ledger = await deployed();
     const refused = async (wallet: number, fields: Partial<MembershipOrder>) =>
       refusal(ledger, await signed(wallet, order(ledger, { epoch: 0, validators, authorities, ...fields })));
@@ -314,7 +314,7 @@ describe('validators under the authorities', () => {
     expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
   });
 
-  test('change once after an approval in an earlier block, with any sender, also after a restart', async () => {
+  test('changes once for each approval in an earlier block, and any account may send the change, also after a restart', async () => {
     const store = memoryStore();
     await handedOver(store);
     const ledger = await openLedger({ store });
@@ -330,7 +330,7 @@ describe('validators under the authorities', () => {
     expect(await refusal(ledger, await signed(8, approved))).toContain('it is for epoch 1');
   });
 
-  test('never return to the operator', async () => {
+  test('never returns to the control of the operator', async () => {
     const ledger = await handedOver();
     await include(ledger, await approval(order(ledger, change)));
     expect(await refusal(ledger, await signed(0, { ...order(ledger, change), nonce: 1 }))).toContain('does not name the contract');

@@ -43,7 +43,7 @@ describe('after a run, the agenda', () => {
 
 describe('an entry is due', () => {
   const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('after a new block or a possible deadline, if it is waiting for another party', () => {
+  it('after a new block or when a deadline may have passed, if it is waiting for another party', () => {
     const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, now)).toBe(false);
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
@@ -213,7 +213,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('defers a decision to the next run if a run is in progress, and keeps earlier decisions', async () => {
+  it('passes a user decision that arrives during a run to the next run, and keeps earlier decisions', async () => {
     const agenda = await open();
     const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];

@@ -110,7 +110,7 @@ describe('a backup', () => {
     expect(statSync(at('restored', 'datasets', dataset, 'original')).mode & 0o777).toBe(shownMode(0o400));
     expect(existsSync(at('restored', 'unknown.txt'))).toBe(false);
   });
-  test('the clean-up after an interrupted restore removes only its partial files', async () => {
+  test('the clean-up after an interrupted restore removes only the partial files of that restore', async () => {
     const left = at('.0123456789.restoring.partial');
     mkdirSync(join(left, 'datasets', dataset), { recursive: true });
     writeFileSync(join(left, 'datasets', dataset, 'original'), 'in clear', { mode: 0o400 });
@@ -197,7 +197,7 @@ describe('a backup', () => {
     expectNothing();
   });
 
-  test('is not restored if the passphrase is wrong, the folder is in use, or the user cancels', async () => {
+  test('is not restored if the passphrase is wrong, the target folder is not empty, or the user cancels', async () => {
     await save();
     expect(await codeOf(restoreBackup(at('backup'), 'another passphrase', at('restored'), otherLock))).toBe('BACKUP_WRONG_PASSPHRASE');
     expect(await codeOf(rehearseBackup(at('backup'), 'another passphrase'))).toBe('BACKUP_WRONG_PASSPHRASE');

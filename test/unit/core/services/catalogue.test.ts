@@ -128,7 +128,7 @@ describe('a reader', () => {
     expect((await read([others, ...liars])).filter((each) => each.words !== '')).toEqual([entry(1)]);
   });
 
-  test('shows nothing if so few proxies answer that all of them may have missed a change', async () => {
+  test('fails if too few proxies answer, because they may all have missed a change', async () => {
     const [first, second] = [await start('one'), await start('two')];
     await second.service.stop();
     expect(await codeOf(read([first.others, second.others], 1))).toBe('CATALOGUE_UNREACHABLE');

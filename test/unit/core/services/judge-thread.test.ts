@@ -1,4 +1,4 @@
-/** The judge's thread must reach a verdict on datasets designed to stall or crash it. */
+/** The judge's thread must reach a verdict on datasets designed to stall or crash the thread. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Tests the judge's queue. One person's many or slow sales must not delay the sales of others. */
+/** Tests the judge's queue. A person with many sales, or with slow ones, must not delay the sales of others. */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -71,7 +71,7 @@ describe('a key', () => {
     ['belongs to another identity', () => opened(a, recordDataset(world, world.publicParameters))],
     ['has a point at infinity', () => withPoint(0xc0, 0)],
     ['has a point outside the group', () => withPoint(0x80, 2)],
-  ])('arrives although a part %s, and a warning names the senders', async (_, part) => {
+  ])('arrives although a key part %s, and a warning names the senders', async (_, part) => {
     const box = toHex(await sealBox(systemRandom, dataset.owner.messageKey.publicKey, keyPartLabel(identity), await part()));
     const member = scene.member({ network: await answering([a, b], { version: 3, changes: 1, box }) });
     await expectKey(member);
@@ -80,7 +80,7 @@ describe('a key', () => {
 
   test.each<[string, object | null]>([
     ['never answer', null],
-    ['use the share of another change', { version: 3, changes: 2, box: '0x' }],
+    ['use shares from a different list of authorities', { version: 3, changes: 2, box: '0x' }],
   ])('arrives although two authorities %s, with one warning about each', async (_, answer) => {
     const member = scene.member({ network: await answering([b, e], answer) });
     await expectKey(member);
@@ -111,7 +111,7 @@ describe('a key', () => {
     expect(member.warnings).toEqual([expect.stringMatching(/^A sent a false/), expect.stringMatching(/^B sent a false/)]);
   });
 
-  test('fails with a temporary error that names the companies if three are down', async () => {
+  test('fails if three companies are down, with a temporary error that names them', async () => {
     const { client } = scene.member({ network: await answering([a, c, d], {}, 502) });
     const error = { code: 'SERVICE_UNREACHABLE', message: expect.stringContaining('from: A, C, D.') };
     await expect(client.identityKey(dataset.owner, identity)).rejects.toMatchObject(error);
@@ -124,18 +124,18 @@ describe('a key', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('arrives if the list changes during the request', async () => {
+  test('arrives if the list of authorities changes during the request', async () => {
     const states = [{ ...scene.state, changes: 0 }];
     await expectKey(scene.member({ readerAt: () => ({ state: async () => states.pop() ?? scene.state, isMade: async () => false }) }));
   });
 
-  test('arrives at a program that was started before a change or a split', async () => {
+  test('arrives at a program that was started before the authorities changed or the PKG was split', async () => {
     const unsplit = { ...scene.network, authorities: undefined, pkg: { ...world.pkg, url: a.card.url } };
     for (const known of [scene.listing([a.card]), unsplit])
       await expectKey(scene.member({ network: known, newerNetwork: async () => scene.network }));
   });
 
-  test('names the contract that holds the record', async () => {
+  test('is issued only if its identity names the contract that holds the data record', async () => {
     const { owner, record, context } = recordDataset(world, world.publicParameters);
     const earlier = context.ownerIdentity.replace(network.dataRecords, scene.earlier.dataRecords);
     const outcomes = () => Promise.all([context.ownerIdentity, earlier].map((text) => codeOf(partFrom(a, owner, { offerId: null }, text))));
@@ -146,7 +146,7 @@ describe('a key', () => {
 });
 
 describe('an authority', () => {
-  test('gives parts to three judges after 3 days, to one more every 6 hours, and to none after the sale', async () => {
+  test('gives key parts to three judges after 3 days, to one more every 6 hours, and to none once the sale has ended', async () => {
     const asked = askOnChain(world, scene.trade);
     const judgesAfter = async (seconds: bigint, state: 'sold' | 'paid' = 'sold') => {
       const offerId = String(setOffer(scene.trade, dataset, asked, state, scene.trade.now + 7n * DAY - seconds));
@@ -175,7 +175,7 @@ describe('an authority', () => {
       expect(await codeOf(ask({ ...paid, ...change }))).toBe('CALL_REFUSED');
   });
 
-  test('gives a part for a comparison only to the company that its operator approved', async () => {
+  test('gives a key part for comparing two datasets only to a company that the operator approved', async () => {
     const [other, third] = [recordDataset(world, world.publicParameters), recordDataset(world, world.publicParameters)];
     const purpose = { offerId: null, comparison: [dataset.record.datasetId, other.record.datasetId] } as const;
     expect(await codeOf(partFrom(a, other.owner, purpose))).toBe('PKG_COMPARISON_REFUSED');
@@ -252,7 +252,7 @@ describe('an enrolment', () => {
     expect(await codeOf(clientOf(e).applicant(freshKeySigner()))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  test('gets one expiry if a quarter begins between two signatures, and the applicant cannot choose another', async () => {
+  test('gets one common expiry even if the authorities sign in different quarters, and the applicant cannot choose it', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: new Date('2101-03-31T23:59Z') });
     const [applicant, keys] = [freshKeySigner(), freshPseudonym()];
     const { client } = scene.member({ applicant });

@@ -41,7 +41,7 @@ describe('a network file', () => {
   });
 });
 
-describe('the file after a split', () => {
+describe('the network file after the PKG was split among authorities', () => {
   const earlier = {
     entityRegistry: contracts.entityRegistry,
     dataRecords: contracts.dataRecords,
@@ -59,7 +59,7 @@ describe('the file after a split', () => {
     return { ...network, earlier: { ...network.earlier, signature: signSplit(network, key) } };
   };
 
-  test("follows the PKG's file if the operator signed the new contracts", () => {
+  test("replaces the PKG's file if the operator signed the new contract addresses", () => {
     expect(keepsContracts(known, signed())).toBe(true);
   });
 
@@ -75,7 +75,7 @@ describe('the file after a split', () => {
     expect(keepsContracts(known, file)).toBe(false);
   });
 
-  test.each([undefined, { contract: other, members: [] }])('never gives way to a file with the authorities %j', (authorities) => {
+  test.each([undefined, { contract: other, members: [] }])('is never replaced by a file with the authorities %j', (authorities) => {
     expect(keepsContracts({ network: signed(), signer }, { ...signed(), authorities })).toBe(false);
   });
 });

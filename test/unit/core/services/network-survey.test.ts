@@ -45,7 +45,7 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3 });
   });
 
-  test('shows which members are unreachable and why if one group is down, and that blocks are still produced', () => {
+  test('with one group down shows that blocks are still produced, and why each member of that group is unreachable', () => {
     const { of, resilience } = survey({ [keyOf(1, 0)]: null, [keyOf(1, 1)]: null, [keyOf(1, 2)]: null });
     expect(of(1, 0)).toMatchObject({ state: 'unreachable', role: null, height: null, url: `http://${keyOf(1, 0)}`, fault: gone });
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });
@@ -65,7 +65,7 @@ describe('a survey', () => {
     expect(resilience.groups.map(({ membersToSpare }) => membersToSpare)).toEqual([0, 1, 0, 0]);
   });
 
-  test('does not call a member isolated if its peers have stopped', () => {
+  test('does not report a member as isolated if its peers have stopped', () => {
     const stopped = groups.slice(1).flat();
     const changes = Object.fromEntries(stopped.map((key) => [key, null]));
     for (const key of groups[0]!)
@@ -89,7 +89,7 @@ describe('a survey', () => {
     expect(of(3, 2)).toMatchObject({ key: keyOf(4, 0), state: 'unreachable', url: null, fault: null });
   });
 
-  test('counts a member that joined later if most members are connected to it', () => {
+  test('counts a new member as running if most members are connected to it', () => {
     const newcomer = keyOf(4, 0);
     const present = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), newcomer]];
     const seenBy = (count: number) => {

@@ -31,7 +31,7 @@ describe('a proxy', () => {
     await world.end();
   });
 
-  /** Starts a proxy and creates a trade that uses it and `otherProxies` other proxies. */
+  /** Starts a proxy and creates a trade that uses this proxy. `otherProxies` is the number of further proxies in the grant. */
   async function begin(options: { otherProxies?: number; threshold?: number } = {}) {
     const service = await world.startProxy();
     const info = await (await world.proxyClient(service.url)).info();
@@ -105,7 +105,7 @@ describe('a proxy', () => {
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
 
-  it('permanently deletes an expired share when it is requested', async () => {
+  it('permanently deletes an expired share when the buyer requests a fragment', async () => {
     const { consumer, owner, trade, message } = await delivered();
     changeGrant(trade, { liveUntil: 5n });
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
@@ -142,7 +142,7 @@ describe('a proxy', () => {
     expect(traces()).toEqual([]);
   });
 
-  it('deletes shares at start-up if their grants ended while it was down', async () => {
+  it('deletes shares at start-up if their grants ended while the proxy was down', async () => {
     const { service, trade } = await delivered();
     await service.stop();
     changeGrant(trade, { revoked: true, live: false });

@@ -302,7 +302,7 @@ describe('ciphertext transfers', () => {
     expect(readdirSync(join(world.folder, 'proxy', 'uploads'))).toHaveLength(1);
   });
 
-  it('the proxy completes an upload after crashing just before the hash check, and removes stray files', async () => {
+  it('after a crash just before the hash check, the proxy completes the upload and removes stray files', async () => {
     const service = await world.startProxy();
     const file = sourceFile(4_000);
     const bad = sourceFile(3_000);

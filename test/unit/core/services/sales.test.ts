@@ -114,7 +114,7 @@ describe('a proxy', () => {
     expect(await codeOf(sign())).toBe('PROXY_FILE_MISSING');
   });
 
-  test('signs no receipt for a grant that differs from the chain', async () => {
+  test('signs no receipt for a grant that does not match the data on the chain', async () => {
     await uploadFiles();
     const stranger = freshPseudonym();
     const otherMarket = { ...market, address: network.sharingMarket };
@@ -331,7 +331,7 @@ describe('the PKG', () => {
     expect(await opened(dataset, 2n ** 256n)).toBe('REQUEST_MALFORMED');
   });
 
-  test('never issues the key of a dataset whose header another owner copied and sold', async () => {
+  test('does not issue the key of a dataset just because another owner sold a copy of its header', async () => {
     const copy = recordDataset(world, parameters, { header: dataset.header });
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
     const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);

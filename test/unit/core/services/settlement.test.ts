@@ -35,7 +35,7 @@ it('sums the trades and lost deposits of all pseudonyms of a member', async () =
   ]);
 });
 
-it('ends a month at midnight UTC, and marks each month separately', async () => {
+it('ends a month at midnight UTC, and marks each month as paid separately', async () => {
   const books = booksOf([price('c', 'a', 1n, '2026-03-31T23:59:59Z'), price('c', 'a', 2n, '2026-04-01T00:00:00Z')]);
   await Promise.all([
     books.mark('2026-03', ada.applicationId, { paid: '1', note: '' }),
@@ -64,7 +64,7 @@ it('lists an unknown pseudonym under its address', async () => {
   ]);
 });
 
-it('refuses a mark for a member without trades in that month', async () => {
+it('refuses to mark a month as paid if the member had no trades in it', async () => {
   await expect(booksOf([]).mark('2026-03', ada.applicationId, null)).rejects.toMatchObject({ code: 'SETTLEMENT_LINE_UNKNOWN' });
 });
 

@@ -281,11 +281,11 @@ describe('the HTTP service', () => {
     ['1:2:3:4:5::8', '1:2:3:4'],
     ['fe80::1%eth0', 'fe80:0:0:0'],
     ['::1', '0:0:0:0'],
-  ])('counts %s as a client of %s', (address, network) => {
+  ])('counts the address %s towards the limits of the network %s', (address, network) => {
     expect(networkOf(address)).toBe(network);
   });
 
-  it('fails on a port in use without changing its data', async () => {
+  it('fails to start if its port is in use', async () => {
     const { url } = await world.startProxy();
     const listen = { host: '127.0.0.1', port: Number(new URL(url).port) };
     expect(await codeOf(world.startProxy({ listen, home: `${world.folder}/other` }))).toBe('SERVICE_PORT_TAKEN');

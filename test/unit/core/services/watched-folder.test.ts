@@ -86,7 +86,7 @@ test('waits until a file has stopped growing', async () => {
   await watched.close();
 });
 
-test('imports a file only once a preset matches it, and skips a file that the owner has already imported', async () => {
+test('imports a file only after a preset matches it, and skips a file that the owner has already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');
@@ -99,7 +99,7 @@ test('imports a file only once a preset matches it, and skips a file that the ow
   await watched.close();
 });
 
-test('lists an unreadable file with the reason, and retries when it changes', async () => {
+test('lists an unreadable file with the reason, and retries when the file changes', async () => {
   const watched = await open();
   await watched.watch(folder);
   const reason = new AppError('DATASET_NOT_TEXT', { what: 'It is a picture.', consequence: 'Nothing.', remedy: 'None.' });

@@ -1,6 +1,6 @@
 /**
- * Tests reading network files. A file is refused if its signature is invalid, its contents are unsafe, or its proxies cannot hold a
- * grant.
+ * Tests reading network files. A file is refused if its signature is invalid, its contents are unsafe, or it lists duplicate proxies or
+ * more proxies than a grant allows.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import canonicalize from 'canonicalize';
@@ -94,7 +94,7 @@ describe('the proxies of a network', () => {
     expect(readNetworkFile(signNetworkFile(many, operatorKey)).network).toMatchObject(many);
   });
 
-  test('are refused if there are duplicates or too many for a grant', () => {
+  test('are refused if one is listed twice, or if there are more than a grant allows', () => {
     const twice = networkOf(3, 2);
     const [first] = twice.proxies;
     if (first === undefined) throw new Error('the network must have proxies');

@@ -85,7 +85,7 @@ describe('decimal numbers', () => {
     expect(fixed(text, scale)?.integer).toBe(integer);
   });
 
-  test('the rounding error is exact, and a huge number is not expanded', () => {
+  test('the rounding error is exact, and a huge number is refused', () => {
     expect(formatDecimal((fixed('74.93588199999998', 6) as { error: Decimal }).error)).toBe('0.00000000000002');
     expect(formatDecimal((fixed('1e-400', 6) as { error: Decimal }).error)).toBe('1e-400');
     expect(fixed('1e9999', 0)).toBeNull();
@@ -171,7 +171,7 @@ describe('times', () => {
 });
 
 describe('stored values', () => {
-  test('a number is offset by half its range, and surrounding white space is ignored', () => {
+  test('half of the column range is added to a number, and surrounding white space is ignored', () => {
     expect(encodeCell(number(2, 32), ' -12.345 ', reading)).toEqual({
       ok: true,
       stored: 2n ** 31n - 1234n,

@@ -1,4 +1,4 @@
-/** Tests crash recovery of dataset folders. Opening them completes acknowledged imports and removes the others. */
+/** Tests crash recovery of dataset folders. Opening a home completes acknowledged imports and removes other unfinished imports. */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -54,12 +54,12 @@ describe('opening the dataset folders of a home', () => {
   });
 });
 
-it('a home reports an interrupted join', async () => {
+it('opening a home fails if joining the network was interrupted', async () => {
   await (await HomeStore.create(home, lock)).close();
   await expect(openParticipant({ home, lock })).rejects.toMatchObject({ code: 'HOME_NOT_A_PARTICIPANT' });
 });
 
-it('a home reports a missing network file', async () => {
+it('opening a home fails if its network file is missing', async () => {
   const store = await HomeStore.create(home, lock);
   const identity = {
     version: 1,

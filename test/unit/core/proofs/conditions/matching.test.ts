@@ -21,7 +21,7 @@ test.each([
   ['keeps the column with the requested title, even if it fails the condition', [slot('oven', 'Cel', '99')], 'fails', [1]],
   ['proposes a column with another name', [slot('room', 'Cel', '25')], 'other-names', [0]],
   [
-    'reserves a column for the condition that no other column meets',
+    'gives a column to the condition that only this column meets',
     [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')],
     'other-names',
     [1, 0],
@@ -29,7 +29,7 @@ test.each([
   ['uses no column twice', [slot('inside', 'Cel', '25'), slot('b', 'Cel', '25')], 'fails', [0, 1]],
   ['notices that only the unit is missing', [slot('level', 'm', '3')], 'no-unit', [2]],
   ['checks the values of a column without a unit', [slot('level', 'm', '2')], 'fails', [2]],
-  ['finds nothing for another quantity', [slot('pressure', 'bar', '50')], 'no-column', [null]],
+  ['finds no column if none measures the requested physical quantity', [slot('pressure', 'bar', '50')], 'no-column', [null]],
 ])('%s', async (_, slots, verdict, columns) => {
   const known = await sampleColumns(table);
   expect(matchOf({ version: 2, slots, keywords: [] }, known)).toEqual({ verdict, columns });

@@ -1,4 +1,4 @@
-/** Tests detecting a cell that has the hash of the requested text but is a different text. Such a collision is the owner's fault. */
+/** A cell's text can differ from the requested text but have the same hash. Such a collision must count as the owner's fault. */
 import { expect, test } from 'vitest';
 import { hasTextOfSameNumber } from '../../../../../core/proofs/conditions/texts.ts';
 import { tableOf } from '../../../../kit/small-table.ts';

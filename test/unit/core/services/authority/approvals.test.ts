@@ -17,7 +17,7 @@ function scene() {
   return { approvals, ask, nowMs, restarted: new Approvals(base) };
 }
 
-test('a repeated proposal adds signers, but keeps its words and its proposer', async () => {
+test('a repeated proposal adds signers, but keeps its description and its proposer', async () => {
   const { ask, restarted } = scene();
   await ask(1);
   expect(await ask(1, { words: 'Do nothing.', proposer: 'B', signed: ['B'] })).toBe('waiting');
@@ -44,7 +44,7 @@ test('a proposal expires after a week, even if it asks for more time', async () 
   expect(await codeOf(approvals.decide(id(1), 'approved'))).toBe('APPROVAL_UNKNOWN');
 });
 
-test("one company's proposals leave room for the other companies", async () => {
+test('a company that reaches its limit of proposals does not block other companies', async () => {
   const { approvals, ask } = scene();
   for (let number = 0; number < 64; number++) await ask(number);
   expect(await codeOf(ask(64))).toBe('APPROVALS_FULL');

@@ -1,4 +1,4 @@
-/** Checks which secrets an authority holds before, during and after a change. */
+/** Checks which secrets an authority holds before, during and after a change of the list of authorities. */
 import { expect, test } from 'vitest';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
@@ -17,7 +17,7 @@ async function sceneWith(founders: number) {
   return { scene, a, b, c };
 }
 
-test('a PKG keeps its master secret until the split is final', async () => {
+test('a PKG keeps its master secret until the change that splits the secret among authorities is final', async () => {
   const { scene, a, b, c } = await sceneWith(0);
   const { masterSecret, publicParameters } = setUp(engine, scene.random);
   const account = { version: 1 as const, enrolmentKey: toHex(a.keys.account.privateKey) };
@@ -46,7 +46,7 @@ test('a majority removes an authority that sends a false deal or never answers',
   expect([a, b, c].map(storedShares)).toEqual([[], [], [2]]);
 });
 
-test('keeps the share of an interrupted change until its call has expired', async () => {
+test('keeps the share of an interrupted change until the contract call for that change has expired', async () => {
   const { scene, a } = await sceneWith(1);
   await scene.drive([a]);
   scene.wait(ATTEMPT_SECONDS);
@@ -57,7 +57,7 @@ test('keeps the share of an interrupted change until its call has expired', asyn
   expect(storedShares(a)).toEqual([1]);
 });
 
-test('keeps the share of a final change after a long sleep, and after an outdated answer of the chain', async () => {
+test('keeps the share of a completed change, even if it later reads an outdated chain state', async () => {
   const { scene, a, b } = await sceneWith(1);
   const outdated = scene.state;
   scene.send(await scene.drive([b]));
@@ -72,7 +72,7 @@ test('sends no key part if the share cannot be stored', async () => {
   await expect(scene.drive([b])).rejects.toThrow('disk full');
 });
 
-test('opens only one share with a sealing key', async () => {
+test('uses each sealing key to decrypt only one share', async () => {
   const { scene, b } = await sceneWith(1);
   const change = scene.begin([b]);
   await driveAttempt(change, scene.ask);
@@ -87,7 +87,7 @@ test.each([ATTEMPT_SECONDS + 1, -ATTEMPT_SECONDS - 1])('refuses an attempt that 
   await expect(scene.ask(a.card.account, document)).rejects.toThrow('has expired');
 });
 
-test('limits the unfinished shares of each proposer', async () => {
+test('limits, per proposer, the shares that it stores for unfinished attempts', async () => {
   const { scene, a, b } = await sceneWith(0);
   const add = ({ card } = a) => a.shares.add(2, toHex(scene.random.bytes(8)), engine.g2, { proposer: card.account, until: 1 });
   for (let count = 0; count < PENDING_SHARES_MAX; count++) await add();

@@ -1,4 +1,4 @@
-/** The turn that a ceremony's host lends to one member at a time. */
+/** Tests the turn, the right to contribute to a ceremony. The ceremony's host gives the turn to one member at a time. */
 import { beforeEach, expect, test } from 'vitest';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { Turn } from '../../../../../core/services/ceremony/turn.ts';
@@ -23,7 +23,7 @@ test('passes to the next member after 30 minutes', () => {
   expect(() => turn.requireHolder('ada')).toThrow('has ended');
 });
 
-test('keeps its deadline and changes its token when the member takes it again', () => {
+test('keeps its deadline and changes its token when the same member takes the turn again', () => {
   nowMs = 1000;
   turn.requireToken(turn.take('ada'));
   expect(turn.untilMs).toBe(TURN_MS);

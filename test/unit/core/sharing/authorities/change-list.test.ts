@@ -20,7 +20,7 @@ const proposalOf = (next: AuthorityCard[]) => ({
   file: signNetworkFile(contentWithList(known, next), operatorKey),
 });
 
-test('keeps a replacement with the same name when the command is repeated', () => {
+test('does not remove a new authority that has the name of the replaced one when the command is repeated', () => {
   const replacement = { ...c, name: b.name, url: b.url };
   expect(nextList([a, b], [replacement], [b.name])).toEqual([a, replacement]);
   expect(nextList([a, replacement], [replacement], [b.name])).toEqual([a, replacement]);
@@ -43,7 +43,7 @@ test('refuses a file that changes more than the list', () => {
     expect(check(edit)).toThrow('changes more than the list');
 });
 
-test('describes a changed key as a replacement, with a different code', () => {
+test('describes a changed key as a replacement of the authority, and gives the proposal a different code', () => {
   const proposal = proposalOf([a, { ...b, messageKey: c.messageKey }]);
   const words = english(changeWords({ proposal, proposer: a }, [a, b]));
   expect(words).toContain('Company 1 wants to replace Company 2 (company-2.example) with Company 2');

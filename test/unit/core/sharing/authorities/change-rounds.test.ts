@@ -92,14 +92,14 @@ test('refuses consents for another chain, contract, list, proposer or deadline',
     expect(read(edit)).toThrow('"consent" is missing or invalid');
 });
 
-test('refuses the deals after an authority has exchanged its own sealing key', async () => {
+test('refuses the deals after an authority has replaced its own sealing key', async () => {
   const [consents, keys, deals] = change.document.pieces as [Piece[], Piece[], Piece[]];
   const second = await scene.ask((keys[0] as Piece).author, { ...change.document, pieces: [consents] });
   const document = { ...change.document, pieces: [consents, keys.with(0, second), deals] };
   expect(() => new ChangeRounds(engine, change.state, document)).toThrow('"deal" is missing or invalid');
 });
 
-test('refuses a wrong number, a proposer from outside and founders that the contract does not list', () => {
+test('refuses a wrong change number, a proposer that is not an authority, and founders that the contract does not list', () => {
   expect(() => new ChangeRounds(engine, { ...change.state, changes: 2 }, change.document)).toThrow('the chain expects 3');
   expect(() => scene.begin([a, c], c)).toThrow('does not match the authorities');
   expect(() => new ChangeRounds(engine, { ...founding.state, accounts: [a.card.account] }, founding.document)).toThrow('does not match');

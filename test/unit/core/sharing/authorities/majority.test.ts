@@ -35,7 +35,7 @@ test('a single authority judges after one day', () => {
   expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
 });
 
-test('a PKG that was split is the only judge of its earlier markets', () => {
+test('after a PKG is split among authorities, it remains the only judge of the earlier markets', () => {
   const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
   expect(accounts.map((judge) => turnOf(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
   expect(turnOf(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
