@@ -18,7 +18,7 @@ describe('texts', () => {
     const english = catalogue('en', area);
     const german = catalogue('de', area);
     expect(Object.keys(german).toSorted()).toEqual(Object.keys(english).toSorted());
-    expect(Object.entries({ ...english, ...german }).filter(([, text]) => typeof text !== 'string' || text === '')).toEqual([]);
+    expect([english, german].flatMap(Object.entries).filter(([, text]) => typeof text !== 'string' || text === '')).toEqual([]);
   });
 
   test.each(areas)('%s has the same placeholders in both languages', (area) => {
