@@ -22,6 +22,7 @@ import { createFragment, open } from '../../core/crypto/re-encryption.ts';
 import { createNobleEngine } from '../kit/noble-engine.ts';
 import { deliveryOf, fragmentsOf, grantOf, network } from '../kit/sharing-scene.ts';
 
+const WARM_UP_ROUNDS = 5;
 const rounds = Number(process.argv[2] ?? 15);
 const threshold = 2;
 const proxies = 3;
@@ -65,16 +66,18 @@ function umbral(): Candidate {
   const fragments = () => keys.slice(0, threshold).map((key) => reencrypt(capsule, key).unverify());
   const [key] = keys;
   assert(key !== undefined, 'Umbral must return a key fragment');
-  let ready = fragments();
+  // Verifying consumes a fragment, so prepare the fragments of all rounds before the timing starts.
+  const ready = Array.from({ length: WARM_UP_ROUNDS + rounds }, fragments);
   return {
     name: 'umbral-pre',
     steps: {
       encapsulate: () => void encrypt(owner.publicKey(), plaintext),
       'one fragment with its proof': () => void reencrypt(capsule, key),
       'decrypt with 2 of 3 fragments, including all checks': () => {
-        const verified = ready.map((fragment) => fragment.verify(capsule, signer.verifyingKey(), owner.publicKey(), receiver.publicKey()));
+        const verified = (ready.pop() ?? []).map((fragment) =>
+          fragment.verify(capsule, signer.verifyingKey(), owner.publicKey(), receiver.publicKey()),
+        );
         assert(decryptReencrypted(receiver, owner.publicKey(), capsule, verified, ciphertext).length === 32, 'the capsule must open');
-        ready = fragments();
       },
     },
   };
@@ -90,7 +93,7 @@ function processorMs(step: () => void): number {
 const candidates = [ours(createNobleEngine()), ours(await createMclEngine()), umbral()];
 const measured = new Map<string, number[]>();
 // The first rounds warm up the JIT compiler and do not count.
-for (let round = -5; round < rounds; round++) {
+for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
   for (const { name, steps } of candidates) {
     for (const [step, run] of Object.entries(steps)) {
       const ms = processorMs(run);
