@@ -42,7 +42,7 @@ export type ReceivedPayload =
   { readonly ok: true; readonly datasetRoot: bigint; readonly fileHash: Hex; readonly document: DatasetDocument } | PayloadRefusal;
 
 /**
- * Writes a payload into a new dataset folder. A refused payload leaves nothing behind. Passes on errors from reading `bytes` and from
+ * Writes a payload into a new dataset folder. A refused payload leaves nothing behind. Rethrows errors from reading `bytes` and from
  * writing the folder. If cancelled, throws `signal.reason`.
  */
 export async function receivePayload(

@@ -1,4 +1,4 @@
-/** An owner's actions on offers of version 1: grant, deliver, or revoke an unproved offer. Every action is idempotent. */
+/** An owner's actions on offers of version 1: granting access, delivering data, and revoking an unproved offer. Every action is idempotent. */
 
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';

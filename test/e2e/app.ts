@@ -83,7 +83,7 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
     executablePath: executable,
     args: words(userData, options),
     chromiumSandbox: hasSandbox,
-    // Turn off Playwright's colour scheme emulation, so the app chooses the theme of the main window and the secret window.
+    // Turn off Playwright's colour scheme emulation, so the app chooses the theme of all its windows.
     colorScheme: null,
     env: environmentFor(options),
     timeout: 60_000,

@@ -7,7 +7,7 @@ const texts = {
   PEER_UNREACHABLE: {
     what: 'The validator cannot be reached',
     consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
-    remedy: 'Check that it runs, that its address in the network file is right, and that no firewall blocks it.',
+    remedy: 'Check that the other validator runs, that its address in the network file is right, and that no firewall blocks it.',
   },
   PEER_HUNG_UP: {
     what: 'The validator closed the connection before it had introduced itself',
@@ -51,17 +51,17 @@ const texts = {
   },
   PEER_GARBAGE: {
     what: 'The validator sent a malformed message',
-    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
+    consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'If this continues, ask its operator. The program may be damaged, or may not be Vouchsafe.',
   },
   PEER_FLOOD: {
     what: 'The validator sent more data than allowed',
-    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
+    consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'If this continues, ask its operator to check it.',
   },
   PEER_LIES: {
     what: 'The validator kept sending invalid messages',
-    consequence: say`It is blocked for a while. ${sentenceOf(otherValidators)}`,
+    consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'Warn its operator: the machine may be compromised.',
   },
 } satisfies Record<string, { what: string; consequence: Sentence; remedy: string }>;

@@ -7,7 +7,7 @@ import type { ColumnRecipe, Reading } from './reading.ts';
 import { markOf } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
-/** `odd` marks a text among numbers or an invalid time. */
+/** `odd` marks an invalid time, or text among numbers. */
 export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
 
 export interface PreviewCell {

@@ -38,7 +38,7 @@ export function matchesFounding(network: Network, proposal: Proposal, founded: F
   const hasFoundedKeys = pkg.parameters === founded.parameters && pkg.parametersHash === founded.parametersHash;
   const hasFoundersAsPkg = pkg.enrolmentAddress === approved.contract && pkg.url === approved.next[0]?.url;
   const isNew = network.serial === 1 && markets.length === 1 && network.earlier === undefined && contracts.sharingMarket === noContract;
-  // No member can have contributed yet, and founders do not check the keys.
+  // Require development proving keys, because no ceremony can have run yet.
   const hasDevelopmentKeys = network.development && markets[0]?.ceremony === undefined;
   return termsId(stated) === termsId(approved) && hasFoundedKeys && hasFoundersAsPkg && isNew && hasDevelopmentKeys;
 }
