@@ -80,6 +80,8 @@ export function begin(args: readonly string[], run: Run = {}) {
     pid: child.pid as number,
     /** Returns the output so far. */
     said: () => text,
+    /** Returns null while the command runs, and after a signal has ended it. */
+    exitCode: () => child.exitCode,
     /** Waits until the output contains `what` at least `times` times. */
     says: (what: string, times = 1) =>
       new Promise<void>((resolve, reject) => {

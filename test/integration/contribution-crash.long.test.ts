@@ -1,0 +1,94 @@
+/**
+ * Kills the command `ceremony contribute` and the host at each step of a contribution, then repeats the command.
+ * The ceremony is a rehearsal, which has the smallest circuit. The tests run in order.
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { findCeremony } from '../../core/services/ceremony/hosts.ts';
+import { checkOpenCeremony } from '../../core/services/ceremony/member.ts';
+import { entityRoles } from '../../core/sharing/chain-reader.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
+import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
+
+const patiently = { timeout: 300_000, interval: 500 };
+/** The command prints these words as it works. During the last step, the host checks the upload. */
+const steps = ['Downloading', 'Contributing', 'Uploading', 'Waiting for the host'];
+const accepted: string[] = [];
+let net: TradeNetwork;
+let host: ReturnType<typeof begin>;
+let member: string;
+
+const contribute = () => ['ceremony', 'contribute', '--home', join(net.folder, member), '--name', member];
+const finish = () => net.withOperator(({ ceremony }) => ceremony.finish());
+const contributors = async () => (await idleCeremony()).contributors.map(({ name }) => name);
+
+function idleCeremony() {
+  return vi.waitUntil(async () => {
+    const found = await findCeremony(net.network);
+    return found?.isWorking === false && found.open;
+  }, patiently);
+}
+
+async function startHost(): Promise<void> {
+  host = begin(['pkg', '--home', net.services.pkg], net.lock);
+  await host.says('ready: ');
+}
+
+async function nextMember(): Promise<void> {
+  member = `member-${accepted.length}`;
+  await (await net.person(member, entityRoles.owner)).close();
+}
+
+/** Repeats the command without a kill. The member must then be listed exactly once. */
+async function complete(): Promise<void> {
+  const { code, output, errors } = await vouchsafe(contribute(), net.lock);
+  expect(code, errors).toBe(0);
+  accepted.push(member);
+  expect(await contributors()).toEqual(accepted);
+  expect(output).toContain(`Its code is ${(await idleCeremony()).contributors.at(-1)?.code}.`);
+  expect(readdirSync(join(net.folder, member, 'ceremony'))).toEqual([]);
+  await nextMember();
+}
+
+async function kill(victim: 'member' | 'host' | 'both', step: string): Promise<void> {
+  const command = begin(contribute(), net.lock);
+  await command.says(step);
+  await Promise.all({ member: [command], host: [host], both: [command, host] }[victim].map((running) => running.end('SIGKILL')));
+  if (victim === 'host') await vi.waitUntil(() => command.exitCode() !== null, patiently);
+  if (victim !== 'member') await startHost();
+  expect(command.said()).not.toContain('UNEXPECTED');
+  // The host can accept an upload although the member never gets the answer.
+  if (command.exitCode() === 0 || (await contributors()).includes(member)) await complete();
+  expect(await contributors()).toEqual(accepted);
+}
+
+beforeAll(async () => {
+  net = await startTradeNetwork();
+  await net.withOperator(({ ceremony }) => ceremony.begin({ isRehearsal: true }));
+  await nextMember();
+  await net.stop(net.services.pkg);
+  await startHost();
+});
+afterAll(async () => {
+  await host.end('SIGTERM');
+  await net.end();
+});
+
+test.each(steps)('phase 1 survives a kill of member and host at "%s"', (step) => kill('both', step));
+
+test('the same command completes the contribution to phase 1', async () => {
+  await complete();
+  expect(await finish()).toBe('phase-2');
+});
+
+test.each(steps)('phase 2 survives a kill of the host at "%s"', (step) => kill('host', step));
+test.each(steps)('phase 2 survives a kill of the member at "%s"', (step) => kill('member', step));
+
+test('accepted contributions survive a kill of the host, and the keys are valid', async () => {
+  await host.end('SIGKILL');
+  await startHost();
+  expect(await contributors()).toEqual(accepted);
+  await checkOpenCeremony(net.owner, await idleCeremony());
+  expect(await finish()).toBe('rehearsed');
+});
