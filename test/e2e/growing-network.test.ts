@@ -38,7 +38,7 @@ beforeAll(async () => {
   await trySample(alder.window);
   await handsAt(alder.window).become('Operator');
   await handsAt(alder.window).open('Authorities');
-});
+}, COMPUTING_MS);
 afterAll(() => alder.close());
 
 test('an invited company restores its backup, approves a payment, and is removed again', async ({ onTestFinished }) => {
