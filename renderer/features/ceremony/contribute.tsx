@@ -20,7 +20,7 @@ function useCeremony(everyMs: number) {
 
 export function CeremonyCall() {
   const t = useTexts('ceremony');
-  const { dropped, isWanted } = useCeremony(60_000);
+  const { open, dropped, isWanted } = useCeremony(60_000);
   const action = <LinkButton to="/settings/network">{t('show')}</LinkButton>;
   if (dropped)
     return (
@@ -29,7 +29,8 @@ export function CeremonyCall() {
       </Notice>
     );
   return (
-    isWanted && (
+    isWanted &&
+    !open?.isRehearsal && (
       <Notice title={t('open')} action={action}>
         {t('open.text')}
       </Notice>
@@ -63,7 +64,7 @@ export function MemberKeys({ trust }: { readonly trust: TrustView }) {
   );
 }
 
-function Contribute({ ceremony: { busyUntilMs } }: { readonly ceremony: CeremonyView }) {
+function Contribute({ ceremony: { busyUntilMs, isRehearsal } }: { readonly ceremony: CeremonyView }) {
   const t = useTexts('ceremony');
   const language = useLanguage();
   const [name, setName] = useState('');
@@ -78,9 +79,7 @@ function Contribute({ ceremony: { busyUntilMs } }: { readonly ceremony: Ceremony
     );
   return (
     <>
-      <Text>
-        {t('open.text')} {t('contribute.text')}
-      </Text>
+      <Text>{isRehearsal ? t('rehearsal.text') : `${t('open.text')} ${t('contribute.text')}`}</Text>
       <TextField
         label={t('name')}
         help={t('name.help')}
