@@ -1,12 +1,16 @@
 /**
  * Measures the time to get an identity key from 3 of 5 authorities. Each authority has its own process, and the chain is anvil.
- * In the second measurement, one authority's process is suspended.
+ * In the second measurement, one authority's process is suspended. The third measurement times the replacement of an authority.
  */
+
 import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
 import { checkIdentityKey } from '../../core/crypto/identity-encryption.ts';
+import { changeAuthorities } from '../../core/services/authorities-change.ts';
+import { surveyAuthorities } from '../../core/services/authorities-survey.ts';
 import { advanceTable, importTable } from '../../core/services/selling.ts';
 import { identityOfDataset } from '../../core/sharing/trade/header-check.ts';
 import { startAuthoritiesNetwork } from '../kit/authorities-network.ts';
@@ -40,6 +44,8 @@ try {
   await measure('all five answer (goals: 300 in total, 50 for the requester)', identity);
   services[0]?.kill('SIGSTOP');
   await measure('one is frozen (goal: at most 1000 more)', identity);
+  services[0]?.kill('SIGCONT');
+  await measureChange();
 } finally {
   services[0]?.kill('SIGCONT');
   await Promise.all(services.map(stopService));
@@ -58,6 +64,19 @@ async function measure(title: string, identity: string): Promise<void> {
     assert(checkIdentityKey(owner.engine, owner.parameters, identity, key));
   }
   process.stdout.write(`${title}\n  total time                 ${spread(total)}\n  requester's processor time ${spread(own)}\n`);
+}
+
+async function measureChange(): Promise<void> {
+  const [proposer, ...others] = net.companies;
+  const joining = await net.newCompany('Company F');
+  const change = { add: [joining.address], remove: ['Company E'] };
+  await assert.rejects(changeAuthorities(proposer.home, net.lock, change), { code: 'AUTHORITIES_WAITING' });
+  await net.approveAll([...others, joining]);
+  const begunMs = performance.now();
+  while (!(await surveyAuthorities(proposer.home)).members.some(({ name, hasShare }) => name === joining.name && hasShare))
+    await delay(500);
+  const tookMs = Math.round(performance.now() - begunMs);
+  process.stdout.write(`one replacement, from the last approval until the new authority serves (goal: 10000): ${tookMs}\n`);
 }
 
 function spread(times: readonly number[]): string {
