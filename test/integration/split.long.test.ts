@@ -6,11 +6,12 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { toQuantity, Wallet } from 'ethers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
+import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
@@ -49,6 +50,9 @@ const textOf = (name: string) => readFileSync(at(name), 'utf8');
 
 beforeAll(async () => {
   net = await startFirstNetwork();
+  // Set the services' clock to the archived chain's time. Otherwise the judge would treat every new sale as overdue.
+  const lagMs = Date.now() - net.contents.endedAt * 1000;
+  vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now() - lagMs);
   firstFile = (await networkIn(net.home)).text;
   [owner, buyer] = [await net.open('owner'), await net.open('buyer')];
   await net.upgrade();
