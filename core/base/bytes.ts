@@ -64,11 +64,3 @@ export function toBigEndian(value: bigint, length: number): Uint8Array {
 export function fromBigEndian(bytes: Uint8Array): bigint {
   return bytes.length === 0 ? 0n : BigInt(toHex(bytes));
 }
-
-const collected = new FinalizationRegistry<ArrayBufferLike>((buffer) => new Uint8Array(buffer).fill(0));
-
-/** Zeroes the array's buffer after the array is garbage collected. No other view may share the buffer. */
-export function wipedWhenCollected<T extends ArrayBufferView>(array: T): T {
-  collected.register(array, array.buffer);
-  return array;
-}

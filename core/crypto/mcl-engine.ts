@@ -7,7 +7,7 @@
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import createModule from 'mcl-wasm/dist/mcl_c.js';
 import { assert } from '../base/assert.ts';
-import { equalBytes, utf8, wipedWhenCollected } from '../base/bytes.ts';
+import { equalBytes, utf8 } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 import { decodeGroupElement } from './gt-membership.ts';
 import { type G1Element, type G2Element, type GtElement, g1Bytes, g2Bytes, type PairingEngine } from './pairing-engine.ts';
@@ -73,9 +73,6 @@ const compiledFor = 46;
 /** MCL_MAP_TO_MODE_HASH_TO_CURVE, which selects the method of RFC 9380. */
 const mapToModeRfc9380 = 5;
 
-/** The stack size with which mcl-wasm is linked. */
-const stackBytes = 1 << 20;
-
 const scalarWords = 8;
 const coordinateWords = 12;
 const g1Words = 3 * coordinateWords;
@@ -87,8 +84,7 @@ const words = (element: G1Element | G2Element | GtElement): Uint32Array => {
   return element;
 };
 const element1 = (value: Uint32Array): G1Element => value as unknown as G1Element;
-/** Shares and identity keys are points of G2. */
-const element2 = (value: Uint32Array): G2Element => wipedWhenCollected(value) as unknown as G2Element;
+const element2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
 const elementT = (value: Uint32Array): GtElement => value as unknown as GtElement;
 
 /** mcl writes each Fp2 with c1 first, and our format has c0 first. This converts in both directions. */
@@ -139,12 +135,6 @@ function hashToG2(module: MclModule, message: Uint8Array, tag: string): G2Elemen
   return element2(result);
 }
 
-function wipeStack(module: MclModule): void {
-  const stack = module.stackSave();
-  module.sallocBytes(new Uint8Array(stackBytes));
-  module.stackRestore(stack);
-}
-
 function instantiate(module: MclModule): PairingEngine {
   const binary = (operation: BinaryOperation, left: Uint32Array, right: Uint32Array) => {
     const result = new Uint32Array(left.length);
@@ -180,8 +170,7 @@ function instantiate(module: MclModule): PairingEngine {
       throw new DecodeError(`not an element of ${group}`, { cause: error });
     }
     if (module.callGetter(isIdentity, result) === 1) throw new DecodeError(`the identity of ${group} is refused`);
-    if (!equalBytes(wipedWhenCollected(module.callSerialize(serializer, result)), bytes))
-      throw new DecodeError(`not the encoding of an element of ${group}`);
+    if (!equalBytes(module.callSerialize(serializer, result), bytes)) throw new DecodeError(`not the encoding of an element of ${group}`);
     return result;
   };
   const decodeG1 = (bytes: Uint8Array) =>
@@ -203,7 +192,6 @@ function instantiate(module: MclModule): PairingEngine {
 
   return {
     name: 'mcl',
-    wipe: () => wipeStack(module),
 
     g1,
     addG1: (left, right) => element1(binary(module._mclBnG1_add, words(left), words(right))),

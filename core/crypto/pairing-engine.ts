@@ -35,8 +35,6 @@ type PairingFactor = readonly [G1Element, G2Element];
 /** Arithmetic, pairing, hashing and encoding in the three groups. G1 and G2 are written additively, GT multiplicatively. */
 export interface PairingEngine {
   readonly name: 'noble' | 'mcl';
-  /** Zeroes the operands that earlier operations left outside the JavaScript heap. Existing elements stay valid. */
-  wipe?(): void;
 
   /** The generator g of G1. */
   readonly g1: G1Element;

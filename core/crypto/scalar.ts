@@ -1,6 +1,6 @@
 /**
  * Scalars of BLS12-381: integers in 0 .. p-1. The type is branded to keep them apart from the BN254 scalars of proofs.
- * JavaScript's bigint is not constant-time, and only the garbage collector can erase it (SECURITY.md).
+ * JavaScript's bigint is not constant-time and cannot be erased from memory (SECURITY.md).
  */
 import { bls12_381_Fr as Fr } from '@noble/curves/bls12-381.js';
 import { assert } from '../base/assert.ts';

@@ -88,7 +88,6 @@ export async function sealDocument(ports: SealingPorts, name: string, lock: Docu
   const { key, check } = await keysOf(ports, lock, salt, cost);
   const body = new Uint8Array(plaintext.length + aeadTagBytes);
   ports.aead.key(key).sealInto(body, new Uint8Array(aeadNonceBytes), associatedData(name, header), plaintext);
-  plaintext.fill(0);
   return concatBytes(header, headerDigest(header), check, body);
 }
 
@@ -149,9 +148,7 @@ export async function openDocument(ports: SealingPorts, name: string, lock: Docu
   const plaintext = new Uint8Array(body.length - aeadTagBytes);
   if (!ports.aead.key(key).openInto(plaintext, new Uint8Array(aeadNonceBytes), associatedData(name, header), body))
     throw damaged(name, say`its content was changed, or the file was renamed`);
-  const text = new TextDecoder('utf-8', { fatal: true }).decode(plaintext);
-  plaintext.fill(0);
-  return JSON.parse(text);
+  return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(plaintext));
 }
 
 /**

@@ -53,7 +53,7 @@ export class ChangeScene {
   }
 
   newProcess({ keys, shares }: Pick<Company, 'keys' | 'shares'>): ChangePieces {
-    return new ChangePieces({ engine, keys, shares, eraseSoon: () => undefined, clock: this.#clock, random: this.random });
+    return new ChangePieces({ engine, keys, shares, clock: this.#clock, random: this.random });
   }
 
   company(account: Hex | undefined): Company {

@@ -27,8 +27,8 @@ function placesOf(change: 'founding' | 'change', lifetime: string, company: stri
     may(`memory/${change}/${process}`, scalars, 'an authority draws random values for its pieces'),
     may(
       `memory/(?!restarted/)[^/]+/${company}`,
-      share,
-      'NOT ERASED after use: a freed native buffer can hold an old share until its authority restarts',
+      process === company ? `(${share}|${scalars})` : share,
+      'NOT ERASED after use: JavaScript cannot wipe strings and big integers, so copies can stay in their own process until it restarts',
     ),
   ];
 }

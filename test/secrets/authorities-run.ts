@@ -46,8 +46,6 @@ class AuthoritiesRun {
   readonly #watcher: Watcher;
   readonly #recorders: TrafficRecorder[] = [];
   readonly #running = new Map<string, ReturnType<typeof begin>>();
-  /** The length of each service's log when the current moment began. */
-  readonly #logStarts = new Map<string, number>();
   readonly #shares: HeldShare[] = [];
 
   constructor(site: Site, onNote: (text: string) => void) {
@@ -75,7 +73,6 @@ class AuthoritiesRun {
     for (const company of [b, c, d]) await this.#startRecorded(company);
     await this.#found(a, [b, c]);
     await this.#keepShares('founding', [a, b, c]);
-    await this.#awaitErasure([b, c]);
     await this.#copyAll('founded');
     const { network } = await networkIn(a.home);
     // The authorities run already, and no step needs a storage node.
@@ -90,7 +87,6 @@ class AuthoritiesRun {
     await this.#command('operator', change);
     await this.#keepShares('change', [a, b, d]);
     await until('C deletes its share', async () => (await sharesIn(c.pkg, net.lock)).length === 0);
-    await this.#awaitErasure([a, b, c, d]);
     await this.#copyAll('changed');
 
     const hosted = await this.#rehearse(net, a);
@@ -158,17 +154,8 @@ class AuthoritiesRun {
     }
   }
 
-  async #awaitErasure(companies: readonly Company[]): Promise<void> {
-    for (const { name } of companies)
-      await until(`${name} erases its garbage`, async () => {
-        const log = this.#running.get(name)?.said() ?? '';
-        return log.includes('garbage-erased', this.#logStarts.get(name));
-      });
-  }
-
   #enter(moment: Moment): void {
     this.#watcher.moment = moment;
-    for (const [name, service] of this.#running) this.#logStarts.set(name, service.said().length);
     this.#onNote(moment);
   }
 

@@ -72,7 +72,7 @@ function point(engine: PairingEngine, name: string, element: G2Element): Secret 
 export function shareForms(engine: PairingEngine, name: string, share: G2Element): Secret[] {
   const decoded = engine.decodeG2(engine.encodeG2(share));
   assert(decoded instanceof Uint32Array, 'the share must come from the mcl engine');
-  return [point(engine, name, share), { name, bytes: new Uint8Array(decoded.buffer.slice(0, g2Bytes / 2)), form: 'bytes' }];
+  return [point(engine, name, share), { name, bytes: new Uint8Array(decoded.buffer, 0, g2Bytes / 2), form: 'bytes' }];
 }
 
 /** Reads the secrets from the homes, which must be closed. */

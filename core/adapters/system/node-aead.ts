@@ -17,7 +17,6 @@ function run(cipher: CipherGCM | DecipherGCM, input: Uint8Array, target: Uint8Ar
   for (let offset = 0; offset < input.length; offset += pieceBytes) {
     const output = cipher.update(input.subarray(offset, offset + pieceBytes));
     target.set(output, offset);
-    output.fill(0);
     if (output.length === output.buffer.byteLength) output.buffer.transfer(0); // a short buffer may be part of Node's shared pool
   }
 }

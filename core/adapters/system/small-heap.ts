@@ -1,5 +1,4 @@
 /** Keeps the memory of a process small. By default, V8 lets garbage grow to several times the live data. */
-import { setTimeout as delay } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -16,15 +15,4 @@ export function releaseGarbage(): void {
   setFlagsFromString('--expose-gc');
   collect ??= runInNewContext('gc') as NodeJS.GCFunction;
   collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
-}
-
-/** Overwrites unreachable strings and big integers, which JavaScript code cannot wipe. Blocks the process for two full collections. */
-export async function eraseGarbage(): Promise<void> {
-  for (let pass = 0; pass < 2; pass++) {
-    /./.test('.'); // V8 keeps the input of the last match alive
-    setFlagsFromString('--clear-free-memory');
-    releaseGarbage();
-    await delay(100); // lets the sweeper and the finalizers run
-  }
-  setFlagsFromString('--no-clear-free-memory');
 }

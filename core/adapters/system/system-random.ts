@@ -2,11 +2,4 @@
 import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/ports.ts';
 
-export const systemRandom: Random = {
-  bytes(length) {
-    const drawn = randomBytes(length);
-    const bytes = new Uint8Array(drawn);
-    drawn.fill(0);
-    return bytes;
-  },
-};
+export const systemRandom: Random = { bytes: (length) => new Uint8Array(randomBytes(length)) };

@@ -20,7 +20,7 @@ import type { AuthorityBase } from './context.ts';
 /** The lifetime of an attempt (one pass through all rounds). Authorities accept up to twice this time, because their clocks differ. */
 export const ATTEMPT_SECONDS = 15 * 60;
 
-type Tools = Pick<AuthorityBase, 'engine' | 'keys' | 'shares' | 'eraseSoon' | 'clock' | 'random'>;
+type Tools = Pick<AuthorityBase, 'engine' | 'keys' | 'shares' | 'clock' | 'random'>;
 
 export class ChangePieces {
   readonly #tools: Tools;
@@ -48,10 +48,7 @@ export class ChangePieces {
   /** Deletes an attempt's sealing secret if the attempt has expired, or if a change with the attempt's number is already final. */
   forget(state?: AuthoritiesState): void {
     for (const [proposer, { number, until }] of this.#sealing)
-      if (until * 1000 < this.#tools.clock.nowMs() || number <= (state?.changes ?? 0)) {
-        this.#sealing.delete(proposer);
-        this.#tools.eraseSoon();
-      }
+      if (until * 1000 < this.#tools.clock.nowMs() || number <= (state?.changes ?? 0)) this.#sealing.delete(proposer);
   }
 
   async #content(change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {

@@ -28,8 +28,6 @@ export interface AuthorityBase {
   readonly engine: PairingEngine;
   readonly keys: AuthorityKeys;
   readonly shares: Shares;
-  /** Schedules the erasure of garbage, which can hold copies of deleted secrets. */
-  readonly eraseSoon: () => void;
   readonly authentication: RequestAuthentication;
   /** Throws unless this authority's operator signed the request. With `bodyFollows`, the route checks the body later. */
   readonly requireOperator: (request: FastifyRequest, bodyFollows?: boolean) => Promise<void>;

@@ -12,7 +12,6 @@ import {
 } from '../../adapters/http/http-service.ts';
 import type { RateLimit } from '../../adapters/http/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay-store.ts';
-import { eraseGarbage } from '../../adapters/system/small-heap.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -39,9 +38,6 @@ export interface BackgroundTask {
 }
 
 const signerRate: RateLimit = { burst: 60, perSecond: 5 };
-
-/** The time in which running requests can finish with a deleted secret. */
-const ERASE_DELAY_MS = 2000;
 
 const statuses = {
   APPROVAL_UNKNOWN: 404,
@@ -116,36 +112,6 @@ async function openBase(config: ServerConfig, database: DatabaseSync, stopped: A
     await authentication.signer(request, keyOf, bodyFollows);
   };
   const keys = await openAuthorityKeys(documents, random);
-  const eraseSoon = eraser(config, stopped);
-  const shares = new Shares(documents, engine, eraseSoon);
-  return {
-    home,
-    rpcUrl,
-    documents,
-    database,
-    engine,
-    keys,
-    shares,
-    eraseSoon,
-    authentication,
-    requireOperator,
-    clock,
-    random,
-    log,
-    stopped,
-  };
-}
-
-function eraser({ engine, log }: ServerConfig, stopped: AbortSignal): () => void {
-  let timer: NodeJS.Timeout | undefined;
-  const erase = async () => {
-    if (stopped.aborted) return;
-    engine.wipe?.();
-    await eraseGarbage();
-    log({ event: 'garbage-erased', data: {} });
-  };
-  return () => {
-    clearTimeout(timer);
-    timer = setTimeout(erase, ERASE_DELAY_MS).unref();
-  };
+  const shares = new Shares(documents, engine);
+  return { home, rpcUrl, documents, database, engine, keys, shares, authentication, requireOperator, clock, random, log, stopped };
 }

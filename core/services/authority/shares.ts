@@ -3,7 +3,7 @@
  * Invariant: a share is deleted only after a final block shows that the share can never be used again.
  */
 import { z } from 'zod';
-import { fromHex, type Hex, toHex, wipedWhenCollected } from '../../base/bytes.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import { decodeTwins } from '../../crypto/authority-encodings.ts';
@@ -38,14 +38,11 @@ const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(hel
 export class Shares {
   readonly #documents: Documents;
   readonly #engine: PairingEngine;
-  readonly #onRetired: (() => void) | undefined;
   readonly #inTurn = takeTurns();
 
-  /** `onRetired` runs after a secret is deleted or a change becomes final. */
-  constructor(documents: Documents, engine: PairingEngine, onRetired?: () => void) {
+  constructor(documents: Documents, engine: PairingEngine) {
     this.#documents = documents;
     this.#engine = engine;
-    this.#onRetired = onRetired;
   }
 
   /**
@@ -58,10 +55,7 @@ export class Shares {
       const others = (await this.#load()).filter((held) => held.published !== published);
       if (pending && others.filter((held) => held.pending?.proposer === pending.proposer).length >= PENDING_SHARES_MAX)
         throw changeInvalid(say`The proposer has ${PENDING_SHARES_MAX} unfinished attempts. One of them must expire first.`);
-      await this.#save([
-        ...others,
-        { number, published, share: toHex(wipedWhenCollected(this.#engine.encodeG2(share))), ...(pending && { pending }) },
-      ]);
+      await this.#save([...others, { number, published, share: toHex(this.#engine.encodeG2(share)), ...(pending && { pending }) }]);
     });
   }
 
@@ -78,13 +72,9 @@ export class Shares {
         const { masterSecret, ...kept } = account;
         if (state === null || state.changes === 0) return wholeShareOf(engine, decodeMasterSecret(fromHex(masterSecret)));
         await this.#documents.save(accountDocument, accountSchema, kept);
-        this.#onRetired?.();
       }
       if (held === undefined) return null;
-      return {
-        twins: decodeTwins(engine, fromHex(held.published).subarray(0, 2 * g2Bytes)),
-        share: engine.decodeG2(wipedWhenCollected(fromHex(held.share))),
-      };
+      return { twins: decodeTwins(engine, fromHex(held.published).subarray(0, 2 * g2Bytes)), share: engine.decodeG2(fromHex(held.share)) };
     });
   }
 
@@ -101,9 +91,7 @@ export class Shares {
     return this.#inTurn(async () => {
       const all = await this.#load();
       const kept = all.filter((held) => held.published !== published || isUsable(held, state));
-      if (kept.length === all.length) return;
-      await this.#save(kept);
-      this.#onRetired?.();
+      if (kept.length < all.length) await this.#save(kept);
     });
   }
 
@@ -114,7 +102,6 @@ export class Shares {
     if (kept.length < all.length || current?.pending) {
       delete current?.pending;
       await this.#save(kept);
-      this.#onRetired?.();
     }
     return current;
   }
