@@ -122,7 +122,7 @@ test('a vault cannot report a task on behalf of the main process or another vaul
   expect(cancelled).toEqual(['ada']);
 });
 
-test("when a vault exits, only the unfinished tasks of that vault are removed", async () => {
+test('when a vault exits, only the unfinished tasks of that vault are removed', async () => {
   const { tasks } = registry();
   const work = { kind: 'dataset.publish', subject: 'pump', about: null, progress: null, error: null, cancellable: true };
   const note = (service: string, id: string, state: string) => tasks.noteWork(service, { ...work, id, state }, () => undefined);

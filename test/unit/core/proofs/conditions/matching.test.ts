@@ -20,12 +20,7 @@ test.each([
   ['chooses the column with the requested title, even in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
   ['keeps the column with the requested title, even if it fails the condition', [slot('oven', 'Cel', '99')], 'fails', [1]],
   ['proposes a column with another name', [slot('room', 'Cel', '25')], 'other-names', [0]],
-  [
-    'gives a column to the condition that only this column meets',
-    [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')],
-    'other-names',
-    [1, 0],
-  ],
+  ['gives a column to the condition that only this column meets', [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')], 'other-names', [1, 0]],
   ['uses no column twice', [slot('inside', 'Cel', '25'), slot('b', 'Cel', '25')], 'fails', [0, 1]],
   ['notices that only the unit is missing', [slot('level', 'm', '3')], 'no-unit', [2]],
   ['checks the values of a column without a unit', [slot('level', 'm', '2')], 'fails', [2]],
