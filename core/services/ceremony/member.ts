@@ -124,6 +124,8 @@ export async function contribute(
     if (open.phase === 2) await firstKeysOf(space, open, watch);
     const { token, ceremony } = await client.post('turn', turnSchema);
     try {
+      // A host could announce phase 2 and hand out files of phase 1. The keys would then lack the member's secret.
+      if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
       const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal }, name.trim(), watch);
       requireListed(contributors.slice(0, -1), ceremony.contributors);
       own = contributors.at(-1) as Contributor;

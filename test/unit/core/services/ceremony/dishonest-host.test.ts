@@ -46,6 +46,13 @@ test.each([
   expect((await ceremonyState(member)).mine).toEqual([]);
 });
 
+test('refuses a turn for phase 1 if the host announced phase 2', async () => {
+  const client = { post: async () => ({ ceremony: { ...ceremony, phase: 1 } }), complete: vi.fn(async () => undefined) };
+  vi.mocked(findCeremony).mockResolvedValue({ open: { ...ceremony, contributors: [] }, client } as never);
+  await expect(contribute(memberWith({}), 'Ada')).rejects.toMatchObject({ code: 'CEREMONY_NOT_OPEN' });
+  expect(client.complete).toHaveBeenCalledExactlyOnceWith('release');
+});
+
 test('warns if the host reports a failure, lists the contribution, and then drops it', async () => {
   const member = memberWith({ isAccepted: false });
   hostLists(ada);
