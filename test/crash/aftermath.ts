@@ -2,6 +2,7 @@
  * Checks the state after a crash run and reports each violation as a sentence. Acknowledged data must exist and every trade must be
  * complete. No step may happen twice, and no partial result may look complete.
  */
+
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readdir, readFile, stat } from 'node:fs/promises';
@@ -10,6 +11,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { pipeline } from 'node:stream/promises';
 import { JsonRpcProvider } from 'ethers';
 import { z } from 'zod';
+import { loadContractArtifact } from '../../core/adapters/chain/contract-artifacts.ts';
 import { readTableDocument } from '../../core/adapters/datasets/table-folder.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { assert } from '../../core/base/assert.ts';
@@ -85,7 +87,8 @@ export async function examineStories(
       if ((await sha256Of(join(folder, 'received.csv'))) !== (await sha256Of(data)))
         found.violations.push(`${basename(folder)}: the received file differs from the original`);
     }
-    const records = (await provider.getLogs({ address: network.contracts.dataRecords, fromBlock: 0 })).length;
+    const topics = loadContractArtifact('dataRecords').abi.encodeFilterTopics('DataRecorded', []);
+    const records = (await provider.getLogs({ address: network.contracts.dataRecords, topics, fromBlock: 0 })).length;
     if (records !== stories.length) found.violations.push(`${records} datasets are recorded on chain, expected one per story`);
   } finally {
     provider.destroy();
