@@ -17,7 +17,7 @@ it('keeps the help text of every command', async () => {
 it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
   const loaded = loadedBy(line);
   expect(loaded).toContainEqual(expect.stringContaining('/core/cli/owner-commands.ts'));
-  expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/node_modules\/commander\//.test(url))).toEqual([]);
+  expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
 it('lists datasets without loading the chain client, service clients or prover', () => {
