@@ -93,9 +93,9 @@ function printedProgress(): CeremonyWatch {
   return {
     onProgress(step, fraction) {
       const text = english(step);
-      if (text === last.text && Date.now() - last.atMs < 10_000) return;
+      if (text === last.text && performance.now() - last.atMs < 10_000) return;
       tell(text === last.text ? `${text}: ${Math.floor(100 * fraction)}%` : text);
-      last = { text, atMs: Date.now() };
+      last = { text, atMs: performance.now() };
     },
   };
 }
