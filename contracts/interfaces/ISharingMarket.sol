@@ -113,7 +113,7 @@ interface ISharingMarket {
     bool revoked;
   }
 
-  /// @notice One segment's statement: the public signals in the order of docs/formats.md, the proof, and the owner's signature.
+  /// @notice One segment's statement: the public signals in the order of docs/version-1.md, the proof, and the owner's signature.
   struct SegmentSubmission {
     uint256[9] publicSignals;
     Proof proof;

@@ -8,7 +8,7 @@ import {IEntityRegistry} from '../interfaces/IEntityRegistry.sol';
 import {vm} from './Cheatcodes.sol';
 import {IdealVerifier} from './IdealVerifier.sol';
 
-/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats.md specifies, without the
+/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats-contracts.md specifies, without the
 /// contracts' libraries, so the tests can detect mistakes in those libraries.
 abstract contract Scene {
   uint256 internal constant FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;

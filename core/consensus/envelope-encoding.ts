@@ -1,5 +1,5 @@
 /**
- * Encodes the messages between members (docs/formats.md, "Messages of validators and their vote log").
+ * Encodes the messages between members (docs/formats-consensus.md).
  * An envelope is a batch of messages. An oversized envelope is split into several frames, which must be read in order.
  */
 import { assert } from '../base/assert.ts';

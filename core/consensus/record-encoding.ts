@@ -1,4 +1,4 @@
-/** Encodes the records of the vote log (docs/formats.md, "Messages of validators and their vote log"). */
+/** Encodes the records of the vote log (docs/formats-consensus.md). */
 import { alternatives, decodeAs, encodeAs, fields, optional } from '../base/binary-format.ts';
 import {
   certificate,

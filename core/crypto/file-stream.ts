@@ -1,5 +1,5 @@
 /**
- * File encryption: a header, then AES-256-GCM chunks (docs/formats.md, "The encrypted file").
+ * File encryption: a header, then AES-256-GCM chunks (docs/formats-files.md, "The encrypted file").
  * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in age and Tink.
  * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */

@@ -1,5 +1,5 @@
 /**
- * Blocks and their encoding (docs/formats.md, "Blocks"). The header's hash identifies a block. The hash does not cover the certificate,
+ * Blocks and their encoding (docs/formats-ledger.md, "Blocks"). The header's hash identifies a block. The hash does not cover the certificate,
  * because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * The genesis document, which all validators share (docs/formats.md, "Genesis document").
+ * The genesis document, which all validators share (docs/formats-ledger.md, "Genesis document").
  * The hash of the whole document serves as the genesis block's parent hash. The genesis block's own hash identifies the network.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats.md, "Proofs of misbehaviour").
+ * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats-ledger.md, "Proofs of misbehaviour").
  * A call carries a proof, and arguments derived from the proof, such as the accused validator's key.
  * The contract cannot verify Ed25519 signatures, so validators check the proof and the arguments before they execute the call.
  */

@@ -1,7 +1,7 @@
 /**
  * System transactions go to two reserved addresses: one for membership changes and one for proofs of misbehaviour.
  * The ledger checks these transactions when it builds or verifies a block. Calls from contracts never count as system transactions.
- * A membership change carries the complete new validator list and ends the epoch (docs/formats.md, "Changes of the members").
+ * A membership change carries the complete new validator list and ends the epoch (docs/formats-ledger.md, "Changes of the members").
  */
 
 import { RLP } from '@ethereumjs/rlp';

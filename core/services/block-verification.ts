@@ -1,6 +1,6 @@
 /**
  * Verifies that a block is final, trusting only the network's genesis document. Block and certificate may come from any source.
- * docs/formats.md describes their layout.
+ * docs/formats-ledger.md describes their layout.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { rememberingVerifier } from '../adapters/system/node-ed25519.ts';

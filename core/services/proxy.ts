@@ -1,5 +1,5 @@
 /**
- * The proxy's HTTP service, the paper's semi-trusted cloud server (docs/formats.md, "Proxy over HTTP"). It stores ciphertexts, headers
+ * The proxy's HTTP service, the paper's semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP"). It stores ciphertexts, headers
  * and shares of re-encryption keys. It makes fragments when the chain allows it, and serves the network's artifacts. It never holds
  * plaintext.
  */

@@ -1,7 +1,7 @@
 /**
  * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member. To get an enrolment,
  * an applicant sends a proof that it holds the pseudonym's key (proof of possession). Enrolment and proof are EIP-712 messages for
- * `EntityRegistry` (docs/formats.md).
+ * `EntityRegistry` (docs/formats-contracts.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';
@@ -31,7 +31,7 @@ export const pseudonymSchema = z.strictObject({
 });
 export type Pseudonym = z.infer<typeof pseudonymSchema>;
 
-/** The `Enrolment` that `EntityRegistry` accepts (docs/formats.md). Large integers are decimal strings. */
+/** The `Enrolment` that `EntityRegistry` accepts (docs/formats-contracts.md). Large integers are decimal strings. */
 export const enrolmentSchema = pseudonymSchema.extend({
   /** Unix time in seconds. */
   expiry: z.int().positive(),

@@ -1,4 +1,4 @@
-/** HTTP bodies between the PKG and its clients (docs/formats.md, "PKG over HTTP"). Both sides validate every body that they receive. */
+/** HTTP bodies between the PKG and its clients (docs/formats-http.md, "PKG over HTTP"). Both sides validate every body that they receive. */
 
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';

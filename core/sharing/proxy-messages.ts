@@ -1,5 +1,5 @@
 /**
- * HTTP bodies between a proxy and its clients (docs/formats.md, "Proxy over HTTP"). Also defines the statements that a proxy signs for
+ * HTTP bodies between a proxy and its clients (docs/formats-http.md, "Proxy over HTTP"). Also defines the statements that a proxy signs for
  * fragments and for deleted shares.
  */
 import { z } from 'zod';

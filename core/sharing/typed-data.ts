@@ -1,4 +1,4 @@
-/** EIP-712 signatures of the protocol's own messages (docs/formats.md, "Contracts"). */
+/** EIP-712 signatures of the protocol's own messages (docs/formats-contracts.md). */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { type Hex, toHex } from '../base/bytes.ts';

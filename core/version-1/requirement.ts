@@ -134,7 +134,7 @@ const shape = z.strictObject({
   slots: z.array(z.strictObject({ colHash: integer, lo: integer, hi: integer, meanLo: integer })).length(SLOTS_MAX),
 });
 
-/** Encodes the fields for JSON. Field elements become decimal strings, and the keys follow the order in docs/formats.md. */
+/** Encodes the fields for JSON. Field elements become decimal strings, and the keys follow the order in docs/version-1.md. */
 export function encodeRequirementFields(fields: RequirementFields): z.input<typeof shape> {
   return {
     slotCount: fields.slotCount,

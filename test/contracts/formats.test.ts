@@ -1,4 +1,4 @@
-/** Checks that TypeScript and Solidity agree on constants, ids and EIP-712 structs (docs/formats.md, "Contracts"). */
+/** Checks that TypeScript and Solidity agree on constants, ids and EIP-712 structs (docs/formats-contracts.md). */
 
 import { readFileSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';

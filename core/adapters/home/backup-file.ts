@@ -1,5 +1,5 @@
 /**
- * The backup file (docs/formats.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. The file's header holds the
+ * The backup file (docs/formats-files.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. The file's header holds the
  * random encryption key, sealed under a passphrase. Only the manifest and one chunk are in memory at a time.
  * Invariant: the reader validates the manifest first. Each entry must then match the manifest in name, position, size and SHA-256.
  */

@@ -1,5 +1,5 @@
 /**
- * The manifest is the first entry of a backup (docs/formats.md, "Backups"). It states the kind of home, and lists every file with its
+ * The manifest is the first entry of a backup (docs/formats-files.md, "Backups"). It states the kind of home, and lists every file with its
  * size and SHA-256.
  */
 import { z } from 'zod';

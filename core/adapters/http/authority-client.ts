@@ -1,4 +1,4 @@
-/** A plain connection to any authority, and the client for an operator's own authority (docs/formats.md, "Version 3"). */
+/** A plain connection to any authority, and the client for an operator's own authority (docs/formats-authorities.md). */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';

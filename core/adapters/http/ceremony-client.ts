@@ -1,4 +1,4 @@
-/** The client of an authority's ceremony routes (docs/formats.md, "The ceremony over HTTP"). */
+/** The client of an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
 import { createReadStream } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { z } from 'zod';

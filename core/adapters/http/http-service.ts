@@ -1,5 +1,5 @@
 /**
- * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats.md. Routes get unparsed bodies,
+ * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats-http.md. Routes get unparsed bodies,
  * because a request's signature covers the exact bytes.
  * Invariant: no queue is unbounded. Connections, requests in flight, sizes, times and each client's rate all have limits.
  */
@@ -64,7 +64,7 @@ export const defaultHttpLimits: HttpLimits = {
   addressRate: { burst: 400, perSecond: 100 },
 };
 
-/** The wire format of an error (docs/formats.md, "Services over HTTP"). */
+/** The wire format of an error (docs/formats-http.md). */
 interface ErrorBody {
   readonly error: { readonly code: string } & ErrorText<Said>;
 }

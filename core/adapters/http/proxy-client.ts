@@ -1,4 +1,4 @@
-/** A client of one proxy (docs/formats.md, "Proxy over HTTP"). It checks the proxy's signatures against the key in the network file. */
+/** A client of one proxy (docs/formats-http.md, "Proxy over HTTP"). It checks the proxy's signatures against the key in the network file. */
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';

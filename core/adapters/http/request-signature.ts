@@ -1,6 +1,6 @@
 /**
- * Signs and verifies requests (docs/formats.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
- * Invariant: a signature covers exactly the components listed in docs/formats.md. They include the target host (`@authority`), so a
+ * Signs and verifies requests (docs/formats-http.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
+ * Invariant: a signature covers exactly the components listed in docs/formats-http.md. They include the target host (`@authority`), so a
  * service that receives a request cannot replay it to a different service.
  */
 import { createHash } from 'node:crypto';

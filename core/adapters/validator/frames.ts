@@ -1,4 +1,4 @@
-/** Frames on a stream, each with a 4-byte length prefix (docs/formats.md, "Messages of validators and their vote log"). */
+/** Frames on a stream, each with a 4-byte length prefix (docs/formats-consensus.md). */
 import { assert } from '../../base/assert.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../../base/codec.ts';

@@ -1,5 +1,5 @@
 /**
- * The vote log's file format: a header, then one batch per fsync (docs/formats.md, "Messages of validators and their vote log"). A
+ * The vote log's file format: a header, then one batch per fsync (docs/formats-consensus.md). A
  * batch is written only after the previous one is durable. A crash can therefore leave only the last batch incomplete. A bad checksum in an
  * earlier batch means damage.
  */

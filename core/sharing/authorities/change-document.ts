@@ -1,5 +1,5 @@
 /**
- * The document that authorities use for founding a network or changing the list of authorities (docs/formats.md, "Version 3").
+ * The document that authorities use for founding a network or changing the list of authorities (docs/formats-authorities.md).
  * In each round, authorities add signed messages, called pieces. One run through all rounds is an attempt.
  * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds. So the proposer cannot replace them later.
  */
