@@ -97,7 +97,7 @@ async function compile(circuit: CircuitEntry, sources: string): Promise<void> {
   }
 }
 
-/** Removes the temporary files of killed processes. The names of these files end in the process id and `.partial`. */
+/** Removes the temporary files that killed processes left behind. The names of these files end in the process id and `.partial`. */
 export function removeLeftovers(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const maker = /\.(\d+)\.partial$/.exec(name)?.[1];
@@ -167,7 +167,7 @@ function sourcesHash(circuit: CircuitEntry): string {
     .digest('hex');
 }
 
-/** Lists a template and the project templates that it includes. Only changes to these trigger a rebuild. */
+/** Lists a template and the project's templates that it includes. Changes to other templates do not trigger a rebuild. */
 function templatesOf(first: string): readonly string[] {
   const found = new Set([first]);
   for (const file of found) {

@@ -1,6 +1,6 @@
 /**
- * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY, and caches them per user by circuit hash. `--circuit NAME` selects circuits.
- * Also writes the proving key's hash and the verifying key to build/keys/<circuit>.json.
+ * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY. The keys are stored in the user's cache, under the circuit's hash.
+ * Also writes the proving key's hash and the verifying key to build/keys/<circuit>.json. `--circuit NAME` selects circuits.
  * Invariant: a cached key file is complete, and the JSON record beside it holds the key's SHA-256.
  */
 import { createHash } from 'node:crypto';
@@ -53,8 +53,8 @@ export function areKeysMade(circuit: string): boolean {
 }
 
 /**
- * Returns a circuit's development keys. Compiles the circuit and generates the keys if needed, which takes a few seconds for 100,000
- * constraints.
+ * Returns a circuit's development keys. If needed, compiles the circuit and generates the keys.
+ * That takes a few seconds for a circuit with 100,000 constraints.
  */
 export async function developmentKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
   await buildCircuits([circuit], report);

@@ -1,4 +1,7 @@
-/** Computes the first keys from the public phase 1 file, and writes their hashes to first-keys.json. Usage: pin-first-keys.ts FILE */
+/**
+ * Computes each circuit's first key (its proving key before any ceremony contribution) from the public phase 1 file.
+ * Writes the hashes of these keys to first-keys.json. Usage: pin-first-keys.ts FILE
+ */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Generates DEVELOPMENT keys under a lock. Other processes wait and relay the lock holder's progress. If the holder dies, a waiting
- * process takes over. When run as a program, this file prepares the default circuits.
+ * Generates DEVELOPMENT keys while holding a lock. Other processes wait for the lock, and meanwhile report the progress of its holder.
+ * If the holder dies, a waiting process takes over. When run as a program, this file prepares the default circuits.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -15,7 +15,7 @@ const retryMs = 200;
 
 /** Returns a circuit's keys once this or another process has generated them. */
 export async function preparedKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
-  // Existing keys need no lock. Taking it could mean waiting for another checkout that is building its own version of the circuit.
+  // Existing keys need no lock. Taking the lock could mean waiting for another checkout that is building its own version of the circuit.
   if (areKeysMade(circuit)) return developmentKeys(circuit);
   // The lock is in the user's cache, because the checkout may be read-only.
   const cache = path.join(process.env.XDG_CACHE_HOME || path.join(os.homedir(), '.cache'), 'vouchsafe');

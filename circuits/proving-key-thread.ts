@@ -1,10 +1,13 @@
-/** The worker thread that generates a proving key. It keeps the main thread responsive and lets two circuits use two cores. */
+/**
+ * The worker thread that generates a proving key.
+ * With such threads, the main thread stays responsive, and the keys of two circuits can be generated on two cores.
+ */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { SECRET_BYTES, writeProvingKey } from './proving-key-writer.ts';
 
-/** The paths of the r1cs file to read and the proving key to write. */
+/** The path of the r1cs file to read, and the path of the proving key to write. */
 export interface KeyJob {
   readonly constraints: string;
   readonly provingKey: string;

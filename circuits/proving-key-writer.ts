@@ -7,8 +7,8 @@ import { invert } from '@noble/curves/abstract/modular.js';
 import type { VerifyingKey } from '../core/proofs/verifying-key.ts';
 
 /**
- * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. That is twice the size of a field element, so reducing random
- * bytes modulo the field order leaves no noticeable bias.
+ * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. Each secret is a random number that is reduced modulo the field
+ * order. The number is twice as long as a field element, so the reduction leaves no noticeable bias.
  */
 export const SECRET_BYTES = 4 * 64;
 

@@ -72,7 +72,7 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     shares = sealedShares;
     _replaceAccounts(next);
     _replaceFile(previousFile, file);
-    // Otherwise the former majority could hold back an order and send it later.
+    // Cancel any order for a new list of validators. Otherwise the former majority could hold back that order and send it later.
     StorageSlot.getBytes32Slot(ORDER_SLOT).value = 0;
     emit Changed(number, next);
   }
@@ -87,7 +87,7 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     StorageSlot.getBytes32Slot(ORDER_SLOT).value = keccak256(data);
   }
 
-  /// @notice Implements ERC-1271. Returns this function's selector if a majority signed `digest`, and 0 otherwise.
+  /// @notice Implements ERC-1271. Returns the selector of `isValidSignature` if a majority signed `digest`, and 0 otherwise.
   /// @param signatures concatenated signatures of 65 bytes each, sorted as for {make}
   function isValidSignature(bytes32 digest, bytes calldata signatures) external view returns (bytes4) {
     if (signatures.length % SIGNATURE_BYTES != 0 || signatures.length < threshold() * SIGNATURE_BYTES) return 0;
@@ -123,8 +123,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     return _hashTypedDataV4(keccak256(abi.encode(CALL_TYPEHASH, made.target, made.value, keccak256(made.data), made.until)));
   }
 
-  /// @dev Returns the signer if it is an authority whose address is greater than `previous`, and zero otherwise.
-  /// Addresses must ascend, so no authority counts twice.
+  /// @dev Returns the signer if it is an authority whose address is greater than `previous`. Otherwise returns zero.
+  /// Requiring ascending addresses ensures that no authority counts twice.
   function _signerAfter(address previous, bytes32 digest, bytes calldata signature) private view returns (address) {
     (address signer, , ) = ECDSA.tryRecoverCalldata(digest, signature);
     return signer > previous && _isAuthority[signer] ? signer : address(0);

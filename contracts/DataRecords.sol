@@ -61,8 +61,8 @@ contract DataRecords is IDataRecords, EIP712, Traceable {
 
   /// @inheritdoc IDataRecords
   function dataRecord(bytes32 datasetId) public view returns (DataRecord memory) {
-    // A record in this contract takes priority, because the earlier contract would still accept a second record with
-    // this id.
+    // A record in this contract takes priority.
+    // The earlier contract does not know this record, so it would still accept another record with the same id.
     if (_records[datasetId].owner != address(0) || address(earlier) == address(0)) return _records[datasetId];
     return earlier.dataRecord(datasetId);
   }

@@ -15,8 +15,8 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       'Enrolment(address pseudonym,bytes32 requestKey,bytes32 messageKey,uint32 roles,uint64 expiry,uint256 secretCommitment)'
     );
   bytes32 private constant REVOCATION_TYPEHASH = keccak256('Revocation(address pseudonym)');
-  /// @dev The maximum lifetime of an enrolment that the PKG signs alone, before it is split among authorities.
-  /// Enrolments from an honest PKG last about 15 months at most.
+  /// @dev The maximum lifetime of an enrolment in a registry that was deployed for a split. It limits the enrolments that the PKG signs
+  /// alone, before the split is finished. Enrolments from an honest PKG last about 15 months at most.
   uint64 private constant UNSPLIT_SECONDS_MAX = 730 days;
 
   /// @inheritdoc IEntityRegistry
@@ -74,7 +74,8 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       enrolment.roles == 0 ||
       enrolment.roles > Roles.ALL
     ) revert EnrolmentInvalid();
-    // The limit outlasts the split, because the PKG could first change the list to accounts of its own.
+    // The limit still applies after the split.
+    // Otherwise the PKG could escape the limit by a fake split, in which all the new authorities are its own accounts.
     if (enrolment.expiry > block.timestamp + UNSPLIT_SECONDS_MAX && address(earlier) != address(0)) revert EnrolmentTooLong(enrolment.expiry);
 
     Entity storage held = _entities[enrolment.pseudonym];

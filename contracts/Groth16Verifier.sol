@@ -9,12 +9,13 @@ import {Traceable} from './libraries/Traceable.sol';
 
 /// @title A Groth16 verifier with an allow-list of verifying keys
 /// @notice Source: Groth, "On the Size of Pairing-based Non-interactive Arguments" (EUROCRYPT 2016). A proof (A, B, C) is valid if
-/// e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta). L is ic[0] plus the sum of signal[i] * ic[i + 1].
+/// e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta), where L = ic[0] + (the sum of signal[i] * ic[i + 1] over all i).
 /// Each verifying key is stored as contract code, which is twenty times cheaper to read than storage.
 contract Groth16Verifier is IGroth16Verifier, Traceable {
   /// @notice The number of 32-byte words before `ic` in a stored key: 2 for alpha, and 4 each for beta, gamma and delta.
   uint256 private constant WORDS_BEFORE_IC = 14;
-  /// @notice Keys are stored as contract code, so this limit keeps them far below the EVM's maximum code size.
+  /// @notice A key grows with the number of public signals, and is stored as contract code.
+  /// This limit keeps each key far below the EVM's maximum code size.
   uint256 private constant PUBLIC_SIGNALS_MAX = 256;
 
   /// @inheritdoc IGroth16Verifier
@@ -36,8 +37,8 @@ contract Groth16Verifier is IGroth16Verifier, Traceable {
     if (key.ic.length < 2 || key.ic.length > PUBLIC_SIGNALS_MAX + 1) revert PublicSignalCountInvalid(key.ic.length);
     if (!Bn254.isPoint(key.alpha[0], key.alpha[1])) revert PointInvalid();
     if (!Bn254.isTwistPoint(key.beta) || !Bn254.isTwistPoint(key.gamma) || !Bn254.isTwistPoint(key.delta)) revert PointInvalid();
-    // If delta is gamma or its negative, C can cancel L and any statement verifies. A point and its negative have the same x coordinate, so
-    // one comparison covers both cases.
+    // If delta equals gamma or -gamma, a forger can choose C to cancel L, and so prove any statement.
+    // A point and its negative have the same x coordinate, so one comparison covers both cases.
     if (key.delta[0][0] == key.gamma[0][0] && key.delta[0][1] == key.gamma[0][1]) revert DeltaEqualsGamma();
 
     uint256[] memory words = new uint256[](WORDS_BEFORE_IC + 2 * key.ic.length);

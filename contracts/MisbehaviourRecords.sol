@@ -4,10 +4,10 @@ pragma solidity 0.8.37;
 import {IMisbehaviourRecords} from './interfaces/IMisbehaviourRecords.sol';
 
 /// @title Proofs that validators broke the rules of the consensus
-/// @dev Deployed in the genesis state at a reserved address. The EVM cannot check Ed25519, so validators check every transaction to this
-/// address. They accept only a `record` call whose proof is valid, new, and consistent with the other arguments. Calls
-/// from contracts would bypass that check and are refused.
-/// Comparing the caller with tx.origin detects such calls, because a contract cannot be the origin of a transaction (EIP-3607).
+/// @dev This contract has a reserved address in the genesis state. The EVM cannot check Ed25519, so validators check every transaction to
+/// this address. They accept only a `record` call whose proof is valid, new, and consistent with the other arguments.
+/// A call from another contract would bypass that check, so `record` refuses any caller other than tx.origin.
+/// A contract cannot be the origin of a transaction (EIP-3607).
 contract MisbehaviourRecords is IMisbehaviourRecords {
   /// @dev Maps a record's id to its position in `_records`, counted from 1. Validators read this mapping directly, so it must stay in the
   /// first storage slot.

@@ -39,7 +39,7 @@ const deployedBytesMax = 24_576;
 const settings = {
   optimizer: { enabled: true, runs: 200 },
   evmVersion: 'cancun',
-  // Omit the source hash, so comments do not change the bytecode.
+  // Omit the hash of the source code, so that editing a comment does not change the bytecode.
   metadata: { bytecodeHash: 'none', appendCBOR: false },
   remappings: ['@openzeppelin/contracts/=node_modules/@openzeppelin/contracts/'],
   outputSelection: {

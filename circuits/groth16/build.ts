@@ -1,5 +1,5 @@
 /**
- * Compiles NAME.cpp to NAME.wasm for each argument NAME, or all .cpp files by default. The .wasm files are committed.
+ * Compiles NAME.cpp to NAME.wasm for each argument NAME. Without a name, compiles all .cpp files. The .wasm files are committed.
  * `--check` writes nothing, and fails if a committed module differs from the compiler's output.
  * Use clang 19, because other versions produce other bytes. docs/proving.md lists the packages and the command.
  */
@@ -16,7 +16,7 @@ const options = [
   ...['--target=wasm32', '-std=c++20', '-O2', '-nostdlib', '-ffreestanding', '-fno-exceptions', '-Wall', '-Werror'],
   ...['-msimd128', '-mrelaxed-simd', '-matomics', '-mbulk-memory'],
   '-Wl,--no-entry,--import-memory,--shared-memory,--max-memory=4294967296',
-  // The stack pointer is exported so that each thread can point it at a separate stack of this size.
+  // The stack pointer is exported so that each thread can use its own stack. Each stack has the size given by `stack-size`.
   '-Wl,--export=__stack_pointer,--export=__heap_base,-z,stack-size=262144',
 ];
 
@@ -29,7 +29,7 @@ export function programNames(): string[] {
     .map((name) => path.parse(name).name);
 }
 
-/** Returns the SHA-256 of a program's source and its included files. */
+/** Returns the SHA-256 of a program's source file and the files that it includes. */
 export function hashOfSources(name: string): Uint8Array {
   const hash = createHash('sha256');
   const known = new Set<string>();
@@ -44,7 +44,7 @@ export function hashOfSources(name: string): Uint8Array {
   return hash.digest();
 }
 
-/** Runs the compiler in this folder, which keeps local paths out of the module. */
+/** Runs the compiler with this folder as its working directory, so that the module contains no local paths. */
 function runCompiler(args: readonly string[]): string {
   const { error, status, stdout, stderr } = spawnSync(compiler, args, { cwd: folder, encoding: 'utf8' });
   if (error) throw new Error(`${compiler} does not start (${error.message}). Install the packages listed in docs/proving.md.`);

@@ -1,4 +1,4 @@
-// Templates shared by both statements.
+// Templates that the statements `requirement` and `readings` both use.
 pragma circom 2.1.6;
 include "circomlib/circuits/bitify.circom";
 include "circomlib/circuits/poseidon.circom";
@@ -12,7 +12,7 @@ template Below(BITS) {
     bits.in <== in;
 }
 
-// The root over LEAVES leaves. Each level is cut into groups of 16; the last group is filled with 0.
+// The root of a hash tree with LEAVES leaves. Each level is cut into groups of 16 nodes, and the last group is padded with 0.
 template Tree(LEAVES) {
     signal input leaves[LEAVES];
     signal output root;

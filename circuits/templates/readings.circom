@@ -7,7 +7,7 @@ include "basics.circom";
 template Steps() {
     signal input distance;
     signal output steps[32];
-    // Quadratic constraints force `unit` to 1. With a constant, the compiler would inline each step as a sum of bits in every cell.
+    // Quadratic constraints force `unit` to 1. If `unit` were a constant, the compiler would inline each step's sum of bits in every cell.
     signal unit;
     signal inverse;
     unit <-- 1;
@@ -23,7 +23,7 @@ template Steps() {
     }
 }
 
-// A cell is 0 (absent), 1 (empty) or 2 + a subset sum of the steps (a value).
+// A cell is 0 if the row is absent, and 1 if the row is empty. A cell with a value is 2 + (the sum of a subset of the steps).
 template Cell() {
     signal input u;
     signal input steps[32];

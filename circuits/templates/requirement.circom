@@ -1,4 +1,4 @@
-// The statement `requirement`: columns under `datasetRoot` meet the requirement with the hash h.
+// The statement `requirement`: columns of the dataset with the root `datasetRoot` meet the requirement whose hash is h.
 pragma circom 2.1.6;
 include "slot.circom";
 
@@ -29,12 +29,12 @@ template Requirement() {
     signal input salt[8];
     signal input children[8][3][16];
     signal input columnsRoot;
-    // The rows of the table, the same for each column.
+    // The number of rows in the table. It is the same for each column.
     signal input rows;
     signal input original;
 
     R === 1;
-    // The binding is otherwise unused. Squaring it keeps it in the constraint system.
+    // `binding` ties the proof to one request or offer. No other constraint uses it, so it is squared to keep it in the constraint system.
     signal bound2 <== binding * binding;
     signal root <== Poseidon(4)([TAG_ROOT(), columnsRoot, original, datasetId]);
     root === datasetRoot;

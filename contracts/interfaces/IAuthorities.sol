@@ -24,7 +24,7 @@ interface IAuthorities is IERC1271 {
 
   /// @notice The function can be called only through {make}.
   error NotSelf(address caller);
-  /// @notice The list is empty or too long, or contains a duplicate or the zero address.
+  /// @notice The list of authorities is empty or too long, or contains a duplicate or the zero address.
   error AccountsInvalid();
   /// @notice Changes must be numbered consecutively.
   error ChangeOutOfOrder(uint64 number, uint64 expected);
@@ -45,20 +45,21 @@ interface IAuthorities is IERC1271 {
   /// @param signatures sorted by the signers' addresses, in ascending order
   function make(Call calldata made, bytes[] calldata signatures) external returns (bytes memory);
 
-  /// @notice Replaces the authorities, their shares and the network file together. Cancels any order. Only {make} may call this.
+  /// @notice Replaces the authorities, their shares and the network file together.
+  /// Also cancels any list of validators that was authorised with {order}. Only {make} may call this.
   function change(uint64 number, address[] calldata next, bytes calldata sealedShares, bytes32 previousFile, bytes32 file) external;
 
   /// @notice Replaces the network file if `previousFile` is still current. Only {make} may call this.
   function name(bytes32 previousFile, bytes32 file) external;
 
-  /// @notice Authorises a new list of validators (an "order") by storing its hash in place of the previous hash. Only
-  /// {make} may call this.
+  /// @notice Authorises an "order", which is an instruction that sets a new list of validators.
+  /// The order's hash is stored, and replaces the hash of the previous order. Only {make} may call this.
   function order(bytes calldata data) external;
 
   /// @notice Returns how many times {change} has run. The number is 0 until the first shares are published.
   function changes() external view returns (uint64);
 
-  /// @notice Returns the authorities in the order of their shares.
+  /// @notice Returns the accounts of the authorities, in the same sequence as their shares.
   function accounts() external view returns (address[] memory);
 
   /// @notice Returns the size of the smallest majority.

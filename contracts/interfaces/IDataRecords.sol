@@ -3,8 +3,8 @@ pragma solidity 0.8.37;
 
 /// @title The data records (paper, section 6.5, figure 3)
 /// @notice Stores an owner's commitment to a dataset. The datasetId derives from the owner's address, so no other account can claim it.
-/// Invariant: each datasetId has one permanent record, and therefore one encryption header. If a second header were allowed, earlier buyers
-/// could decrypt it too, because re-encryption keys do not depend on the header.
+/// Invariant: each datasetId has one permanent record, and therefore one encryption header.
+/// If a second header were allowed, earlier buyers could decrypt it too, because re-encryption keys do not depend on the header.
 interface IDataRecords {
   /// @notice All fields are zero if there is no record.
   struct DataRecord {
@@ -55,7 +55,8 @@ interface IDataRecords {
   /// @notice Returns the record of a dataset, from this contract or from the DataRecords contract that it replaced.
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
 
-  /// @notice Returns the contract that stores a dataset's record, or zero. The dataset's identity contains this address.
+  /// @notice Returns the address of the contract that stores a dataset's record, or zero if there is no record.
+  /// The dataset's identity contains this address.
   function holderOf(bytes32 datasetId) external view returns (address);
 
   /// @notice Returns the EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.

@@ -2,9 +2,9 @@
 pragma solidity 0.8.37;
 
 /// @title The enrolled pseudonyms (paper, section 6.1)
-/// @notice Stores the roles, expiry and public keys of each pseudonym. The enrolment account signs every entry. If that
-/// account is a contract, its signatures follow ERC-1271. Real names never reach the chain. Invariant: an expiry only
-/// increases, and a revocation is permanent.
+/// @notice Stores the roles, expiry and public keys of each pseudonym. Real names never reach the chain.
+/// The PKG's account (the "enrolment account") signs every entry. If that account is a contract, its signatures follow ERC-1271.
+/// Invariant: an expiry only increases, and a revocation is permanent.
 interface IEntityRegistry {
   /// @notice The EIP-712 struct that the PKG signs for one pseudonym.
   struct Enrolment {
@@ -40,7 +40,7 @@ interface IEntityRegistry {
 
   /// @notice The enrolment account did not sign exactly these fields, on this chain, for this contract.
   error SignatureInvalid();
-  /// @notice The pseudonym or a key is zero, or the roles are empty or unknown.
+  /// @notice The pseudonym or one of its keys is zero, or the roles are empty or unknown.
   error EnrolmentInvalid();
   /// @notice The enrolment has expired, or expires no later than the stored enrolment. The second check prevents replays.
   error EnrolmentStale(uint64 expiry, uint64 floor);
@@ -52,12 +52,12 @@ interface IEntityRegistry {
   error ParametersInvalid();
   /// @notice There is no earlier registry, or the PKG has already been split among the authorities.
   error AdoptionClosed();
-  /// @notice In the registry of a split, an enrolment may last at most 730 days.
+  /// @notice In a registry that was deployed for a split of the PKG, an enrolment may last at most 730 days.
   error EnrolmentTooLong(uint64 expiry);
 
-  /// @notice Copies revocations and newer enrolments from the earlier registry. A copied enrolment lasts at most 730
-  /// days. Anyone may call this until the PKG has been split among the authorities. After that, the earlier registry is
-  /// never read. Otherwise the old PKG could replace an owner's keys and request that owner's dataset keys.
+  /// @notice Copies revocations and newer enrolments from the earlier registry. A copied enrolment lasts at most 730 days.
+  /// Anyone may call this until the PKG has been split among the authorities. After the split, the earlier registry is never read.
+  /// If it were read, the old PKG could replace an owner's public keys there, and then request the keys of that owner's datasets.
   function adopt(address[] calldata pseudonyms) external;
 
   /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
@@ -78,7 +78,7 @@ interface IEntityRegistry {
   /// @notice Returns the SHA-256 of the re-encryption scheme's encoded public parameters, fixed at deployment.
   function parametersHash() external view returns (bytes32);
 
-  /// @notice Returns whether the network uses development proving keys, whose creator could forge proofs. This is set at deployment.
+  /// @notice Returns whether the network uses development proving keys, whose creator could forge proofs. The value is set at deployment.
   function development() external view returns (bool);
 
   /// @notice Returns the stored state of a pseudonym.

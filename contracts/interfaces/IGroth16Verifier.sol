@@ -4,8 +4,8 @@ pragma solidity 0.8.37;
 import {IProofVerifier} from './IProofVerifier.sol';
 
 /// @title A Groth16 verifier with an allow-list of verifying keys
-/// @notice The deployer registers the network's verifying keys and then seals the list. Verification works only after sealing, and a sealed
-/// list cannot change.
+/// @notice The deployer registers the network's verifying keys and then "seals" the list of keys. A sealed list cannot change.
+/// Verification works only after sealing.
 interface IGroth16Verifier is IProofVerifier {
   /// @notice A verifying key. G2 points have their imaginary parts first (EIP-197). `ic` has one point per public signal, plus one.
   struct VerifyingKey {
@@ -35,8 +35,7 @@ interface IGroth16Verifier is IProofVerifier {
   error PublicSignalCountInvalid(uint256 points);
   /// @notice A point is the point at infinity, not canonical, not on its curve or not in its subgroup.
   error PointInvalid();
-  /// @notice delta equals gamma or its negative, so anyone could forge proofs. A trusted setup ceremony that nobody contributed to produces
-  /// such a key.
+  /// @notice delta equals gamma or -gamma, so anyone could forge proofs. Such a key results from a ceremony to which nobody contributed.
   error DeltaEqualsGamma();
   /// @notice The circuit expects a different number of public signals.
   error PublicSignalsMismatch(uint256 given, uint256 expected);

@@ -23,7 +23,7 @@ interface IMisbehaviourRecords {
     bytes32 proofHash;
   }
 
-  /// @notice A proof was recorded; numbers count from 1.
+  /// @notice A proof was recorded. Records are numbered from 1.
   event MisbehaviourRecorded(
     bytes32 indexed accused,
     uint256 indexed number,

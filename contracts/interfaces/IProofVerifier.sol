@@ -9,7 +9,7 @@ struct Proof {
 }
 
 /// @title The market's interface to a proof system
-/// @notice Never identify a proof by its bytes: anyone can turn it into a different valid proof, such as (-A, -B, C).
+/// @notice Never identify a proof by its bytes. Anyone can turn a valid proof (A, B, C) into a different one, such as (-A, -B, C).
 interface IProofVerifier {
   /// @notice Returns whether the proof is valid for the circuit and these public signals.
   /// @param circuitId keccak256 of the circuit's name

@@ -6,12 +6,12 @@ import {Proof} from './IProofVerifier.sol';
 /// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
 /// @notice A consumer (buyer) publishes a requirement, and owners make offers for it. Each offer is for one dataset.
 ///
-/// Invariants: the contract's balance is the sum of the requirements' escrow, the offers' prices and bonds, and the credits. Money
-/// leaves only by {withdraw}.
+/// Invariants: the contract's balance is the sum of all escrow, all locked prices, all bonds (deposits) and all credits.
+/// Money leaves only by {withdraw}.
 interface ISharingMarket {
   enum RequirementState {
     None, // never published
-    Open, // takes offers until its deadline; unused escrow can be reclaimed after it
+    Open, // takes offers until its deadline; after the deadline, unused escrow can be reclaimed
     Closed // unused escrow was reclaimed
   }
 
@@ -66,7 +66,7 @@ interface ISharingMarket {
   struct Terms {
     uint128 price; // wei per offer
     uint128 bond; // from 1 wei up to the price. The owner pays it with {offer}, the consumer with {notDelivered}.
-    uint64 deadline; // Unix seconds: offers are made, proved and accepted until then
+    uint64 deadline; // Unix seconds: the last second to make, prove and accept offers
     uint32 grantWindow; // seconds from acceptance
     uint32 deliverWindow; // seconds from the grant, and again from {notDelivered}
     uint32 confirmWindow; // seconds from delivery or posting
@@ -113,7 +113,8 @@ interface ISharingMarket {
     bool revoked;
   }
 
-  /// @notice One segment's statement: the public signals in the order of docs/version-1.md, the proof, and the owner's signature.
+  /// @notice The submission for one segment: the public signals, the proof and the owner's signature.
+  /// docs/version-1.md gives the order of the signals.
   struct SegmentSubmission {
     uint256[9] publicSignals;
     Proof proof;
@@ -243,11 +244,11 @@ interface ISharingMarket {
   error WordsTooLong(uint256 length, uint256 max);
   /// @notice The requirement's escrow does not cover the price of another offer.
   error EscrowTooSmall(uint256 escrow, uint256 price);
-  /// @notice The dataset has no record that names the caller as its owner.
+  /// @notice The caller has not recorded this dataset.
   error DatasetNotRecorded(bytes32 datasetId);
-  /// @notice The template does not match the requirement's columns and width.
+  /// @notice The circuit template does not match the requirement's columns and width.
   error WrongTemplate(bytes32 templateId);
-  /// @notice The offer's deadline has passed already or is later than the requirement's.
+  /// @notice The offer's deadline has passed already, or is later than the requirement's deadline.
   error DeadlineInvalid(uint64 deadline);
 
   /// @notice The owner did not sign these public signals and this deadline, on this chain, for this market.
@@ -273,7 +274,7 @@ interface ISharingMarket {
   /// @notice The challenge or evaluation does not match the partial values stored for the segments.
   error PartialsMismatch();
 
-  /// @notice The record, header, ciphertext, price or arbiters in the acceptance differ from the values on the chain.
+  /// @notice The acceptance differs from the chain in its record, header, ciphertext, price or arbiters.
   error AcceptanceMismatch();
   /// @notice The grant's threshold, number of proxies, hash or lifetime is out of range.
   error GrantInvalid();
@@ -316,8 +317,8 @@ interface ISharingMarket {
     uint64 deadline
   ) external payable returns (uint256 offerId);
 
-  /// @notice Submits the proofs of one or more segments. Checks the owner's signature, the proof, the result and requirement hash, and
-  /// then the remaining signals. Anyone may call this, but only the signer can be paid.
+  /// @notice Submits the proofs of one or more segments. Anyone may call this, but only the signer can be paid.
+  /// The checks run in this order: the owner's signature, the proof, the result and the requirement hash, the remaining signals.
   function submitSegments(uint256 offerId, SegmentSubmission[] calldata submissions) external;
 
   /// @notice Submits the proof of the whole dataset, with the same checks as {submitSegments}. All segments must be proved first, because
@@ -359,9 +360,9 @@ interface ISharingMarket {
   /// @notice Credits the price and both bonds to the owner. Anyone may call this once confirmWindow has passed without a confirmation.
   function claim(uint256 offerId) external;
 
-  /// @notice Credits the price and the consumer's bond to the consumer, after grantWindow or deliverWindow has expired. The consumer also
-  /// gets the owner's bond if the owner did not grant or did not answer {notDelivered}. Otherwise that bond returns to
-  /// the owner. Anyone may call.
+  /// @notice Credits the price and the consumer's bond to the consumer. Anyone may call this once grantWindow or deliverWindow has expired.
+  /// The consumer also gets the owner's bond if the owner recorded no grant or did not answer {notDelivered}.
+  /// Otherwise that bond returns to the owner.
   function refund(uint256 offerId) external;
 
   /// @notice Credits the bond to the owner of an offer that was not accepted. Anyone may call this after the offer's deadline.
@@ -380,7 +381,7 @@ interface ISharingMarket {
 
   function grantOf(uint256 offerId) external view returns (Grant memory);
 
-  /// @notice Returns whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way.
+  /// @notice Returns whether proxies may re-encrypt now. They may if the grant is neither revoked nor expired, and no refund is under way.
   function isGrantLive(uint256 offerId) external view returns (bool);
 
   /// @notice Returns a bitmap of the proved segments. Bit i of `bitmap[w]` is set if segment 256 * w + i is proved.

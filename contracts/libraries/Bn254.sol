@@ -2,8 +2,8 @@
 pragma solidity 0.8.37;
 
 /// @title BN254 operations that use the precompiles of EIP-196 and EIP-197
-/// @notice The precompiles refuse points that are non-canonical, off their curve or outside the subgroup. This library then returns
-/// `false`.
+/// @notice The precompiles refuse points that are non-canonical, off their curve or outside the subgroup.
+/// For such a point, the functions of this library return `false`.
 library Bn254 {
   /// @notice The order r of the groups and of the scalar field.
   uint256 internal constant SCALAR_FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;

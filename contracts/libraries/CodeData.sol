@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @notice A contract whose code is data. A leading STOP byte prevents the data from being executed.
+/// @notice A contract that stores data in place of bytecode. A leading STOP byte prevents the data from being executed.
 contract CodeDataHolder {
   constructor(uint256[] memory words) {
     bytes memory code = abi.encodePacked(hex'00', words);
@@ -13,7 +13,7 @@ contract CodeDataHolder {
 
 /// @title Stores an array of 32-byte words as contract code, which is immutable and cheap to read
 library CodeData {
-  /// @notice Stores the words and returns the holder's address.
+  /// @notice Stores the words in a new CodeDataHolder contract, and returns that contract's address.
   function store(uint256[] memory words) internal returns (address) {
     return address(new CodeDataHolder(words));
   }

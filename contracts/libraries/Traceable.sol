@@ -2,7 +2,8 @@
 pragma solidity 0.8.37;
 
 /// @title Lets clients find the transaction that deployed a contract
-/// @notice Clients check that transaction, because a modified constructor could deploy the expected code with forged storage.
+/// @notice Clients check that transaction, because a modified constructor could write forged values to storage and still deploy the
+/// expected code.
 abstract contract Traceable {
   /// @notice The constructor ran.
   event Deployed();

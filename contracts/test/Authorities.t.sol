@@ -77,7 +77,7 @@ contract AuthoritiesTest is Majority {
     makeBy(THREE, payment);
   }
 
-  function testNeedsMoreThanHalfAtEverySize() public {
+  function testNeedsAMajorityForEveryNumberOfAuthorities() public {
     for (uint256 size = 1; size <= 15; size++) {
       authorities = new Authorities(accountsOf(2 ** size - 1));
       bytes[] memory half = signedBy(2 ** (size / 2) - 1, payment);
@@ -146,7 +146,7 @@ contract AuthoritiesTest is Majority {
     makeBy(0xff << 1, payment);
   }
 
-  function testAcceptsOneChangePerNumber() public {
+  function testAcceptsEachChangeNumberOnlyOnce() public {
     refuse(changeCall(2, FIVE, 0, 0), abi.encodeWithSelector(IAuthorities.ChangeOutOfOrder.selector, 2, 1));
     makeBy(THREE, changeCall(1, FIVE, 0, 0));
     refuse(changeCall(1, THREE, 0, 0), abi.encodeWithSelector(IAuthorities.ChangeOutOfOrder.selector, 1, 2));
@@ -184,7 +184,7 @@ contract AuthoritiesTest is Majority {
     vm.assertEq(vm.load(address(authorities), keccak256('vouchsafe.validators.order')), bytes32(0));
   }
 
-  function testTooLittleGasNeverUsesUpACall() public {
+  function testACallThatRanOutOfGasCanBeSentAgain() public {
     IAuthorities.Call memory made = changeCall(1, THREE, 0, 'file');
     bytes memory data = abi.encodeCall(IAuthorities.make, (made, signedBy(THREE, made)));
     for (uint256 limit = 20_000; authorities.changes() == 0; limit += 10_000) {
@@ -204,8 +204,8 @@ contract AuthoritiesTest is Majority {
   }
 }
 
-/// @notice Makes random payments and random changes to the list of authorities, which are drawn from five companies.
-/// Compares each outcome with a model.
+/// @notice Makes random payments and random changes to the list of authorities, and compares each outcome with a model.
+/// The authorities are drawn from five companies.
 contract AuthoritiesWalker is Majority {
   uint256 private members = THREE;
   uint256 private formerMembers = THREE;

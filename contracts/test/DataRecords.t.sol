@@ -31,7 +31,8 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, again);
   }
 
-  /// @dev An attacker can learn a dataset's id from a proxy or from the pending transaction, and try to record that id first.
+  /// @dev An attacker can learn a dataset's id from a proxy or from the pending transaction.
+  /// The attacker may then try to record that id before the owner does.
   function testPreventsFrontRunningOfADatasetId() public {
     enrol(stranger, 1);
     bytes memory byAnother = signFor(address(records), STRANGER_KEY, recordStructHash(dataset, stranger, ROOT));

@@ -9,7 +9,7 @@ import {Trapdoor} from './Trapdoor.sol';
 
 /// @notice The tests use keys with known discrete logarithms, so they can forge a valid proof for any public signals.
 /// Key: alpha = 2 G1, beta = 2 G2, gamma = 3 G2, delta = 5 G2, ic[i] = (i + 1) G1.
-/// Proof: A = a G1, B = 7 G2, C = (7 a - 4 - 3 L) / 5 G1, where L is 1 plus the sum of (i + 2) * signal[i].
+/// Proof: A = a G1, B = 7 G2, C = ((7 a - 4 - 3 L) / 5) G1, where L = 1 + (the sum of (i + 2) * signal[i] over all i).
 contract Groth16VerifierTest {
   uint256 private constant SCALAR_FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
   uint256 private constant BASE_FIELD = 21888242871839275222246405745257275088696311157297823662689037894645226208583;

@@ -8,8 +8,8 @@ import {IEntityRegistry} from '../interfaces/IEntityRegistry.sol';
 import {vm} from './Cheatcodes.sol';
 import {IdealVerifier} from './IdealVerifier.sol';
 
-/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats-contracts.md specifies, without the
-/// contracts' libraries, so the tests can detect mistakes in those libraries.
+/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats-contracts.md specifies.
+/// They do not use the contracts' libraries, so the tests can detect mistakes in those libraries.
 abstract contract Scene {
   uint256 internal constant FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
   uint256 internal constant PKG_KEY = 0xa1;
@@ -27,7 +27,8 @@ abstract contract Scene {
   IEntityRegistry internal constant NO_REGISTRY = IEntityRegistry(address(0));
   IDataRecords internal constant NO_RECORDS = IDataRecords(address(0));
 
-  // Precomputed, because expectRevert applies to the next external call, and sha256 is such a call.
+  // This hash is computed in advance. sha256 is an external call, so inside a test it could use up an expectRevert that is meant for the
+  // next call.
   bytes32 internal immutable headerHash = sha256(HEADER);
   bytes32 internal immutable ciphertextHash = sha256('ciphertext');
   bytes32 internal immutable grantHash = sha256(GRANT);

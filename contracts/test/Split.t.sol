@@ -12,8 +12,8 @@ import {vm} from './Cheatcodes.sol';
 import {Majority} from './Majority.sol';
 import {TradeScene} from './TradeMarket.t.sol';
 
-/// @notice Tests splitting a PKG among authorities. A network with members and one dataset gets new contracts. One
-/// company is the sole authority until `finishSplit`.
+/// @notice Tests splitting a PKG among authorities. A network that already has members and one dataset gets new contracts.
+/// One company is the sole authority until a test calls `finishSplit`.
 contract SplitTest is TradeScene, Majority {
   uint256 private constant SOLE = 1;
   address private constant NEWCOMER = address(0xae);
@@ -76,7 +76,7 @@ contract SplitTest is TradeScene, Majority {
     vm.assertFalse(registry.isLive(proxy, 4));
   }
 
-  function testOldKeyCannotEnrolAfterTheSplit() public {
+  function testOldPkgCannotEnrolAfterTheSplit() public {
     finishSplit();
     enrolByOldKey(enrolmentOf(NEWCOMER, 3, START + 1 days));
     vm.expectRevert(IEntityRegistry.AdoptionClosed.selector);
@@ -84,7 +84,7 @@ contract SplitTest is TradeScene, Majority {
     vm.assertFalse(registry.isLive(NEWCOMER, 1));
   }
 
-  function testOldKeyCannotReplaceKeysOrRevokeAfterTheSplit() public {
+  function testOldPkgCannotReplaceKeysOrRevokeAfterTheSplit() public {
     finishSplit();
     bytes32 before = keccak256(abi.encode(registry.entity(owner)));
     enrolByOldKey(IEntityRegistry.Enrolment(owner, 'other request key', 'other message key', 31, START + 400 days, 0));
@@ -102,7 +102,7 @@ contract SplitTest is TradeScene, Majority {
     enrolBy(SOLE, enrolmentOf(NEWCOMER, 3, START + 730 days + 1));
   }
 
-  function testSoleAuthorityCannotLiftTheLimitByAChange() public {
+  function testChangingTheAuthoritiesDoesNotLiftTheExpiryLimit() public {
     makeBy(SOLE, changeCall(1, SOLE, 0, 0));
     vm.expectRevert(abi.encodeWithSelector(IEntityRegistry.EnrolmentTooLong.selector, type(uint64).max));
     enrolBy(SOLE, enrolmentOf(NEWCOMER, 3, type(uint64).max));
@@ -138,7 +138,7 @@ contract SplitTest is TradeScene, Majority {
     vm.assertTrue(registry.isLive(NEWCOMER, 3));
   }
 
-  function testOldDatasetSellsAndAMajorityJudgesIt() public {
+  function testOldDatasetCanBeSoldAndAMajorityJudgesTheSale() public {
     finishSplit();
     uint256 offerId = send(prepare(ask(plainTerms()), dataset));
     vm.prank(consumer);

@@ -6,7 +6,7 @@ import {Proof} from '../interfaces/IProofVerifier.sol';
 import {Bn254} from '../libraries/Bn254.sol';
 import {vm} from './Cheatcodes.sol';
 
-/// @notice Verifying keys whose secret is known, so that tests can prove anything with them.
+/// @notice Verifying keys whose secrets are known. Tests use the secrets to forge a valid proof of any statement.
 library Trapdoor {
   function keyFor(uint256 signalCount) internal view returns (IGroth16Verifier.VerifyingKey memory key) {
     key.alpha = multiple(2);
