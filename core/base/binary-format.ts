@@ -1,6 +1,6 @@
 /**
- * Declarative binary formats. One description drives both `write` and `read`, so they enforce the same limits. Every accepted value and
- * every accepted encoding survives a round trip.
+ * Declarative binary formats. `write` and `read` are both built from one description, so they enforce the same limits.
+ * Writing a value and reading it back gives the same value. Reading bytes and writing the result back gives the same bytes.
  */
 import { assert } from './assert.ts';
 import { fromHex, type Hex, toHex } from './bytes.ts';
@@ -47,12 +47,12 @@ export const flag: Format<boolean> = {
   read: (decoder) => uint(1, 1).read(decoder) === 1,
 };
 
-/** The format of bytes of a fixed length. */
+/** The format of a byte string with a fixed length. */
 export function fixed(length: number): Format<Uint8Array> {
   return { write: (encoder, value) => encoder.fixed(value, length), read: (decoder) => decoder.fixed(length) };
 }
 
-/** The format of bytes with a length prefix. */
+/** The format of a byte string with a length prefix. */
 export function bytes(lengthMax: number): Format<Uint8Array> {
   return {
     write: (encoder, value) => {

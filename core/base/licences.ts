@@ -3,7 +3,10 @@
  * The program recognizes a licence by the hash of its text, so these texts must never change.
  */
 
-/** The maximum length of terms of use. Even at three bytes of JSON per character, the text fits into one request to a proxy. */
+/**
+ * The maximum length of terms of use, in characters.
+ * Even if each character takes three bytes in JSON, the text fits into one request to a proxy.
+ */
 export const TERMS_LENGTH_MAX = 20_000;
 
 /** The licence texts, keyed by SPDX identifier. */

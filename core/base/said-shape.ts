@@ -1,6 +1,6 @@
 /**
  * Validates translatable sentences that come from other processes.
- * Every command loads sentence.ts. This code is in a separate file so that importing zod does not slow down start-up.
+ * This code needs zod, which is slow to import. It is kept out of sentence.ts, because every command loads that file at start-up.
  */
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
@@ -19,7 +19,7 @@ function sentenceShape(text: z.ZodType<string>, depth: number): z.ZodType<Senten
   return z.strictObject({ template: text.refine(usesEachValueOnce), values: z.array(value) });
 }
 
-/** With repeated placeholders, a few kilobytes of nested sentences would expand to gigabytes. */
+/** Refuses a template that repeats a placeholder. With such templates, a few kilobytes of nested sentences could expand to gigabytes. */
 function usesEachValueOnce(template: string): boolean {
   const indices = [...template.matchAll(/\{(\d+)\}/g)].map(([, index]) => Number(index));
   return new Set(indices).size === indices.length;

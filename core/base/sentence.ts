@@ -31,7 +31,10 @@ export function say(parts: TemplateStringsArray, ...values: readonly (SentenceVa
   };
 }
 
-/** Wraps a string as a sentence. A nested sentence is translated, whereas a nested string would be inserted unchanged. */
+/**
+ * Wraps a string as a sentence. Use this when the string becomes a value in another sentence and must be translated.
+ * A plain string would be inserted unchanged.
+ */
 export function sentenceOf(said: Said): Sentence {
   return typeof said === 'string' ? { template: said, values: [] } : said;
 }

@@ -1,7 +1,7 @@
 /** A token bucket: allows bursts up to a limit, then a steady rate. A token can stand for a request, a byte or a millisecond. */
 
 export interface RateLimit {
-  /** Tokens that may be used at once. */
+  /** The number of tokens that may be used at once. */
   readonly burst: number;
   /** Refill rate. */
   readonly perSecond: number;

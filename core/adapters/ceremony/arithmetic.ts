@@ -18,7 +18,7 @@ const POINTS_PER_BATCH = 65_536;
  */
 const SUBGROUP_ROUNDS = 10;
 
-/** The relative time to compute one term (scalar * point) in each group. */
+/** The relative time to compute one term (scalar * point) in the groups G1 and G2. */
 export const TERM_COST = { G1: 1, G2: 3 } as const;
 
 export type Term = readonly [point: Uint8Array, scalar: Uint8Array];
@@ -43,13 +43,15 @@ export class Arithmetic {
     this.#fractionPerCost = 1 / cost;
   }
 
-  /** Returns `count` points. Result i is the sum of scalar * point over `termsOf(i)`. All input points must be in the group. */
+  /**
+   * Returns `count` points. Point i is the sum of (scalar * point) over all terms in `termsOf(i)`. All input points must be in the group.
+   */
   async combine(group: GroupName, count: number, termsOf: (index: number) => Iterable<Term>): Promise<Uint8Array> {
     const sums = new Uint8Array(count * POINT_BYTES[group]);
     await this.#run(termBatches(group, count, termsOf), (result, { call, targets }) => {
       for (const [index, target] of targets.entries()) {
         const [sum, part] = [pointsAt(group, sums, target), pointsAt(group, result, index)];
-        // The first and the last sum of a batch can have more terms in other batches.
+        // The first and the last sum of a batch can have more terms in other batches, so these two sums are added to the result so far.
         sum.set(index === 0 || index === targets.length - 1 ? this.#add(group, sum, part) : part);
       }
       this.#fraction += call.count * TERM_COST[group] * this.#fractionPerCost;
@@ -63,7 +65,7 @@ export class Arithmetic {
     return this.combine(group, points.length / POINT_BYTES[group], (index) => [[pointsAt(group, points, index), scalarOf(index)]]);
   }
 
-  /** Returns the sum of scalar * point over all points. The points must be on the curve. */
+  /** Multiplies each point by its scalar, and returns the sum of the products. The points must be on the curve. */
   async sum(group: GroupName, points: Uint8Array, scalars: Uint8Array): Promise<Uint8Array> {
     const total = new Uint8Array(POINT_BYTES[group]);
     await this.#run(pointBatches('sum', group, points, scalars), (part) => total.set(this.#add(group, total, part)));
@@ -136,7 +138,7 @@ function* termBatches(group: GroupName, count: number, termsOf: (index: number) 
 
 /** Collects terms in the layout of circuits/groth16/linear-combinations.h. */
 class TermBatch {
-  /** For each sum of this batch, its index in the list that `combine` returns. */
+  /** Entry i is the position of this batch's sum i in the list that `combine` returns. */
   readonly targets: number[] = [];
   readonly call;
   readonly #sumOf = new Uint32Array(TERMS_PER_BATCH);

@@ -1,7 +1,7 @@
 /**
  * The ceremony's computations on files (docs/proving-keys.md). Files are given as paths, and `out` is written atomically.
- * Failures are the errors of errors.ts, `DISK_FULL` and `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
- * Invariant: each call has its own process, which exits before the call returns. A contribution's secret exists only there.
+ * A failed call throws an error from errors.ts, or `DISK_FULL` or `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
+ * Invariant: each call has its own process, which exits before the call returns. A contribution's secret exists only in that process.
  */
 import { AppError } from '../../base/app-error.ts';
 import { startOwnProcess } from '../system/own-process.ts';
@@ -19,7 +19,7 @@ export interface JobOptions {
   readonly onProgress?: ((fraction: number) => void) | undefined;
 }
 
-/** Starts the members' own phase 1, with a file that is large enough for the circuits in the given r1cs files. */
+/** Starts a phase 1 that the members run themselves. The new file is large enough for the circuits in the given r1cs files. */
 export const beginPowers = inOwnProcess('beginPowers');
 /** Checks a phase 1 file, then appends a contribution. */
 export const contributeToPowers = inOwnProcess('contributeToPowers');

@@ -1,4 +1,4 @@
-/** Reads a circuit's constraints a * b = c from an r1cs file. These files come with the program, so their content is trusted. */
+/** Reads a circuit's constraints a * b = c from an r1cs file. The r1cs files are shipped with Vouchsafe, so their content is trusted. */
 import { assert } from '../../base/assert.ts';
 import type { Term } from './arithmetic.ts';
 import { type GroupName, pointsAt, SCALAR_BYTES, scalarBytes } from './points.ts';
@@ -7,19 +7,22 @@ import { readSections, sectionOf, words } from './section-file.ts';
 /** An entry in a constraint consists of a wire's number and its coefficient. */
 const ENTRY_BYTES = 4 + SCALAR_BYTES;
 
-/** The index of a, b or c in a constraint. */
+/** Selects one side of the constraint a * b = c: 0 for a, 1 for b and 2 for c. */
 export type Side = 0 | 1 | 2;
 
 export class Constraints {
   readonly wires: number;
   /** The number of public signals, plus one for the constant 1. These wires come first. */
   readonly publicWires: number;
-  /** The circuit has at most 2^power rows. */
+  /** The circuit has at most 2^power rows. Each row is one constraint. */
   readonly power: number;
   /** The total number of entries in a, b and c, respectively. */
   readonly sizes: [number, number, number] = [0, 0, 0];
   readonly #rows: Buffer;
-  /** Index 3 * wire + side lists that wire's entries. Each entry has two numbers: its row, and its coefficient's offset in `#rows`. */
+  /**
+   * The element at index (3 * wire + side) lists that wire's entries on that side.
+   * Each entry has two numbers: its row, and the offset of its coefficient in `#rows`.
+   */
   readonly #columns: (number[] | undefined)[];
 
   static async read(path: string): Promise<Constraints> {

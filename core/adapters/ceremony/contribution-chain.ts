@@ -1,6 +1,6 @@
 /**
- * A chain of contributions to one secret, in the format of a zkey's section 10 (docs/proving-keys.md).
- * Each contribution multiplies a point by a factor, and proves that the contributor knows the factor.
+ * A chain of contributions to one secret, in the format of section 10 of a zkey file (docs/proving-keys.md).
+ * Each contribution is one link of the chain. It multiplies a point by a factor, and proves that the contributor knows the factor.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { blake2b } from '@noble/hashes/blake2.js';
@@ -15,20 +15,20 @@ import { words } from './section-file.ts';
 const CONTRIBUTIONS_MAX = 256;
 const NAME_BYTES_MAX = 255;
 const SEED_BYTES = 64;
-/** The length of an encoded link without its name. The last of these bytes is the name's length. */
+/** The length of an encoded link, excluding the contributor's name. The last of these bytes holds the length of that name. */
 const LINK_BYTES = 394;
 
 export interface Contribution {
-  /** The name that the contributor chose. Nobody else can change it, but it proves no identity. */
+  /** The name that the contributor chose. Nobody else can change the name, but it does not prove who contributed. */
   readonly name: string;
   /** SHA-256 of the contribution. It depends on all earlier contributions. */
   readonly hash: Hex;
 }
 
 interface Link {
-  /** G1's generator times all factors so far. */
+  /** The generator of G1, multiplied by all factors so far. */
   readonly product: Uint8Array;
-  /** A point of G1 that is derived from the name. */
+  /** A point of G1 that is derived from the contributor's name. */
   readonly base: Uint8Array;
   readonly scaledBase: Uint8Array;
   /** The challenge's point in G2, times the factor. */
@@ -80,7 +80,8 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
 
 async function follows(curve: Curve, earlier: Chain, { product, base, scaledBase, response, challenge, name }: Link): Promise<boolean> {
   if (!isGenerator(curve, 'G1', product) || !isGenerator(curve, 'G1', scaledBase) || !isGenerator(curve, 'G2', response)) return false;
-  // A factor of 1 adds no secret, and factors whose product is 1 make delta equal to gamma, which allows forged proofs.
+  // Refuse a factor of 1, which adds no secret. Also refuse factors whose product is 1.
+  // They would make delta equal to gamma, and anyone could then forge proofs.
   if (equalBytes(base, scaledBase) || equalBytes(product, curve.G1.gAffine)) return false;
   if (!equalBytes(base, baseOf(curve, name)) || !equalBytes(challenge, challengeOf(curve, earlier, base, scaledBase))) return false;
   const factor = [challengePoint(curve, challenge), response] as const;
@@ -91,7 +92,10 @@ function isName(name: string): boolean {
   return name !== '' && name.isWellFormed() && visibleLine(name) === name && utf8(name).length <= NAME_BYTES_MAX;
 }
 
-/** The challenge hashes the base but not the name. The base is derived from the name, so changing the name invalidates the link. */
+/**
+ * Derives a link's base point from the contributor's name. The challenge is a hash that covers the base but not the name.
+ * Changing the name changes the base, and so still invalidates the link.
+ */
 function baseOf(curve: Curve, name: string): Uint8Array {
   return multiply(curve, 'G1', curve.G1.gAffine, fromBigEndian(blake2b(utf8(`vouchsafe/v3/contributor/${name}`))) % curve.r);
 }

@@ -1,4 +1,7 @@
-/** Computes a circuit's first key, in which delta is 1. The result equals the output of `snarkjs groth16 setup` byte for byte. */
+/**
+ * Computes a circuit's first key: its proving key before any contribution, in which delta is 1.
+ * The result equals the output of `snarkjs groth16 setup` byte for byte.
+ */
 import type { Curve } from 'ffjavascript';
 import { createBLAKE2b } from 'hash-wasm';
 import { type Hex, toBigEndian } from '../../base/bytes.ts';
@@ -51,7 +54,7 @@ export async function writeFirstKey(arithmetic: Arithmetic, powers: Sections, ci
   const header = headerOf(curve, powers, circuit);
   const wires = await wirePoints(arithmetic, powers, circuit, circuit.wires);
   const publicWires = pointsAt('G1', wires, 0, circuit.publicWires);
-  // snarkjs represents the quotient by its values at the odd-numbered points of a domain with 2 * size points.
+  // snarkjs represents the quotient polynomial by its values at the odd-numbered points of a domain with (2 * size) points.
   const doubleBasis = basisOf(powers, series.tau1, 2 * size);
   const key = new Map<number, Uint8Array>([
     [keySection.protocol, words(GROTH16)],

@@ -1,4 +1,4 @@
-/** The work of the ceremony's process. Each job checks the files that it reads. ceremony.ts describes the jobs. */
+/** The jobs that run in the ceremony's child process. ceremony.ts describes them. Each job checks the files that it reads. */
 import type { Hex } from '../../base/bytes.ts';
 import type { Arithmetic } from './arithmetic.ts';
 import { Constraints } from './constraints.ts';
@@ -37,7 +37,7 @@ export const jobs = {
     for (const { constraints, out } of input.circuits) {
       const circuit = await Constraints.read(constraints);
       requireFit(powers, circuit);
-      // Each circuit gets an equal share of the progress.
+      // Each circuit counts equally towards the progress.
       arithmetic.expectCost(costOfFirstKey(circuit) * input.circuits.length);
       keys.push(await writeFirstKey(arithmetic, powers.sections, circuit, out));
     }

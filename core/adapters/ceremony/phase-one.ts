@@ -1,4 +1,7 @@
-/** The members' own phase 1: starts a file, contributes to its secrets tau, alpha and beta, and prepares it for phase 2. */
+/**
+ * A phase 1 that the members run themselves.
+ * These functions start a phase 1 file, contribute to its secrets tau, alpha and beta, and prepare the file for phase 2.
+ */
 import { invert } from '@noble/curves/abstract/modular.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import type { Curve } from 'ffjavascript';
@@ -30,7 +33,10 @@ export interface PowersFacts extends FileFacts {
   readonly power: number;
   readonly isPublic: boolean;
   readonly isPrepared: boolean;
-  /** The members' contributions, or none for the public file. If all contributors collude, they can forge proofs despite phase 2. */
+  /**
+   * The members' contributions. The list is empty for the public file.
+   * If all these contributors collude, they can forge proofs, even if the contributors to phase 2 are honest.
+   */
   readonly contributions: readonly Contribution[];
 }
 
@@ -76,7 +82,7 @@ export async function extendPowers(
 export async function withBases(arithmetic: Arithmetic, powers: Powers): Promise<Powers> {
   requireContribution(powers);
   if (isPrepared(powers.sections)) return powers;
-  // Each round of a transform has three terms for each point.
+  // Each round of a Fourier transform computes three terms (scalar * point) for each point.
   const costs = allSeries.flatMap((one) =>
     basisSizesOf(one, powers.power).map((size) => 3 * size * Math.log2(size) * TERM_COST[one.group]),
   );
@@ -111,7 +117,10 @@ export function powersFactsOf({ power, sections, chains }: Powers): PowersFacts 
   return { ...fileFactsOf('ptau', sections), power, isPublic: chains === null, isPrepared: isPrepared(sections), contributions };
 }
 
-/** Stockham's inverse Fourier transform, which needs no reordering. Missing points at the end count as infinity. */
+/**
+ * Stockham's inverse Fourier transform, which needs no reordering.
+ * If the input is too short, each missing point counts as the point at infinity.
+ */
 async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input: Uint8Array, size: number): Promise<Uint8Array> {
   const { Fr, r } = arithmetic.curve;
   const roots = geometricSeries(arithmetic.curve, 1n, invert(Fr.toObject(Fr.w[Math.log2(size)] as Uint8Array), r), size / 2);

@@ -1,4 +1,7 @@
-/** Phase 2: checks a whole proving key against the ceremony's first key, and adds a contribution to the secret delta. */
+/**
+ * Phase 2 of the ceremony. These functions check a whole proving key against the first key (the key before any contribution), and add a
+ * contribution to the secret delta.
+ */
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { Curve } from 'ffjavascript';
 import { equalBytes, type Hex, toHex } from '../../base/bytes.ts';
@@ -43,7 +46,9 @@ export async function readCheckedKey(arithmetic: Arithmetic, paths: KeyPaths): P
   return latest;
 }
 
-/** Multiplies delta by the secret. The key must come from {@link readCheckedKey}, or the result can allow false proofs. */
+/**
+ * Multiplies delta by `secret`. `key` must come from {@link readCheckedKey}. With an unchecked key, the result could allow false proofs.
+ */
 export async function extendKey(arithmetic: Arithmetic, key: Key, name: string, secret: bigint): Promise<Key> {
   const { curve } = arithmetic;
   const chain = extendChain(curve, key.chain, name, secret);

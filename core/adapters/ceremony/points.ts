@@ -53,7 +53,7 @@ export function isGenerator(curve: Curve, group: GroupName, point: Uint8Array): 
   return group === 'G1' || curve.G2.isZero(curve.G2.timesScalar(point, curve.r));
 }
 
-/** Whether the same factor turns `a` into `b` in G1, and `c` into `d` in G2. False if any point is infinity. */
+/** Whether there is one factor f with b = f * a in G1 and d = f * c in G2. False if any point is the point at infinity. */
 export async function haveSameRatio(curve: Curve, [a, b]: Pair, [c, d]: Pair): Promise<boolean> {
   const { G1, G2 } = curve;
   if (G1.isZero(a) || G1.isZero(b) || G2.isZero(c) || G2.isZero(d)) return false;

@@ -33,7 +33,7 @@ export const publicFile = {
     '6247a3433948b35fbfae414fa5a9355bfb45f56efa7ab4929e669264a0258976741dfbe3288bfb49828e5df02c2e633df38d2245e30162ae7e3bcca5b8b49345',
 };
 
-/** The offset of the power in the header. */
+/** The offset of `power` in the file's header. The file fits circuits of up to 2^power constraints. */
 const POWER_OFFSET = 36;
 
 /** @throws AppError `CEREMONY_POWERS_INVALID` */
@@ -119,8 +119,8 @@ async function risesByTau(arithmetic: Arithmetic, sections: Sections, one: Serie
 }
 
 /**
- * Evaluates a random polynomial at tau in two ways, which must agree. One way combines the polynomial's values with the Lagrange basis. The
- * other combines its coefficients with the series.
+ * Checks the Lagrange bases by evaluating a random polynomial at tau in two ways, which must agree. One way combines the polynomial's
+ * values with the Lagrange basis. The other way combines the polynomial's coefficients with the series of powers of tau.
  */
 async function hasCorrectBases(arithmetic: Arithmetic, sections: Sections, one: Series, power: number): Promise<boolean> {
   if (!(await arithmetic.areInGroup(one.group, sectionOf(sections, one.basesSection)))) return false;

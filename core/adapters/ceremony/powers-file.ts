@@ -8,7 +8,10 @@ import { type Sections, sectionOf, words } from './section-file.ts';
 
 export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as const;
 
-/** Each series lists factor * tau^i. A prepared file also has each series in the Lagrange bases of sizes 1, 2, 4 and so on. */
+/**
+ * Point i of a series is the group's generator times (factor * tau^i).
+ * A file that is prepared for phase 2 also has each series in the Lagrange bases of sizes 1, 2, 4 and so on.
+ */
 export const series = {
   tau1: { group: 'G1', factor: null, section: 2, basesSection: 12 },
   tau2: { group: 'G2', factor: null, section: 3, basesSection: 13 },
@@ -46,7 +49,10 @@ export function isPrepared(sections: Sections): boolean {
   return sections.has(series.tau1.basesSection);
 }
 
-/** Returns the number of points in a series. `tau1` is about twice as long, because the quotient polynomial needs higher powers. */
+/**
+ * Returns the number of points in a series.
+ * `tau1` is about twice as long as the other series, because the quotient polynomial needs higher powers.
+ */
 export function lengthOf(one: Series, power: number): number {
   return one === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;
 }

@@ -35,7 +35,7 @@ export function sectionOf(sections: Sections, id: number): Buffer {
   return Buffer.from(section.buffer, section.byteOffset, section.length);
 }
 
-/** Returns null if the file is too large, truncated, padded, of another type, or repeats a section. */
+/** Reads a file's sections. Returns null if the file is too large, truncated, padded or of another type, or if it repeats a section. */
 export async function readSections(path: string, type: FileType): Promise<Sections | null> {
   const file = await readBounded(path);
   if (file === null || file.length < HEAD_BYTES || file.toString('latin1', 0, 8) !== `${type}\x01\0\0\0`) return null;

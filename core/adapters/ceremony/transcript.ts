@@ -7,7 +7,10 @@ import { type Contribution, checkChain, contributionsOf, productOf } from './con
 import { haveSameRatio, isGenerator } from './points.ts';
 
 interface CeremonyResult {
-  /** The result of {@link fixedPartOf} for the first key. The caller must compute this hash itself, or use a pinned one. */
+  /**
+   * The result of {@link fixedPartOf} for the first key, which is the key before any contribution.
+   * The caller must compute this hash itself, or use a pinned hash.
+   */
   readonly fixedPart: Hex;
   readonly transcript: Hex;
   readonly verifyingKey: VerifyingKey;

@@ -21,7 +21,10 @@ export class BlockClock {
     return { number: block.number, seconds: block.timestamp };
   }
 
-  /** Returns the chain's current time in Unix seconds. It reads the pending block, because the newest block of an idle chain may be old. */
+  /**
+   * Returns the chain's current time in Unix seconds.
+   * The time comes from the pending block, because the newest block of an idle chain may be old.
+   */
   async nowSeconds(): Promise<number> {
     try {
       return Number(await this.#provider.call({ data: ANSWER_BLOCK_TIME, blockTag: 'pending' }));

@@ -1,4 +1,4 @@
-/** Encodes and recognises the calls that operators propose to the contract `Authorities`. */
+/** Encodes and recognises the calls that operators propose. The contract `Authorities` runs such a call once a majority has signed it. */
 import { ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
@@ -30,7 +30,7 @@ export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
 
 /**
  * Returns the hexadecimal arguments if `call` invokes `method` at `target`, and null otherwise.
- * A call with coins or extra bytes also returns null, because an operator who sees only the arguments would not notice these additions.
+ * Also returns null if the call carries coins or extra bytes. An operator who sees only the arguments would not notice these additions.
  */
 export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
   if (call.target !== target) return null;

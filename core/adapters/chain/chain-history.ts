@@ -8,7 +8,7 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** The search for a salt covers at most this much calldata. Direct calls to the contracts are far smaller. */
+/** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. Direct calls to the contracts are far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
 
 /** A published requirement of version 1. */
@@ -41,13 +41,13 @@ export interface ChainHistory {
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Returns the ids of the offers whose price the consumer has locked. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** This method and the next two read the markets of version 2. They return empty lists if the network has no such market. */
+  /** `requests`, `sales` and `bought` read the markets of version 2. They return empty lists if the network has no such market. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;
   /**
-   * Searches a transaction's calldata for 32 bytes that satisfy `fits`, or returns null. This recovers the salt of a dataset id or
-   * request id, which only the calldata contains.
+   * Searches a transaction's calldata for 32 bytes that satisfy `fits`. Returns null if there are none.
+   * This recovers the salt from which a dataset id or request id was derived. Only the calldata contains that salt.
    */
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }

@@ -7,8 +7,8 @@ import { hex, logsUpTo } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 /**
- * Compares the creation code in the deploying transaction. Comparing the deployed code is not enough, because a modified constructor could
- * return the expected code and still forge balances or members.
+ * Compares the known creation code with the creation code in the transaction that deployed the contract. Comparing the deployed code is not
+ * enough, because a modified constructor could return the expected code and still forge balances or members.
  */
 export async function isKnownCode(provider: ChainProvider, name: ContractName, address: Hex): Promise<boolean> {
   return (await creationOf(provider, name, address))?.data.startsWith(loadContractArtifact(name).bytecode) ?? false;

@@ -22,7 +22,7 @@ interface Deployment {
   readonly development: boolean;
   /** The verifying keys by circuit name. */
   readonly verifyingKeys: Readonly<Record<string, VerifyingKey>>;
-  /** The accounts that sign receipts. */
+  /** The accounts with which the proxies sign their receipts. */
   readonly proxies: readonly Hex[];
   readonly threshold: number;
   readonly confirmations?: number;
@@ -31,7 +31,7 @@ interface Deployment {
 
 export type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
 
-/** Deploys `Authorities` with these accounts and without shares. */
+/** Deploys `Authorities` with these accounts. The new contract holds no shares yet. */
 export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {
   return deployerOf(deployer)('authorities', accounts);
 }
@@ -42,7 +42,10 @@ export async function deployContracts(deployment: Deployment): Promise<Registers
   return { ...registers, ...(await deployNextMarket(deployment, registers)) };
 }
 
-/** Deploys `EntityRegistry` and `DataRecords`. When a PKG is split among authorities, `earlier` names the contracts being replaced. */
+/**
+ * Deploys `EntityRegistry` and `DataRecords`.
+ * When a PKG is split among authorities, `earlier` holds the addresses of the contracts that are being replaced.
+ */
 export async function deployRegisters(
   deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,
   earlier: Registers = { entityRegistry: noContract, dataRecords: noContract },

@@ -9,8 +9,8 @@ import { chainFailure } from './ethers-transaction-sender.ts';
 /** The initial block range of a log query. */
 const LOG_BLOCKS_MAX = 10_000;
 /**
- * Matches the errors for a query with too many blocks or events. We match the message text, because nodes have no common error code for
- * this.
+ * Matches the errors for a query with too many blocks or events.
+ * We match the message text, because nodes have no common error code for such a query.
  */
 const tooWide =
   /range|(?:blocks?|results|logs|response).*(?:exceed|limit|large)|(?:more than|too many|limited to|at most|max).*(?:block|results|logs)/i;
@@ -31,7 +31,10 @@ export async function finalBlock(provider: JsonRpcProvider, confirmations: numbe
   return Math.max(0, (await provider.getBlockNumber()) - confirmations);
 }
 
-/** Estimates the Unix time that a transaction sent now would see. It uses the newest block, or the local clock if the chain is idle. */
+/**
+ * Estimates the block time, in Unix seconds, of a transaction that is sent now.
+ * The estimate is the later of two times: the time of the newest block, and the local clock. The local clock is later if the chain is idle.
+ */
 export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> {
   const newest = (await provider.getBlock('latest'))?.timestamp ?? 0;
   return BigInt(Math.max(newest, Math.floor(systemClock.nowMs() / 1000)));
@@ -72,7 +75,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
   return found.flat();
 }
 
-/** Returns an event's arguments. A string with invalid UTF-8 makes ethers throw, so it is replaced by an empty string. */
+/** Returns an event's arguments. A string with invalid UTF-8 would make ethers throw, so such a string is replaced by an empty string. */
 function argumentsOf({ args, fragment }: LogDescription): Result {
   const values = fragment.inputs.map((_, index) => {
     try {

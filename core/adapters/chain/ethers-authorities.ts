@@ -9,7 +9,10 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
   const contract = new Contract(address, loadContractArtifact('authorities').abi, provider);
   const finalTag = async () => (confirmations === 0 ? 'latest' : finalBlock(provider, confirmations));
   const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
-  /** Reads time and state from the same block. An older state with a newer time would make a live share look expired. */
+  /**
+   * Reads the time and the contract's state from the same block.
+   * With an older state and a newer time, a share that was just published would look unpublished and expired.
+   */
   const timedState = async () => {
     const tag = await finalTag();
     const block = await provider.getBlock(tag);
@@ -18,7 +21,8 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
     } catch (error) {
       if (!isError(error, 'CALL_EXCEPTION')) throw error;
     }
-    // The node lacks that block's state: it lags behind after a failover, or it has just added a block.
+    // The node lacks that block's state. It lags behind after a failover, or it has just added a block.
+    // Report the time as 0, so that no share looks expired.
     return { values: await stateAt(tag), blockSeconds: 0 };
   };
   return {

@@ -24,8 +24,8 @@ const zeroWord = `0x${'0'.repeat(64)}`;
 type Read = (contract: ContractName, method: string, ...values: readonly unknown[]) => Promise<Record<string, unknown>>;
 
 /**
- * Creates a reader of the state that lies `confirmations` blocks below the newest block. If `confirmations` is 0, the newest block is
- * read.
+ * Creates a reader of the state at the block that is `confirmations` blocks older than the newest block.
+ * If `confirmations` is 0, the newest block is read.
  */
 export function createEthersChainReader(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
   const contracts = new Map<ContractName, Contract>();

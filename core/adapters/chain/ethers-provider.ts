@@ -33,7 +33,7 @@ const catchUpPollMs = 200;
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
 
-/** ethers rethrows Node's connection errors unchanged. This converts them to ordinary network errors. */
+/** Converts Node's connection errors to the ordinary network errors of ethers, because ethers itself rethrows them unchanged. */
 function networkFailure(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof TypeError || 'shortMessage' in error || !('code' in error)) return error;
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
@@ -51,8 +51,9 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * Stays with one node so that reads see earlier writes, and switches when that node fails. The response cache of ethers is off,
- * because it would return outdated nonces on a fast chain. The chain id is passed in instead of detected.
+ * Keeps using one node, so that reads see earlier writes. Switches to another node when that node fails.
+ * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
+ * The chain id is passed in instead of detected.
  */
 export class ChainProvider extends JsonRpcProvider {
   #nodes: readonly FetchRequest[] = [];
@@ -70,7 +71,7 @@ export class ChainProvider extends JsonRpcProvider {
   /** Timeout of the next request. */
   #answerMs = answerMsMax;
 
-  /** If `batches` is set, concurrent requests are sent as one batch. Use it only for data that does not change. */
+  /** If `batches` is set, concurrent requests are sent as one batch. Set it only when reading data that does not change. */
   constructor(
     rpcUrls: readonly string[],
     chainId: number,
@@ -87,7 +88,7 @@ export class ChainProvider extends JsonRpcProvider {
     return this.#nodes[this.#current]?.url ?? '';
   }
 
-  /** Replaces the list of nodes. The current node stays in use if it is listed, and running requests finish. */
+  /** Replaces the list of nodes. The current node stays in use if the new list contains it. Requests that have already started finish. */
   setNodes(rpcUrls: readonly string[]): void {
     assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
     const urls = [...new Set(rpcUrls)];
@@ -136,13 +137,15 @@ export class ChainProvider extends JsonRpcProvider {
           }
         }
         if (tried >= triesMax || this.destroyed) throw networkFailure(error);
-        // Concurrent failures switch the node only once.
+        // If several concurrent requests fail at the same node, only the first failure switches to the next node.
         if (this.#url === asked) this.askAnother();
       }
     }
   }
 
-  /** ethers fails with an internal error if a node returns text instead of an object. This reports it as the node's fault. */
+  /**
+   * ethers fails with an internal error if a node returns text instead of an object. This method reports such a reply as the node's fault.
+   */
   override async _perform(request: PerformActionRequest): Promise<unknown> {
     const answer: unknown = await super._perform(request);
     if (answeredWithObjects.has(request.method) && typeof answer !== 'object')

@@ -38,8 +38,8 @@ const LIMIT_EXCEEDED = -32_005;
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
 
 /**
- * Converts a connection failure, an RPC error or an invalid answer to an AppError. Typical causes are a lagging or overloaded node, or
- * a login page that answers instead of the node. Other errors pass through.
+ * Converts a connection failure, an RPC error or an invalid answer to an AppError.
+ * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node. Other errors are returned unchanged.
  */
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
@@ -64,8 +64,8 @@ export function chainFailure(error: unknown): unknown {
 }
 
 /**
- * Returns the reason for a revert, or undefined if the error is not a revert. The node's message is checked too, because ethers reports
- * a revert even if the node is only behind or overloaded.
+ * Returns the reason for a revert, or undefined if the error is not a revert.
+ * The node's message is checked too, because ethers also reports a revert when the node is merely lagging or overloaded.
  */
 function revertReason(error: unknown, abis: readonly Interface[]): string | undefined {
   if (!isError(error, 'CALL_EXCEPTION')) return undefined;
@@ -184,8 +184,8 @@ export class EthersTransactionSender implements TransactionSender {
 }
 
 /**
- * Sends a transaction from a connected wallet and returns its final receipt. The transaction is not resent after a crash, so use this
- * only for operator actions.
+ * Sends a transaction from a connected wallet and returns its final receipt.
+ * The transaction is not resent after a crash, so use this function only for operator actions.
  * @throws AppError `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`
  */
 export async function sendAndWait(
@@ -227,7 +227,7 @@ export async function waitUntilIncluded(provider: ChainProvider, hash: string): 
 
 /**
  * Sends a signed transaction, resends it if needed, and returns its final receipt. Returns null if another transaction used its nonce.
- * It polls instead of using `wait()` of ethers. That method waits for the next block, which an idle chain may never make.
+ * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
  */
 async function finalReceipt(
   provider: ChainProvider,
@@ -258,7 +258,8 @@ async function broadcast(provider: ChainProvider, transaction: SignedTransaction
     const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
     const message = String(answer?.message ?? (error as Error).message);
     if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
-    // The chain already has this transaction, or its nonce is used. The next poll finds out which.
+    // Ignore errors that mean that the chain already has this transaction, or that its nonce is used.
+    // The next poll finds out which is the case.
     if (!/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message)) throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Reads the chain's records of validators that provably broke the consensus rules. */
+/** Reads the chain's records of misbehaviour. Each record proves that a validator broke the consensus rules. */
 import { Contract } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
@@ -66,8 +66,8 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
 type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
 
 /**
- * Finds the block and transaction of each record from the contract's events, which carry the record's number. Searches the newest
- * blocks first.
+ * Finds the block and the transaction of each record. They come from the contract's events, each of which carries a record's number.
+ * Searches the newest blocks first.
  */
 async function placesOf(provider: ChainProvider, contract: Contract, count: number): Promise<RecordPlace[]> {
   const topics = contract.interface.encodeFilterTopics('MisbehaviourRecorded', []);

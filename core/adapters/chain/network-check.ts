@@ -1,6 +1,6 @@
 /**
- * Checks a chain against the network file: chain id, genesis, contracts and their references to each other, public parameters, and
- * verifying keys. This detects a wrong chain or wrong contracts before anything is signed.
+ * Checks that a chain matches the network file. The check covers the chain id, the genesis block, the public parameters, the verifying
+ * keys, and the contracts with their references to each other. It detects a wrong chain or wrong contracts before anything is signed.
  */
 
 import { Contract, concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';

@@ -7,7 +7,10 @@ import type { Deployer } from './contract-deployment.ts';
 import { finalEvents, hex } from './contract-events.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
-/** Copying a pseudonym costs about 85,000 gas. This batch size stays below the validators' gas limit for remote clients' estimates. */
+/**
+ * Validators limit the gas that a remote client may estimate.
+ * Copying one pseudonym costs about 85,000 gas, so a batch of this size stays below that limit.
+ */
 const BATCH = 50;
 
 /** Copies the entries that `registry` lacks. Safe to repeat until the PKG has been split among the authorities. */
@@ -15,7 +18,7 @@ export async function adoptMembers({ provider, deployerKey, confirmations = 0 }:
   const { abi } = loadContractArtifact('entityRegistry');
   const current = new Contract(registry, abi, provider);
   const earlier = new Contract(await current.getFunction('earlier')(), abi, provider);
-  // Expired pseudonyms are copied too, because they keep the right to their datasets' keys.
+  // Expired pseudonyms are copied too, because they may still request the keys of their datasets.
   const events = (await finalEvents(provider, earlier, [], 0)).filter(({ event }) => event === 'Enrolled' || event === 'Revoked');
   const missing: Hex[] = [];
   for (const pseudonym of new Set(events.map(({ args }) => hex(args.pseudonym)))) {

@@ -1,4 +1,6 @@
-/** Reads whether a pseudonym is revoked. Unlike the chain reader, this also covers pseudonyms that never enrolled on the chain. */
+/**
+ * Reads whether a pseudonym is revoked. Unlike ethers-chain-reader.ts, this check also covers pseudonyms that never enrolled on the chain.
+ */
 import { Contract, type JsonRpcProvider } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';

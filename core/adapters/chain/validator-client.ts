@@ -56,7 +56,10 @@ const statusSchema = z.object({
     .max(groupsMax * groupMembersMax),
   strangers: z.object({ refused: count, fault: fault.nullable() }),
   nowMs: z.int(),
-  /** The newest format version that the validator accepts for changes of the validator list. Absent if that version is 1. */
+  /**
+   * The newest format version of membership orders (changes to the validator list) that the validator accepts.
+   * The field is absent if that version is 1.
+   */
   orderVersion: count.optional(),
 });
 /** A validator's reported status, the wire form of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
@@ -138,7 +141,7 @@ export class ValidatorClient {
     return this.#ask('vouchsafe_status', [], statusSchema);
   }
 
-  /** Returns the validator's timings for the blocks that became final since `fromMs`. */
+  /** Returns the validator's timings for the blocks that have become final since `fromMs`. */
   pace(fromMs: number): Promise<Pace> {
     return this.#ask('vouchsafe_pace', [fromMs], paceSchema);
   }

@@ -8,15 +8,15 @@ import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-f
 
 export const datasetPaths = {
   own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
-  /** Returns the temporary folder of an import. Call {@link finishImport} after saving the dataset's document. */
+  /** Returns the temporary folder of an import. Save the dataset's document (its metadata in the home), then call {@link finishImport}. */
   imported: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.import`,
   received: (home: string, offerId: string): string => join(home, 'received', offerId),
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),
 } as const;
 
 /**
- * Cleans up after a crash. Finishes the imports in `datasetIds`, whose documents were saved. Deletes other imports, partial files and
- * temporary decrypted payloads. No other process may be using the home.
+ * Cleans up after a crash. `datasetIds` lists the datasets whose documents were saved, and their imports are finished here.
+ * Other imports, partial files and temporary decrypted payloads are deleted. No other process may be using the home.
  */
 export async function settleFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
   await ifWritable(async () => {

@@ -1,4 +1,7 @@
-/** Proves the readings of recorded tables and stores the proofs for later submission to a market. Needs no private key and no network. */
+/**
+ * Proves the readings of recorded tables, and stores the proofs for later submission to a market.
+ * This needs no private key and no network connection.
+ */
 
 import type { Hex } from '../../base/bytes.ts';
 import type { FieldHash } from '../../dataset/field.ts';

@@ -1,6 +1,7 @@
 /**
- * Compares a decrypted payload with its record on the chain (docs/trade.md, "The judge"). Buyers run this code before they confirm, and
- * owners before they offer. The judge runs it too, so all three reach the same result.
+ * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/trade.md, "The judge").
+ * Buyers run this check before they confirm, and owners run it before they offer.
+ * The judge runs it too, so all three reach the same result.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -26,8 +27,8 @@ export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
   /**
-   * The requirement and the positions of the columns that match it. Both are needed to check that text cells equal the requested texts.
-   * Null if there is no request yet.
+   * The requirement, and the positions of the columns that match it. Both are needed to check that text cells equal the requested texts.
+   * This field is null if there is no request yet.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
@@ -46,7 +47,7 @@ export interface TableKey {
   readonly label: FileLabel;
 }
 
-/** Error codes that mean the key does not decrypt the file. */
+/** The error codes for a file that the key does not decrypt. */
 const undecryptable: readonly string[] = [
   'FILE_NOT_ENCRYPTED',
   'FILE_NEWER_VERSION',
@@ -56,7 +57,7 @@ const undecryptable: readonly string[] = [
   'FILE_CHANGED',
 ];
 
-/** Decrypts a payload into a new folder and compares it with the chain. A decryption error counts as a failure of step 2. */
+/** Decrypts a payload into a new folder and compares it with the record on the chain. A decryption error counts as a failure of step 2. */
 export async function openTable(
   ciphertext: string,
   folder: string,
@@ -81,7 +82,7 @@ export async function openTable(
   }
 }
 
-/** Unpacks a payload into a new folder. Deletes the folder after a negative verdict or an error. */
+/** Unpacks a payload into a new folder. Deletes the folder if the payload fails the check, or if an error occurs. */
 async function receiveTable(
   payload: string,
   folder: string,

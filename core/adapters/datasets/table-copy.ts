@@ -1,13 +1,13 @@
 /**
- * Copies a stored table and its original file. The commitment and the proofs are not copied, because they depend on the columns' units,
- * which the copy may change.
+ * Copies a stored table and the original file that it was imported from. The commitment and the proofs are not copied.
+ * They depend on the units of the columns, and the copy may have other units.
  */
 import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';
 import { describeFolder, readTableDocument, tablePaths } from './table-folder.ts';
 
-/** `columns` may differ from the stored ones in their units only. A failure leaves nothing behind. */
+/** `columns` may differ from the stored columns only in their units. After a failure, the folder `target` is deleted. */
 export async function copyTable(source: string, target: string, columns: readonly Column[]): Promise<void> {
   const document = await readTableDocument(source);
   try {

@@ -1,4 +1,4 @@
-/** Manages a home's version 2 dataset files: tables, commitments, proofs, encrypted payloads and received data. */
+/** Manages the files of the version 2 datasets in a home: tables, commitments, proofs, encrypted payloads and received data. */
 
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
@@ -42,7 +42,7 @@ import {
   writeTableFolder,
 } from './table-folder.ts';
 
-/** The properties of a dataset that file operations need. */
+/** The properties of a dataset that the operations on its files need. */
 export interface TableFacts {
   readonly datasetId: Hex;
   readonly seed: Hex;
@@ -59,7 +59,10 @@ export interface ImportChoices {
   readonly units: ReadonlyMap<string, string>;
   /** Names of number columns that the file must have. */
   readonly numeric?: readonly string[];
-  /** The columns or series to record. Each pair has an index into the result of `inspectTable`, and a unit. By default all are recorded. */
+  /**
+   * The columns or series to record. By default, all are recorded.
+   * Each pair consists of an index into the result of `inspectTable` and a unit.
+   */
   readonly picked?: readonly (readonly [index: number, unit: string])[];
   /** The names of the columns or series to record. Ignored if `picked` is set. */
   readonly columns?: readonly string[];
@@ -71,7 +74,7 @@ export interface ImportChoices {
   readonly onReading?: (reading: Reading) => void;
 }
 
-/** The interface of {@link TableDatasets}, which may run in another process. */
+/** The interface of {@link TableDatasets}. The object behind the interface may run in another process. */
 export type TableWorkshop = Pick<TableDatasets, keyof TableDatasets>;
 
 /** The tables under one home. */
@@ -134,8 +137,8 @@ export class TableDatasets {
   }
 
   /**
-   * Moves an imported dataset to its final folder. Save the dataset's document first, because crash recovery uses the document to
-   * recognize a finished import.
+   * Moves an imported dataset to its final folder. First save the dataset's document (its metadata in the home).
+   * After a crash, an import counts as finished only if that document exists.
    */
   finishImport(datasetId: Hex): Promise<void> {
     return finishImport(this.#home, datasetId);
@@ -146,7 +149,7 @@ export class TableDatasets {
     return removeDatasetFiles(this.#home, datasetId);
   }
 
-  /** Returns a file's column names, which are used to choose an import preset. */
+  /** Returns a file's column names. They are used to look up a preset (saved import settings). */
   header(source: string): Promise<readonly string[]> {
     return readHeader(source);
   }
@@ -210,7 +213,10 @@ export class TableDatasets {
     return commitment;
   }
 
-  /** Returns the `facts` of each column's commitment. This writes nothing, so it can run during other work on the dataset. */
+  /**
+   * Returns each column's facts, which are the statistics that the commitment covers.
+   * This method writes nothing, so it can run during other work on the dataset.
+   */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
     const folder = this.ownFolder(dataset.datasetId);
     const columns = existsSync(join(folder, commitmentName))
@@ -228,7 +234,8 @@ export class TableDatasets {
   }
 
   /**
-   * Encrypts the payload, then checks it as a buyer would. Otherwise a faulty disk could cost the owner the deposit.
+   * Encrypts the payload, then checks the encrypted file as a buyer would.
+   * Without this check, a faulty disk could damage the file unnoticed, and the owner would lose the deposit.
    * @throws AppError `DATASET_NOT_SOUND`
    */
   async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
@@ -249,7 +256,8 @@ export class TableDatasets {
     const folder = `${this.ownFolder(facts.datasetId)}.check`;
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
     await rm(folder, { recursive: true, force: true });
-    // Free the memory now. Proving comes next and allocates little in this process, so V8 would not collect garbage for a long time.
+    // Free the memory now. The next step is proving, which allocates little memory in this process.
+    // V8 would therefore not collect the garbage by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
     if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     throw new AppError('DATASET_NOT_SOUND', {
@@ -271,7 +279,7 @@ export class TableDatasets {
     const folder = this.receivedFolder(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
     const verdict = await openTable(ciphertext, `${folder}.check`, { key, label }, expected, await this.#hash(), options);
-    // A failure is the owner's fault only if the file matches the hash on the chain.
+    // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
       throw new AppError('RECEIVED_DATA_DAMAGED', {
@@ -336,7 +344,7 @@ export class TableDatasets {
   }
 
   /**
-   * Saves the received original to a new file. If the owner sent no original, saves the table as CSV.
+   * Saves the owner's original file to a new file. If the owner sent no original file, saves the table as CSV.
    * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
    */
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
@@ -359,7 +367,10 @@ export class TableDatasets {
   }
 }
 
-/** Maps the index of each column in `names` to undefined, which means "keep the unit". @throws AppError `DATASET_NO_COLUMN` */
+/**
+ * Returns a map with the index of each column in `names` as a key. Every value is undefined, which means "keep the column's unit".
+ * @throws AppError `DATASET_NO_COLUMN`
+ */
 function indexesOfColumns(
   found: readonly { readonly name: string }[],
   names: readonly string[] | undefined,

@@ -1,6 +1,6 @@
 /**
- * Stores a table as a sequence of payload frames (docs/data-and-proofs.md, "The payload"). Blocks are written and read one at a time,
- * which bounds memory use.
+ * Stores a table as a sequence of compressed frames, in the same format as a payload (docs/data-and-proofs.md, "The payload").
+ * Blocks of rows are written and read one at a time, which limits memory use.
  */
 import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -51,7 +51,7 @@ export class TableFile implements Table {
   readonly columns: readonly Column[];
   readonly rows: number;
   readonly #file: KeyedFile;
-  /** The offset of each frame in block order, followed by the end of the last frame. */
+  /** The offset of each frame, in the order of the blocks. One more entry holds the end of the last frame. */
   readonly #offsets: Float64Array;
   /** The uncompressed size of each column, as measured so far. */
   readonly #bytes: Float64Array;

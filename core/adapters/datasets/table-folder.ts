@@ -50,8 +50,8 @@ export interface Original {
 }
 
 /**
- * Writes a table and its original file to a new folder, which is deleted on failure. Both files are encrypted. Their keys are in the
- * description, which is written last, so files left by a crash cannot be decrypted.
+ * Writes a table and its original file to a new folder, which is deleted on failure. Both files are encrypted, and their keys are in the
+ * description. The description is written last, so files left by a crash cannot be decrypted.
  */
 export async function writeTableFolder(
   folder: string,
@@ -108,7 +108,7 @@ async function writeOriginal(
   }
 }
 
-/** Writes the description. Call this last, because it marks the folder as complete. */
+/** Writes the description. Call this function last, because the description marks the folder as complete. */
 export async function describeFolder(folder: string, document: TableDocument): Promise<void> {
   const checked = documentShape.parse({ version: 2, ...document });
   await writeFileAtomically(join(folder, documentName), utf8(`${JSON.stringify(checked, null, 2)}\n`));
@@ -147,7 +147,7 @@ export async function withTable<Result>(
   }
 }
 
-/** Returns the length of a folder's payload and `source`, which reads the payload. `source` can be called repeatedly. */
+/** Returns the length of a folder's payload, and a function `source` that reads the payload. `source` can be called repeatedly. */
 export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
   const { columns, rows, original, key } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };

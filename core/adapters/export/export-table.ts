@@ -16,7 +16,7 @@ import { workbookOf } from './workbook.ts';
 export interface Exported {
   readonly sha256: Hex;
   readonly bytes: number;
-  /** Path of the description of the columns. */
+  /** The path of the file that describes the columns. */
   readonly description: string | null;
 }
 

@@ -84,8 +84,8 @@ function textCell(text: string, style = 0): string {
 }
 
 /**
- * XML forbids control characters, so workbooks write them as codes such as `_x0007_`. If the text itself contains such a code,
- * the code's first underscore is escaped as `_x005F_`.
+ * XML forbids control characters, so workbooks write them as escape sequences such as `_x0007_`.
+ * If the text itself contains such a sequence, the sequence's first underscore is escaped as `_x005F_`.
  */
 function escaped(text: string): string {
   return text

@@ -1,4 +1,7 @@
-/** Implements the {@link PassphraseHash} port with native Argon2id. It runs in another thread, more than twice as fast as WebAssembly. */
+/**
+ * Implements the {@link PassphraseHash} port with native Argon2id. The hash runs in another thread.
+ * The native code is more than twice as fast as WebAssembly.
+ */
 import { hashRaw } from '@node-rs/argon2';
 import type { SealingPorts } from '../../crypto/sealed-document.ts';
 import { nodeAead } from '../system/node-aead.ts';

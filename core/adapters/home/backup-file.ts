@@ -1,6 +1,6 @@
 /**
  * The backup file (docs/formats-files.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. The file's header holds the
- * random encryption key, sealed under a passphrase. Only the manifest and one chunk are in memory at a time.
+ * random encryption key, sealed under a passphrase. Only the manifest (the list of files) and one chunk are in memory at a time.
  * Invariant: the reader validates the manifest first. Each entry must then match the manifest in name, position, size and SHA-256.
  */
 import { createHash } from 'node:crypto';
@@ -42,7 +42,7 @@ const chunkBytes = 1 << 20;
 
 const manifestName = 'manifest.json';
 const manifestBytesMax = 64 << 20;
-/** The kind of home, and the keys that open its documents. */
+/** The kind of home, and the keys that decrypt the home's documents. */
 export interface BackupOwner {
   readonly kind: HomeKind;
   readonly homeKey: Hex;
@@ -214,7 +214,7 @@ async function* checkedBytes(
   if (read !== size || toHex(hash.digest()) !== sha256) throw refusal();
 }
 
-/** Yields the sealed chunks. They share one buffer, so a chunk is valid only until the caller asks for the next. */
+/** Yields the sealed chunks. They all use the same buffer, so a chunk is valid only until the caller asks for the next chunk. */
 async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSealer): AsyncGenerator<Uint8Array> {
   const chunk = new Uint8Array(chunkBytes);
   const room = new Uint8Array(chunkBytes + aeadTagBytes);
@@ -227,7 +227,7 @@ async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSea
   };
   for await (const piece of plaintext)
     for (let offset = 0; offset < piece.length; ) {
-      // The last chunk is sealed with a special flag. So hold back a full chunk until more data shows that it is not the last.
+      // The last chunk is sealed with a special flag. A full chunk may turn out to be the last, so it is held back until more data arrives.
       if (filled === chunkBytes) yield seal(false);
       const part = piece.subarray(offset, offset + chunkBytes - filled);
       chunk.set(part, filled);
@@ -348,7 +348,7 @@ async function readManifest({ name, size }: Header, bytes: AsyncIterable<Uint8Ar
   if (version.success && version.data.version > manifestVersionMax) throw newerVersion(version.data.version, manifestVersionMax);
   const parsed = manifestShape.safeParse(value);
   if (parsed.success) return parsed.data;
-  // The manifest holds the home's key, so the error names the field but not its value.
+  // The manifest holds the home's key. To keep that key out of the error, the message gives the invalid field's name but not its value.
   const [issue] = parsed.error.issues;
   throw contentInvalid(say`its manifest is invalid (${issue?.path.join('.') || (issue?.message ?? 'malformed')})`);
 }

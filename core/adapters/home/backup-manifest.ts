@@ -7,7 +7,10 @@ import { type Hex, isHex } from '../../base/bytes.ts';
 import { plaintextBytesMax } from '../../crypto/file-stream.ts';
 import { documentBytesMax } from '../../crypto/sealed-document.ts';
 
-/** Version 1 holds a person's home that has no tables. Version 2 holds any other single home. Version 3 holds all homes of a network. */
+/**
+ * A backup of version 1 holds a person's home that has no tables. Version 2 holds any other single home.
+ * Version 3 holds all homes of a network.
+ */
 export const manifestVersionMax = 3;
 const filesMax = 200_000;
 /** The extra 1024 bytes are more than enough for a sealed document's header, digest, check value and tag. */
@@ -65,7 +68,7 @@ const fileShape = z.strictObject({
 });
 const facts = {
   createdAtMs: z.int().min(0),
-  /** The key of the documents. A restore encrypts this key with the new home's passphrase or keychain key. */
+  /** The key that encrypts the home's documents. A restore encrypts this key with the new home's passphrase or keychain key. */
   homeKey: hash32,
   files: z.array(fileShape).max(filesMax),
 };
@@ -103,13 +106,16 @@ export function kindOfBackup(manifest: { readonly version: number; readonly kind
   return manifest.kind ?? 'person';
 }
 
-/** Splits a document's path into home folder and name. Only a network's backup has home folders. Returns null for other files. */
+/**
+ * Splits a document's path into the home's folder and the document's name. The folder is empty unless the backup holds a whole network.
+ * Returns null if the file is not a document.
+ */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
   const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];
   return name === undefined ? null : { home, name };
 }
 
-/** Returns the document key of the home that contains `path`. */
+/** Returns the key that decrypts the documents of the home that contains `path`. */
 export function keyOfDocuments(manifest: BackupManifest, path: string): Hex | undefined {
   return manifest.version === 3 ? manifest.homes[path.split('/')[0] as string] : manifest.homeKey;
 }

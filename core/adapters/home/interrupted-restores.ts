@@ -7,7 +7,10 @@ import { partialSuffix } from '../system/atomic-file.ts';
 /** Suffix of a home's folder during a restore. */
 export const restoringSuffix = `.restoring${partialSuffix}`;
 
-/** Removes the files that interrupted restores left in `folder`. These files hold unencrypted data. Never call this during a restore. */
+/**
+ * Removes the files that interrupted restores have left in `folder`. These files hold unencrypted data.
+ * Never call this function during a restore.
+ */
 export async function clearInterruptedRestores(folder: string): Promise<void> {
   if (!existsSync(folder)) return;
   const left = (await readdir(folder)).filter((name) => name.startsWith('.') && name.endsWith(restoringSuffix));

@@ -1,6 +1,6 @@
 /**
- * Reads secrets from a file descriptor, or from a terminal without echo. Arguments and environment variables are never used, because
- * other processes can read them.
+ * Reads secrets from a file descriptor, or from a terminal with echo turned off.
+ * Secrets never come from command-line arguments or environment variables, because other processes can read those.
  */
 import { readSync } from 'node:fs';
 import { stderr, stdin } from 'node:process';
@@ -83,7 +83,7 @@ function readLine(fd: number): string {
     return new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, length)).replace(/\r$/, '');
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
-    // The decoding error adds nothing useful, so it is not attached.
+    // The decoding error adds nothing useful, so it is not attached as the cause.
     if (cause instanceof TypeError) throw unavailable(say`the first line of file descriptor ${fd} is not UTF-8 text`);
     throw unavailable(say`file descriptor ${fd} cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown`})`, cause);
   } finally {

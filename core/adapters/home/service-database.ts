@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { AppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 
-/** A statement waits this long for another process to unlock the file. */
+/** An SQL statement waits this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
 
 /** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */
@@ -53,7 +53,8 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
 /** Writes a snapshot of the database to the new file `target`, even while its service runs. @throws AppError `HOME_UNREADABLE` */
 export async function copyServiceDatabase(path: string, target: string): Promise<void> {
   const url = pathToFileURL(path);
-  // A database without a write-ahead log is not in use. Opening it as immutable creates no extra files, so it works on a full disk.
+  // A database without a write-ahead log is not in use, so it can be opened as immutable.
+  // SQLite then creates no extra files, and can read the database even if its disk is full.
   if (!existsSync(`${path}-wal`)) url.searchParams.set('immutable', '1');
   try {
     const database = new DatabaseSync(url, { readOnly: true });
@@ -75,7 +76,7 @@ export async function copyServiceDatabase(path: string, target: string): Promise
   }
 }
 
-/** Runs `work` as one transaction: all of it is durable when this returns, or none of it happened. */
+/** Runs `work` as one transaction. If this function returns, all changes are durable. If it throws, nothing was changed. */
 export function inTransaction<Result>(database: DatabaseSync, work: () => Result): Result {
   database.exec('BEGIN IMMEDIATE');
   try {

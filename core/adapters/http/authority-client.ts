@@ -20,7 +20,10 @@ import { ServiceConnection } from './service-connection.ts';
 const POLL_MS = 500;
 const ports = { clock: systemClock, random: systemRandom };
 
-/** Connects to a company's authority. Uses the certificate authority (CA) in its `AuthorityCard`, or the network's CA by default. */
+/**
+ * Connects to a company's authority. The connection trusts the certificate authority (CA) in the field `authority`.
+ * If the company has no CA of its own, the network's CA is used.
+ */
 export function authorityConnection(
   { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
   network?: Pick<Network, 'authority'>,
@@ -44,7 +47,8 @@ export class AuthorityOperatorClient {
   }
 
   /**
-   * Approves or refuses a proposal and returns its new state. If a contract call now has enough approvals, waits until the call is final.
+   * Approves or refuses a proposal, and returns the proposal's new state.
+   * If the proposal is a contract call that now has enough approvals, waits until the call is final.
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
    */
   async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {

@@ -1,5 +1,5 @@
 /**
- * Stores ciphertexts and artifacts under their SHA-256. bucket-blob-store.ts is the implementation for S3.
+ * Stores blobs (ciphertexts, circuits and proving keys) under their SHA-256. bucket-blob-store.ts is the implementation for S3.
  * Invariant: a stored blob is complete, and its hash was checked before it was stored.
  */
 
@@ -26,8 +26,9 @@ export interface BlobStore {
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
   /**
-   * Lists all blobs, so that orphans can be removed. An orphan is a blob that the database does not list. The S3 store omits this
-   * method. Otherwise, after an older database is restored, all newer blobs in the bucket would be removed as orphans.
+   * Lists all blobs, so that orphans can be removed. An orphan is a blob that the service's database does not list.
+   * The S3 store omits this method, because an older database may be restored from a backup.
+   * That database would not list the newer blobs in the bucket, so they would all be removed as orphans.
    */
   list?(): Promise<Hex[]>;
   close?(): void;

@@ -19,13 +19,13 @@ export interface Bucket {
   readonly name: string;
   /** Prefix of all object names. */
   readonly prefix: string;
-  /** Whether the bucket's name is part of the host instead of the path. */
+  /** Whether URLs have the bucket's name in the host name instead of in the path. */
   readonly virtualHosted: boolean;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-/** An upload holds four parts in memory. */
+/** The size of one part of an upload. An upload holds four parts in memory. */
 const PART_BYTES = 8 * 2 ** 20;
 
 /** On failure, every method calls `onFailure` and throws AppError `PROXY_BUCKET_FAILED`. */
@@ -87,10 +87,7 @@ export class BucketBlobStore implements BlobStore {
     this.#client.destroy();
   }
 
-  /**
-   * Converts an SDK error to an AppError, which members may see. The original message is dropped, because it can contain the access
-   * key.
-   */
+  /** Converts an SDK error to an AppError, which members may see. The SDK's message is dropped, because it can contain the access key. */
   readonly #fail = (error: unknown): never => {
     const { name, code = name } = error as NodeJS.ErrnoException;
     const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;

@@ -1,7 +1,7 @@
 /**
- * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256). The certificates never
- * expire, so a service restored from an old backup needs no renewal. Their structure is hard-coded, so we encode them without an X.509
- * library. Parsing and verification are left to Node.
+ * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256). The certificates never expire,
+ * so a service restored from an old backup needs no renewal. The certificates have a fixed structure that is simple enough to encode
+ * without an X.509 library. Parsing and verification are left to Node.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
@@ -23,7 +23,7 @@ export function makeAuthority(): CertificatePair {
   return certify(authorityName, [extension('constraints', sequence(yes, noneBelow)), extension('keyUsage', signsCertificates)]);
 }
 
-/** A new key with a certificate for a host name or an IPv4 address. */
+/** Creates a key and its certificate for a host name or an IPv4 address. */
 export function issueCertificate(authority: CertificatePair, host: string): CertificatePair {
   const name = isIPv4(host) ? element(0x87, Uint8Array.from(host.split('.'), Number)) : element(0x82, utf8(host));
   const extensions = [
@@ -42,7 +42,8 @@ function certify(subject: string, extensions: readonly Uint8Array[], issuerKey?:
     privateKeyEncoding: { format: 'pem', type: 'pkcs8' },
   });
   const version3 = element(0xa0, bytesOf('020102'));
-  // The serial number starts with the byte 1. A random first byte could make it negative, or add a leading zero, which DER forbids.
+  // The serial number starts with the byte 1. A random first byte could make the number negative or give it a leading zero.
+  // Certificates allow neither.
   const serial = element(0x02, Uint8Array.of(1), randomBytes(15));
   const extended = element(0xa3, sequence(...extensions));
   const content = sequence(version3, serial, ecdsaWithSha256, named(authorityName), always, named(subject), publicKey, extended);

@@ -27,7 +27,7 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
   return { reason: runtimeReason(error), remedy };
 }
 
-/** Returns Node's error message without the advice to pass a Node.js command-line flag. Vouchsafe does not accept that flag. */
+/** Returns Node's error message, but removes any advice to pass a command-line flag to Node.js. Vouchsafe does not accept that flag. */
 export function runtimeReason(error: Error): Sentence {
   return verbatim(error.message.replace(/; if the root CA .*/, ''));
 }

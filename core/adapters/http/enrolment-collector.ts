@@ -9,8 +9,9 @@ import type { PkgClient } from './pkg-client.ts';
 import type { RequestSigner } from './request-signature.ts';
 
 /**
- * How long to wait for slow authorities once a majority has signed. An authority learns a member's pseudonyms when it signs them.
- * Its operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
+ * How long to wait for slow authorities once a majority has signed.
+ * Waiting matters because an authority learns a member's pseudonyms when it signs them.
+ * The authority's operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
  */
 const GRACE_MS = 5000;
 
@@ -46,7 +47,7 @@ export async function collectEnrolments(
     const signed = signaturesFor(wanted, all);
     let enrolment = joined(signed, panel.threshold);
     // Authorities that sign in different quarters of the year choose different expiry dates.
-    // In that case, ask them all to sign the same date. Try each of their dates, the latest first.
+    // If no date has a majority, ask all authorities to sign the same date. Try each date that they chose, the latest first.
     for (const expiry of new Set(signed.map((entry) => entry.enrolment.expiry).sort((left, right) => right - left)))
       enrolment ??= joined(await ask([wanted], expiry), panel.threshold);
     if (enrolment === undefined)

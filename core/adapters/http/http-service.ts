@@ -1,6 +1,6 @@
 /**
- * The Fastify server that the services share. It refuses browsers and sends errors as in docs/formats-http.md. Routes get unparsed bodies,
- * because a request's signature covers the exact bytes.
+ * The Fastify server that all services use. It refuses requests from browsers, and sends errors as docs/formats-http.md describes.
+ * Routes get unparsed bodies, because a request's signature covers the exact bytes.
  * Invariant: no queue is unbounded. Connections, requests in flight, sizes, times and each client's rate all have limits.
  */
 import { Server as SecureServer } from 'node:https';
@@ -30,8 +30,8 @@ export interface HttpLimits {
   /** The connection limit per client address (see `networkOf`). It keeps one client from locking out the others. */
   readonly addressConnectionsMax: number;
   /**
-   * The limit of requests in flight. A request counts only after its body is read, so slow senders occupy no slot. On routes that allow
-   * bodies above {@link smallBodyBytesMax}, a request counts as soon as its headers arrive.
+   * The limit of requests in flight. A request counts only after its body is read, so slow senders do not use up the limit.
+   * The exception is routes that allow bodies above {@link smallBodyBytesMax}. There a request counts as soon as its headers arrive.
    */
   readonly requestsInFlightMax: number;
   /** The limit of requests in flight per client address. */
@@ -101,7 +101,7 @@ export interface RunningService {
 /** Every connection may buffer a body of this size. A route that accepts larger bodies must authenticate the client before reading. */
 const smallBodyBytesMax = 256 * 1024;
 
-/** The server reads and discards a refused request's body up to this size. The client can then finish sending and read the error. */
+/** The server reads and discards the body of a refused request, up to this size. The client can then finish sending and read the error. */
 const droppedBodyBytesMax = 16 * 2 ** 20;
 
 export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
@@ -225,8 +225,8 @@ export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: numb
 }
 
 /**
- * Returns a hook that counts a request until it is answered or its client disconnects. The hook throws `SERVICE_BUSY` if too many
- * requests are in flight.
+ * Returns a hook that counts a request as in flight until the request is answered or its client disconnects.
+ * The hook throws `SERVICE_BUSY` if too many requests are in flight.
  */
 function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
   let inFlight = 0;
@@ -281,7 +281,7 @@ function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
   return [...own, ...(listen.publicHosts ?? [])];
 }
 
-/** Keeps web pages out: refuses cross-origin requests, and unknown host names (DNS rebinding). */
+/** Keeps web pages out. Refuses cross-origin requests, and refuses unknown host names to prevent DNS rebinding. */
 function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
   if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
     throw new AppError('REQUEST_HOST_REFUSED', {

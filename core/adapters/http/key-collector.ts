@@ -1,7 +1,7 @@
 /**
- * Collects the parts of an identity key from the authorities, and combines them (docs/authorities.md).
- * Invariant: every returned key matches the public parameters. If the parts give a wrong key, each part is checked against
- * its authority's commitment to find the false parts.
+ * Collects the parts of an identity's key from the authorities, and combines them (docs/authorities.md).
+ * Invariant: every returned key matches the public parameters. If the parts give a wrong key, the collector finds the false parts.
+ * It does so by checking each part against the public commitment of the authority that sent the part.
  */
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -20,7 +20,7 @@ import type { PanelClient } from './panel-client.ts';
 import { decodedKey, keyInvalid, type PkgClient } from './pkg-client.ts';
 import { pseudonymSigner } from './request-signature.ts';
 
-/** Receives the name of a company whose part was false or missing, and a warning for the user. */
+/** Receives the name of a company whose key part was false or missing. Also receives a warning for the user. */
 export type OnFaultyAuthority = (name: string, warning: Sentence) => void;
 
 interface WantedKey extends KeyPurpose {
@@ -45,7 +45,7 @@ export class KeyCollector {
     this.#onFaulty = onFaulty;
   }
 
-  /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer, or their refusal */
+  /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer, or the error with which the authorities refused */
   async collect(authorities: PanelClient, wanted: WantedKey): Promise<IdentityKey> {
     const [{ panel }, { identity }] = [authorities, wanted];
     let answers = await this.#ask(authorities, wanted);
@@ -77,7 +77,8 @@ export class KeyCollector {
   ): Promise<PanelAnswers<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
-      // A different count is no sign of lying. An authority may see a change of the authorities just before or after the requester.
+      // `changes` counts how often the list of authorities has changed. A count that differs from ours is no sign of lying.
+      // The authority may see a change slightly earlier or later than the requester does.
       if (changes !== (authorities.panel.state?.changes ?? 0)) throw shareMissing();
       const plaintext = await openBox(keys.messageKey, keyPartLabel(wanted.identity), fromHex(box));
       return plaintext === null ? null : decodedKey(this.#engine, plaintext);
@@ -102,7 +103,7 @@ export class KeyCollector {
 
   /**
    * Returns the authorities' commitments Z_1..Z_n, after checking them against the public parameters.
-   * If a majority of the parts match their commitments, those parts therefore give a valid key.
+   * That check guarantees that the parts of any majority give a valid key, if each part matches its commitment.
    */
   #commitmentsOf({ state, size }: Panel): readonly GtElement[] {
     const [engine, { zc }] = [this.#engine, this.#parameters];

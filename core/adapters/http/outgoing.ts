@@ -21,7 +21,7 @@ interface OutgoingRequest {
   readonly method: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
-  /** Also aborts reading the response. */
+  /** Aborts the request, and also the reading of the response. */
   readonly signal: AbortSignal;
 }
 
@@ -62,8 +62,8 @@ export function send(destination: Destination, { method, headers, body, signal }
 }
 
 /**
- * Trusts the operating system's certificate authorities, such as a company's CA. Reading them is slow, so this is deferred until the
- * first HTTPS connection.
+ * Trusts the operating system's certificate authorities, such as a company's CA.
+ * Reading their certificates is slow, so this function is not called until the first HTTPS connection.
  */
 function trustSystem(): void {
   if (trustsSystem) return;

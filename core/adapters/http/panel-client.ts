@@ -6,7 +6,10 @@ import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 import { PkgClient } from './pkg-client.ts';
 
-/** How long to wait for the other authorities once enough have answered. Otherwise a slow authority's false answers would go unnoticed. */
+/**
+ * How long to wait for the remaining authorities once enough have answered.
+ * Without this wait, a slow authority's answers would never be checked, and false ones would go unnoticed.
+ */
 const GRACE_MS = 500;
 
 export class PanelClient {
@@ -25,7 +28,10 @@ export class PanelClient {
     return new PkgClient({ url, authority, company, network, clock: systemClock, random: systemRandom });
   }
 
-  /** Returns when all authorities have answered, or `graceMs` after `isEnough` becomes true (by default, when a majority has succeeded). */
+  /**
+   * Returns when all authorities have answered, or `graceMs` milliseconds after `isEnough` becomes true.
+   * By default, `isEnough` is true once a majority has answered successfully.
+   */
   async ask<Value>(
     request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,
     isEnough = (values: readonly Value[]) => values.length >= this.panel.threshold,

@@ -142,7 +142,8 @@ export class PkgClient {
   }
 
   /**
-   * Enrols fresh pseudonyms, proving possession of each chain key. Checks that the enrolment account signed exactly these pseudonyms.
+   * Enrols new pseudonyms. The request proves that the applicant holds the private key of each pseudonym's account.
+   * Checks that the PKG's enrolment account signed exactly these pseudonyms.
    * @throws AppError `PKG_ENROLMENT_INVALID`, `PKG_*`
    */
   async enrol(

@@ -130,7 +130,7 @@ export class ProxyClient {
     await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}` });
   }
 
-  /** Stores an encoded header and source context under their hash. */
+  /** Stores an encoded header and its source context (docs/formats.md, "Contexts") under the hash of both. */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -141,7 +141,9 @@ export class ProxyClient {
     });
   }
 
-  /** Returns the encoded header and source context. The caller must compare their hash with the chain, because a proxy may lie. */
+  /**
+   * Returns the encoded header and its source context. A proxy may lie, so the caller must compare their hash with the hash on the chain.
+   */
   async getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const stored = await this.#connection.requestJson(
       { method: 'GET', path: `/v1/headers/${headerHash}`, signer: this.#signer(), signal },
@@ -164,7 +166,7 @@ export class ProxyClient {
     });
   }
 
-  /** Returns the encoded grant and grant context. The caller must compare their hash with the chain. */
+  /** Returns the encoded grant and its context. The caller must compare their hash with the hash on the chain. */
   async getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
     const stored = await this.#connection.requestJson(
       { method: 'GET', path: `/v1/grants/${offerId}`, signer: this.#signer(), signal },
@@ -225,7 +227,8 @@ export class ProxyClient {
   }
 
   /**
-   * Asks the proxy to delete the share of an ended grant. Returns the proxy's signed receipt after checking it against `grantHash`.
+   * Asks the proxy to delete its share for a grant that has ended.
+   * Returns the proxy's signed receipt after checking it against `grantHash`.
    * Repeated calls return the same receipt.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {

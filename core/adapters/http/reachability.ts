@@ -1,4 +1,4 @@
-/** Checks that a host name leads to this machine, before the name is published. */
+/** Checks that a host name leads to this machine. The check runs before the name is published. */
 
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:https';

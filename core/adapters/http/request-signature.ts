@@ -18,7 +18,7 @@ export const signatureWindowMs = 5 * 60 * 1000;
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
 const signatureLabel = 'vouchsafe';
-/** Headers that change a request's effect. The signature covers each one that is present. */
+/** Headers that change a request's effect. The signature covers each of these headers that the request has. */
 const coveredFields = ['content-digest', 'upload-offset', 'upload-length', 'upload-metadata', 'range'] as const;
 const parameterNames = ['created', 'nonce', 'keyid', 'tag'] as const;
 
@@ -93,8 +93,8 @@ function malformed(what: Sentence): AppError {
 }
 
 /**
- * Reads the claimed signer from the headers. Refuses a missing signature, wrong components, or a time outside `signatureWindowMs`.
- * The body is checked separately by {@link requireSignedDigest}.
+ * Reads from the headers who claims to have signed the request. Refuses a signature that is missing, covers the wrong components, or has a
+ * time outside `signatureWindowMs`. The body is checked separately by {@link requireSignedDigest}.
  * @throws AppError `REQUEST_UNSIGNED`, `REQUEST_SIGNATURE_MALFORMED`, `REQUEST_STALE`
  */
 export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, clock: Clock): SignatureClaim {

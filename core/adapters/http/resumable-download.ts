@@ -1,8 +1,8 @@
 /**
  * Downloads a file with HTTP range requests, and resumes earlier attempts. The file's size and hash must be known in advance.
  * The file gets its final name only if its hash matches.
- * Invariant: only one download runs in a folder at a time, across all processes. Otherwise a process could append to a file that is
- * already verified.
+ * Invariant: only one download runs in a folder at a time, across all processes.
+ * Otherwise one process could append to a file that another process has already verified.
  */
 
 import { createHash } from 'node:crypto';
@@ -19,7 +19,7 @@ import { renameDurably, writeFailure, writing } from '../system/atomic-file.ts';
 import type { RequestSigner } from './request-signature.ts';
 import type { ServiceConnection } from './service-connection.ts';
 
-/** Size of one range request, which is buffered in memory. */
+/** The number of bytes in one range request. The whole range is buffered in memory. */
 const rangeBytes = 4 * 2 ** 20;
 const lockRetryMs = 100;
 

@@ -1,6 +1,6 @@
 /**
- * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, signing each request. The upload's URL is derived from the file's
- * owner and hash, so an upload can resume after a crash without local state.
+ * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, and signs each request. The upload's URL is derived from the file's
+ * owner and hash. An upload can therefore resume after a crash, even though the client stores nothing about it.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';

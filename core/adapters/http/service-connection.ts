@@ -34,7 +34,9 @@ interface ServiceRequest {
   readonly body?: Uint8Array;
   /** Without a signer, the request is sent unsigned. */
   readonly signer?: RequestSigner | undefined;
-  /** Set this if the service needs several seconds to compute its response. Then only `timeoutMs` applies, not `answerMsMax`. */
+  /**
+   * Set this if the service needs several seconds to compute its response. `answerMsMax` then does not apply, but `timeoutMs` still does.
+   */
   readonly isSlow?: boolean;
   /** Size limit of the response. */
   readonly answerBytesMax?: number;
@@ -49,10 +51,10 @@ export interface ServiceAnswer {
 }
 
 const defaultTimeoutMs = 60_000;
-/** The timeout for the start of a response, and the delay before a service is reported as slow. */
+/** `answerMsMax` is the timeout for the start of a response. `slowMs` is the delay before a service is reported as slow. */
 const answerMsMax = 10_000;
 const slowMs = 5_000;
-/** A request with a larger body takes longer to send, so `answerMsMax` does not apply to it. */
+/** Sending a body above this size takes longer, so `answerMsMax` does not apply to such a request. */
 const quickBodyBytesMax = 1 << 16;
 const answerBytesMaxDefault = 1 << 20;
 const empty = new Uint8Array();
@@ -132,7 +134,10 @@ export class ServiceConnection {
     }
   }
 
-  /** Sends a request and returns the response. @throws AppError with the service's code and message if the service refuses the request */
+  /**
+   * Sends a request and returns the response.
+   * @throws AppError with the service's error code and message if the service refuses the request
+   */
   async request(request: ServiceRequest): Promise<ServiceAnswer> {
     const answer = await this.exchange(request);
     if (answer.status >= 200 && answer.status < 300) return answer;
@@ -177,7 +182,7 @@ export class ServiceConnection {
     // Our services always give a reason. A 5xx response without a reason comes from a gateway that cannot reach the service.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
-    // Name the service as the source of the message. Otherwise a malicious service's instructions would look like our own.
+    // Say that the message comes from the service. Otherwise a malicious service's instructions would look like our own.
     const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
     return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: answer.status } });
   }

@@ -1,6 +1,6 @@
 /**
- * Tunnels HTTPS connections through a company's web proxy, if one is set. Errors say whether the proxy or the target failed. They never
- * contain the proxy's password. Node's own tunnel is not used, because its errors quote the whole proxy URL.
+ * Tunnels HTTPS connections through a company's web proxy, if one is set. Errors say whether the web proxy or the target failed, and never
+ * contain the web proxy's password. Node's own tunnel is not used, because its errors quote the whole URL, including that password.
  */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';

@@ -1,4 +1,4 @@
-/** Finds the web proxy for a host, in the environment or in the settings of Windows, macOS or GNOME. */
+/** Finds the web proxy to use for a host. Looks in the environment variables and in the settings of Windows, macOS or GNOME. */
 import { execFile } from 'node:child_process';
 import { BlockList, isIPv4, isIPv6 } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
@@ -72,12 +72,15 @@ let last: { readonly atMs: number; readonly settings: Promise<WebProxySettings> 
 let runScript: ScriptRunner | undefined;
 let skippedScript = false;
 
-/** Registers the function that runs proxy scripts. Running a script needs Chromium, which the app has but Electron in Node mode lacks. */
+/**
+ * Registers the function that runs proxy scripts. Running a script needs Chromium.
+ * The app has Chromium, but Electron in Node mode does not.
+ */
 export function runProxyScriptsWith(runner: ScriptRunner): void {
   runScript = runner;
 }
 
-/** Whether the latest connection was direct because this process cannot run the system's proxy script. */
+/** Whether the latest connection was made directly because this process cannot run the system's proxy script. */
 export function skippedProxyScript(): boolean {
   return skippedScript;
 }
@@ -87,7 +90,7 @@ function systemSettings(): Promise<WebProxySettings> {
   if (system === undefined) return Promise.resolve(none);
   if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
     const [program, ...words] = system.command;
-    // Errors are ignored. If the program is not installed, the output is empty, which means that no proxy is set.
+    // Errors are ignored. If the system's command is not installed, its output is empty, and empty output means that no proxy is set.
     const printed = new Promise<string>((resolve) =>
       execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );

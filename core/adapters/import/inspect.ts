@@ -31,9 +31,9 @@ export async function inspectTable(inputs: Inputs, options: TransferOptions = {}
 }
 
 /**
- * Reads the column names that identify a preset (saved import settings). It reads with default settings, because presets are looked up
- * before the user has chosen any settings. The user's `answers` are applied only if reading with the defaults fails. Throws like {@link
- * inspectTable}.
+ * Reads the column names that identify a preset (saved import settings). The file is read with default settings, because presets are looked
+ * up before the user has chosen any settings. The user's `answers` are applied only if reading with the defaults fails.
+ * Throws like {@link inspectTable}.
  */
 export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {
   const read = (said: ReadingAnswers) => withSources(inputs, {}, said, async ([{ source }]) => planOf(source, said).layout.names);

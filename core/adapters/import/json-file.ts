@@ -58,8 +58,8 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
       rows: (sink) => eachRecord((cells, line) => sink(rowOf(cells), line)),
     };
   }
-  // Here each record is an array, and the first may be the header. Row numbers replace line numbers, because the arrays often share one
-  // line.
+  // Here each record is an array, and the first record may be the header.
+  // Row numbers are reported instead of line numbers, because the arrays are often all on one line.
   return {
     delimiter: ',',
     decisions,

@@ -135,7 +135,7 @@ function textOfValue({ type, converted_type, logical_type, scale }: SchemaElemen
         ? isoTime({ seconds: Math.floor(nanos / 1e9), nanos: nanos % 1e9 }, null).slice(11)
         : String(value);
     }
-    // The library scales a DECIMAL in floating point, which is exact to only 15 digits. Round to 15 digits to remove the error.
+    // The library scales a DECIMAL in floating point, which is exact to only 15 digits. Rounding to 15 digits removes the inaccuracy.
     if (typeof value === 'number' && scale) return String(Number(value.toPrecision(15)));
     if (typeof value === 'number') return type === 'FLOAT' ? shortest(value) : String(value);
     if (typeof value === 'object') return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
@@ -177,7 +177,7 @@ async function readGroup(
     );
 }
 
-/** The parts must be sorted, and rows must be read in ascending order. */
+/** Returns a function that reads one column's cells. `parts` must be sorted by `rowStart`, and rows must be read in ascending order. */
 function cellReader(
   parts: readonly { readonly rowStart: number; readonly columnData: DecodedArray }[],
   toText: ToText,

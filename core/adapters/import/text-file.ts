@@ -16,7 +16,7 @@ import { isSeabirdFile, seabirdRows } from '../../dataset/import/seabird-file.ts
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** The size of the sample used to detect the table. */
+/** The size of the sample from the start of the file. The table's format is detected from this sample. */
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
@@ -96,7 +96,7 @@ export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
   return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
 }
 
-/** Matches `'on'` and `="007"`. Programs write the second form to keep a cell as text in spreadsheets. */
+/** Matches a cell that is wrapped like `'on'` or `="007"`. Programs write the second form so that spreadsheets treat the cell as text. */
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */

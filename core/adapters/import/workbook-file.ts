@@ -17,14 +17,14 @@ import type { RowSource } from '../../dataset/import/rows.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** A workbook consists of XML files. This size limit applies to each file that is kept in memory. */
+/** A workbook is a ZIP archive of XML files. This size limit applies to each XML file that is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
 /** A file with a compression ratio above this limit is refused as a zip bomb. */
 const RATIO_MAX = 300;
 const RATIO_FREE_BYTES = 20_000_000;
 const COLUMNS_MAX = 16_384;
 const DAY_MS = 86_400_000;
-/** Days from Excel's epoch, 1899-12-30, to 1970 and to 1904. Workbooks from old Macs count from 1904. */
+/** The number of days from Excel's epoch, 1899-12-30, to 1970 and to 1904. Workbooks from old Macs count their dates from 1904. */
 const DAYS_TO_1970 = 25_569;
 const DAYS_TO_1904 = 1462;
 /** Excel's precision, in significant digits. */
@@ -260,7 +260,7 @@ function tooLarge({ fileName, uncompressedSize }: Entry): Error {
   );
 }
 
-/** Passes up to `most` rows to the sink. If `mark` is null, numeric cells are left empty. */
+/** Passes up to `most` rows to `sink`. If the decimal mark `mark` is null, numeric cells are left empty. */
 async function readSheet(
   workbook: Workbook,
   { entry }: Sheet,

@@ -1,6 +1,7 @@
 /**
- * Adds checksums to the ledger's store, because classic-level does not verify LevelDB's own checksums. Each value ends in the CRC-32 of
- * its key and content. Each batch also updates the total of all checksums, which reveals missing and outdated entries.
+ * Adds checksums to the ledger's store, because classic-level does not verify LevelDB's own checksums.
+ * Each value ends in the CRC-32 of its key and content. Each batch of writes also updates the stored sum of all checksums.
+ * If an entry is missing or outdated, the entries do not add up to that sum.
  */
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
@@ -55,7 +56,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error): Pr
       { key: totalKey, value: encodeUint32(total) },
     ]);
   else if (storedTotal === undefined || !equalBytes(storedTotal, encodeUint32(total))) throw damaged();
-  // Batches run one at a time, because each subtracts the checksums of the values that it replaces.
+  // Batches run one at a time. To update the sum, each batch subtracts the checksums of the values that it replaces, so no other batch may
+  // change those values meanwhile.
   const inTurn = takeTurns();
   const write = async (writes: readonly StoreWrite[]): Promise<void> => {
     const lastByKey = new Map(writes.map((entry) => [Buffer.from(entry.key).toString('latin1'), entry]));

@@ -1,7 +1,7 @@
 /**
- * Implements the `Evm` port with @ethereumjs/vm and the Cancun rules. Gas is metered and limited, but all fees are zero. We replace the
- * library's state manager, signature recovery, Keccak and BN254 precompiles. The state roots must be the same as with the unmodified
- * library.
+ * Implements the `Evm` port with @ethereumjs/vm and the Cancun rules. Gas is metered and limited, but all fees are zero.
+ * We replace four parts of the library: the state manager, signature recovery, Keccak and the BN254 precompiles.
+ * The state roots must be the same as with the unmodified library.
  */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { Common } from '@ethereumjs/common';
@@ -110,7 +110,8 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
     });
   } catch (error) {
     if (isAppError(error) || error instanceof AssertionError) throw error;
-    // A transaction that the EVM cannot run must not stop the chain. It is left out, and a block that contains it is invalid.
+    // A transaction that the EVM cannot run must not stop the chain.
+    // Such a transaction is left out when a block is built, and a block that contains it is invalid.
     overlay.undoTransaction();
     return { kind: 'invalid', reason: `the EVM cannot run it: ${error instanceof Error ? error.message : String(error)}` };
   }
@@ -134,7 +135,7 @@ async function refusal(vm: VM, transaction: SignedTransaction): Promise<string |
   return null;
 }
 
-/** Converts a transaction for the EVM, with zero fees and an already recovered sender. */
+/** Converts a transaction for the EVM. The result has zero fees and a fixed sender, so the EVM need not recover the sender again. */
 function executable(transaction: Omit<CallRequest, 'from'> & { nonce?: number }, sender: Hex, common: Common): TypedTransaction {
   const fields = {
     nonce: transaction.nonce ?? 0,

@@ -1,7 +1,7 @@
 /**
  * The EVM state: flat maps of accounts, slots and code, plus a Merkle-Patricia trie that is hashed once per block. `FlatState` is the
- * committed state, and `StateOverlay` holds the changes of one block or call. An overlay never modifies the committed state. Call
- * `adopt` only after the change's writes are durable.
+ * committed state, and `StateOverlay` holds the changes of one block or call. An overlay never modifies the committed state.
+ * To commit a change, first make its writes durable, then call `FlatState.adopt`.
  */
 import type { AccountFields, StateManagerInterface } from '@ethereumjs/common';
 import { RLP } from '@ethereumjs/rlp';
@@ -91,8 +91,8 @@ export class FlatState {
 
   /**
    * Applies a change whose writes are durable. The change is not modified, because other validators in the process may adopt it too.
-   * The change's tries may read from another validator's store, which can be at a different height. They are therefore forked to read
-   * from this store.
+   * The tries in the change may read from another validator's store, which can be at a different height.
+   * This method therefore makes copies of the tries that read from this validator's store.
    */
   adopt(change: StateChange): void {
     const { accounts, slots, codes, accountTrie, storageTries } = change as FlatChange;

@@ -1,6 +1,6 @@
 /**
- * Limits the processor time of guests, that is, JSON-RPC clients on other machines. Requests from one IP network run one at a time and
- * share a time budget. A network that exceeds its budget waits, without delaying the others.
+ * Limits the processor time of guests, that is, JSON-RPC clients on other machines. Requests from one IP network run one at a time and use
+ * one common time budget. An IP network that exceeds its budget has to wait, but other IP networks are not delayed.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { TokenBucket } from '../../base/token-bucket.ts';

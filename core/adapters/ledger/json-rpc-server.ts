@@ -1,7 +1,7 @@
 /**
- * Serves JSON-RPC over HTTP POST and WebSocket on one port. To keep websites out, an Origin header must name a loopback host. The Host
- * header must be loopback or a configured public name, which prevents DNS rebinding. With a certificate, the server accepts only
- * rate-limited POST requests, and its clients ("guests") may be on other machines.
+ * Serves JSON-RPC over HTTP POST and WebSocket on one port. To keep websites out, any Origin header must contain a loopback host.
+ * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
+ * With a certificate, the server's clients may be on other machines ("guests"). It then accepts only POST requests, at a limited rate.
  */
 import { once } from 'node:events';
 import websocket from '@fastify/websocket';
@@ -29,10 +29,10 @@ const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
 /** Maximum size of a remote request. It is large enough for the largest transaction in hexadecimal. */
 const guestRequestBytesMax = 524_288;
-/** If a response is longer than this, the server waits until the client has read it before serving that client again. */
+/** After a response that is longer than this limit, the server serves that client again only once the client has read the response. */
 const answerAheadMax = 65_536;
 
-/** All servers in the process share these limits, because they share the same processor time. */
+/** These limits apply to all servers in the process together, because the servers use the same processor time. */
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 

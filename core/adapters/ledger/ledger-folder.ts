@@ -1,6 +1,7 @@
 /**
- * Manages the ledger's folder and the snapshot copy beside it. One atomic rename marks a copy as complete. The next start installs a
- * complete copy and deletes an incomplete one, so a crash at any point is safe.
+ * Manages the ledger's folder and a second folder beside it, which receives a copy (snapshot) of another validator's ledger.
+ * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy is deleted.
+ * A crash at any point is therefore safe.
  */
 
 import { existsSync } from 'node:fs';
@@ -34,8 +35,8 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 }
 
 /**
- * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. If a folder from earlier damage still
- * exists, this function throws instead. Repeated damage suggests a failing disk, which the operator must check.
+ * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. If a renamed folder from earlier damage
+ * still exists, this function throws instead. Repeated damage suggests a failing disk, which the operator must check.
  */
 export async function replacingDamaged<Started>(
   folder: string,

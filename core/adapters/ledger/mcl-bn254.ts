@@ -1,6 +1,6 @@
 /**
- * Implements the BN254 precompiles (EIP-196, EIP-197) with mcl-wasm, ten times faster than the default of ethereumjs. mcl stores its
- * curve globally, so this file loads a private copy of the module. Other code can then use another curve.
+ * Implements the BN254 precompiles (EIP-196, EIP-197) with mcl-wasm, which is ten times faster than the default of ethereumjs.
+ * mcl keeps the selected curve in global state. This file loads a private copy of the module, so that other code can select another curve.
  */
 import { createRequire } from 'node:module';
 import { dirname, sep } from 'node:path';

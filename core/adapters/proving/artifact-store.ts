@@ -33,7 +33,7 @@ export async function sha256OfFile(path: string): Promise<Hex> {
 }
 
 export interface ArtifactOptions extends TransferOptions, Pick<ProofOptions, 'key'> {
-  /** Checks the hashes of cached files, and downloads damaged files again. */
+  /** If set, the hashes of cached files are checked, and damaged files are downloaded again. */
   readonly compare?: boolean;
 }
 
@@ -82,7 +82,7 @@ export class ArtifactStore {
   ): Promise<ArtifactFile> {
     const path = join(this.#folder, sha256.slice(2));
     const file = { path, sha256, bytes };
-    // A cached file's hash was checked after the download. Check only its size here, to detect later truncation.
+    // A cached file's hash was checked after the download. Check only the file's size here, to detect later truncation.
     if (!compare && existsSync(path) && (await stat(path)).size === bytes) return file;
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true }));
     let failure: unknown;
@@ -94,7 +94,7 @@ export class ArtifactStore {
         return file;
       } catch (error) {
         if (!(error instanceof AppError)) throw error;
-        // It is normal for a source to lack the file, so prefer any other error to NOT_FOUND.
+        // It is normal for a source to lack the file, so report NOT_FOUND only if no source gave another error.
         if (failure === undefined || error.code !== 'NOT_FOUND') failure = error;
       }
     }

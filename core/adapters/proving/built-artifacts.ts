@@ -1,6 +1,6 @@
 /**
- * Locates the prebuilt contracts, circuits and keys. In a source checkout they are in build/. In a packaged app they are next to
- * app.asar, which holds a manifest with their SHA-256 hashes.
+ * Locates the artifacts: the prebuilt contracts, circuits and keys. In a source checkout they are in build/.
+ * In a packaged app they are next to app.asar, which holds a manifest with their SHA-256 hashes.
  * Invariant: a packaged file is used only if it matches the manifest.
  */
 import { createHash } from 'node:crypto';
@@ -109,7 +109,7 @@ function missing(name: string, cause: unknown): AppError {
   );
 }
 
-/** Returns the artifacts of the program at `root`, which is a source checkout or a packaged app's archive. */
+/** Returns the artifacts of the program at `root`. `root` is a source checkout or a packaged app's archive. */
 export function artifactsOf(root: string): BuiltArtifacts {
   if (basename(root) !== archiveName) return new BuiltArtifacts(join(root, 'build'), null);
   const manifest = JSON.parse(readFileSync(join(root, manifestName), 'utf8')) as ArtifactManifest;

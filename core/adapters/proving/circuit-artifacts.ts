@@ -1,6 +1,6 @@
 /**
- * Provides a circuit's witness calculator and keys. A packaged app includes them for some circuits, and a source checkout builds them on
- * demand. These keys are for development only, because the single party that generates them could forge proofs.
+ * Provides a circuit's witness calculator and keys. A packaged app includes these files for some circuits, and a source checkout builds
+ * them on demand. These keys are for development only, because the single party that generates them could forge proofs.
  */
 import { stat } from 'node:fs/promises';
 import { z } from 'zod';
@@ -44,7 +44,8 @@ export async function makeMissingCircuits(
   const done = new Map<string, number>();
   const making = twoAtATime(circuits, async (circuit) => {
     await madeHere(circuit, (text) => {
-      // The number of steps is unknown, but the first steps take longest. So each finished step counts as 70% of the remaining work.
+      // The number of steps is unknown, so the progress is an estimate.
+      // The first steps take longest, so each finished step counts as 70% of the remaining work.
       const before = done.get(circuit);
       done.set(circuit, before === undefined ? 0 : before + 0.7 * (1 - before));
       onProgress(text, [...done.values()].reduce((sum, part) => sum + part, 0) / circuits.length);

@@ -10,7 +10,7 @@ import { DamagedFileError } from './proof-engine.ts';
 const MAGIC = 'zkey\x01\0\0\0';
 const HEAD_BYTES = 12;
 const MATRICES_SECTION = 4;
-/** The points of B in G1, which this prover does not need. */
+/** The section that holds the points of B in G1. This prover does not need them. */
 const UNUSED_SECTION = 6;
 const ENTRY_BYTES = 44;
 const ENTRIES_PER_READ = 4096;

@@ -1,6 +1,6 @@
 /**
- * Computes witnesses, makes proofs and verifies them in the prover's process. The command line forks this process (prover-process.ts),
- * and the desktop app runs it as a service.
+ * Computes witnesses, makes proofs and verifies them, all in a separate process.
+ * The command line starts that process as a child (prover-process.ts), and the desktop app runs it as a service.
  * Invariant: every returned proof verifies against the requested public signals.
  */
 
@@ -118,7 +118,7 @@ export class ProofJobs {
       return await this.#verifiedProof(engine, job, witness, signal);
     } catch (error) {
       signal.throwIfAborted();
-      // A retry would fail too: snarkjs needs the same files and more memory.
+      // Do not retry with snarkjs. It would fail too, because it needs the same files and even more memory.
       if (error instanceof DamagedFileError || error instanceof RangeError) throw error;
       await engine.close();
       return null;
@@ -139,8 +139,8 @@ export class ProofJobs {
       if (engine !== this.#snarkjs) wipe(witness);
       const made = (await proving) as Groth16Proof;
       const curve = await singleThreadedCurve();
-      // Re-randomise a proof from snarkjs. To blind the proof's point A, snarkjs uses a part of the proving key that verification does
-      // not check. A hostile key could exploit this to leak data.
+      // Re-randomise a proof from snarkjs. To blind the proof's point A, snarkjs uses a part of the proving key that verification does not
+      // check. Without re-randomisation, a hostile key could use that part to leak the private data.
       const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
       if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
       if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
@@ -176,7 +176,7 @@ class Lock {
   }
 }
 
-/** Aborts `signal` after a timeout that pauses while the computer sleeps. */
+/** Aborts `signal` after a timeout. Time during which the computer sleeps does not count. */
 class AwakeLimit {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;

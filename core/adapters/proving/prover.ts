@@ -23,7 +23,7 @@ export interface ProvingFiles {
   readonly provingKey: ArtifactFile;
 }
 
-/** Finds a circuit's files, downloading them if needed. With `compare`, it also replaces damaged files. */
+/** Finds a circuit's files, and downloads them if needed. With the option `compare`, it also checks hashes and replaces damaged files. */
 export type FilesOfCircuit = (circuit: string, options?: ArtifactOptions) => Promise<ProvingFiles>;
 
 export interface JobRunner {
@@ -46,7 +46,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     async verify(verifyingKey, publicSignals, proof) {
       if (!proofShape.safeParse(proof).success) return false;
       const answer = await runner.run({ kind: 'verify', verifyingKey, publicSignals: publicSignals.map(String), proof });
-      // A failed job counts as an invalid proof. If a point is not on the curve, snarkjs throws instead of returning false.
+      // A failed job counts as an invalid proof, because snarkjs throws instead of returning false if a point is not on the curve.
       return answer.kind === 'verdict' && answer.holds;
     },
     async engine() {
@@ -58,7 +58,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
   };
 }
 
-/** Calls `prove`. If a file is damaged, retries once with `compare`, which replaces that file. */
+/** Calls `prove`. If a file is damaged, calls `prove` once more with the option `compare`, which causes that file to be replaced. */
 export async function withSoundFiles<Result>(prove: (options?: { readonly compare: true }) => Promise<Result>): Promise<Result> {
   try {
     return await prove();

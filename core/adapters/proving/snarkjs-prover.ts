@@ -1,6 +1,6 @@
 /**
- * Uses snarkjs to verify every proof, and to prove when the fast prover cannot. snarkjs needs a separate process, because it blocks the
- * event loop for seconds and crashes in a worker thread.
+ * Uses snarkjs to verify every proof, and to make proofs when the fast prover (wasm-prover.ts) cannot.
+ * snarkjs needs a separate process, because it blocks the event loop for seconds, and because it crashes if it runs in a worker thread.
  */
 import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';
@@ -22,7 +22,9 @@ export class SnarkjsProver implements ProofEngine {
     this.#key = { sha256: provingKey.sha256, bytes: await readArtifact(provingKey) };
   }
 
-  /** snarkjs cannot cancel a proof, so cancelling terminates the engine's threads. Each proof gets a new engine. */
+  /**
+   * snarkjs cannot cancel a proof, so cancelling terminates the threads of its curve engine. Each proof therefore gets a new curve engine.
+   */
   async prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const prove = await snarkjsFunction<typeof groth16.prove>('groth16_prove');
     signal.throwIfAborted();

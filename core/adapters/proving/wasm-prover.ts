@@ -23,7 +23,7 @@ const THREADS_MAX = 16;
 /** Two blinding numbers, 64 bytes each. */
 const RANDOM_BYTES = 128;
 const FIELD_BYTES = 32;
-/** A cancelled proof normally stops within half a second. After this timeout, its threads are terminated. */
+/** A cancelled proof normally stops within half a second. If it still runs after this timeout, its threads are terminated. */
 const CANCEL_MS = 10_000;
 
 /** The module's exports. Addresses and sizes are in bytes. */
@@ -164,8 +164,9 @@ class WasmProver implements ProofEngine {
   }
 
   /**
-   * Stops all threads. If one thread has died, the others would otherwise wait for it forever. The proof's promise is rejected only after
-   * the threads have stopped. The rejection makes `prove` wipe the memory, and no thread may write after that.
+   * Stops all threads. This is needed when one thread has died, because the others would wait for it forever.
+   * Rejecting the proof's promise makes `prove` wipe the memory, and no thread may write to the memory after that.
+   * The promise is therefore rejected only after the threads have stopped.
    */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;

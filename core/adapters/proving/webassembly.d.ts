@@ -1,4 +1,4 @@
-/** The part of WebAssembly's interface that the project uses: TypeScript declares it for browsers only. */
+/** The part of WebAssembly's interface that the project uses. TypeScript declares this interface only for browsers. */
 declare namespace WebAssembly {
   class CompileError extends Error {}
   class Module {

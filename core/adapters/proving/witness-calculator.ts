@@ -1,6 +1,6 @@
 /**
- * Computes witnesses with a circuit's program (circuit.wasm). The last program is cached, because compiling it takes as long as
- * computing two witnesses.
+ * Computes witnesses with a circuit's program (circuit.wasm).
+ * The most recently used program is cached, because compiling it takes as long as computing two witnesses.
  */
 
 import { setFlagsFromString } from 'node:v8';
@@ -12,7 +12,8 @@ import { freeAtOnce, readArtifact } from './proof-engine.ts';
 /** The program's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 /**
- * V8 optimises the program after about 50 witnesses in spite of {@link compileOnce}. Reloading the program before then avoids this cost.
+ * In spite of {@link compileOnce}, V8 optimises the program after about 50 witnesses.
+ * The program is reloaded before that point, to avoid the cost of optimising.
  */
 const WITNESSES_PER_LOAD = 32;
 

@@ -1,4 +1,7 @@
-/** Excludes process memory from Linux core dumps, because the memory holds keys. Such a dump still shows where the process crashed. */
+/**
+ * Keeps the process's memory out of Linux core dumps, because the memory holds keys.
+ * A dump without the memory still shows where the process crashed.
+ */
 import { writeFileSync } from 'node:fs';
 
 /** Applies to this process and to the children that it starts afterwards. */
@@ -8,6 +11,6 @@ export function keepMemoryOutOfCoreFiles(): void {
     // The value is a bit mask of the memory types to dump.
     writeFileSync('/proc/self/coredump_filter', '0');
   } catch {
-    // If the system forbids this write, its own core dump settings apply. That is no reason to stop the program.
+    // If the system forbids this write, the system's own settings for core dumps apply. That is no reason to stop the program.
   }
 }

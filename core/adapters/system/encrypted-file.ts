@@ -25,7 +25,7 @@ import { nodeAead } from './node-aead.ts';
 
 /** Size of one read or write. */
 const blockBytes = 1 << 20;
-/** The writer flushes after this many bytes, to keep the last flush short. */
+/** The writer flushes each time it has written this many bytes, so that the final flush is quick. */
 const flushBytes = 64 << 20;
 
 /** Blocks of bytes in order. The source may overwrite a block once the next one is requested. */
@@ -34,7 +34,7 @@ type ByteSource = AsyncIterable<Uint8Array>;
 interface Supervision {
   /** Aborting removes the unfinished output and rejects with `FILE_CANCELLED`. */
   readonly signal?: AbortSignal;
-  /** Called after every block with the plaintext bytes done so far. */
+  /** Called after every block with the number of plaintext bytes processed so far. */
   readonly onProgress?: (plaintextBytesDone: number) => void;
 }
 
@@ -67,7 +67,7 @@ interface EncryptedFileReport {
 
 /**
  * Encrypts a source to `outputPath`. A failure leaves no output.
- * @throws AppError `FILE_SOURCE_CHANGED` if the source's size differs from `label`, or its hash differs from `plaintextSha256`
+ * @throws AppError `FILE_SOURCE_CHANGED` if the source's size differs from the size in `label`, or its hash from `plaintextSha256`
  * @throws AppError `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function encryptToFile(options: EncryptToFileOptions): Promise<EncryptedFileReport> {
@@ -323,7 +323,7 @@ class BlockWriter {
     await this.#flushing;
   }
 
-  /** Waits for pending writes and ignores their errors, which {@link room} and {@link end} report. */
+  /** Waits for pending writes. Their errors are ignored here, because {@link room} and {@link end} report them. */
   async settle(): Promise<void> {
     await Promise.allSettled([this.#writing, this.#flushing]);
   }

@@ -5,7 +5,10 @@ import { createServer, type Server } from 'node:net';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
-/** This range avoids the ephemeral ports. Otherwise an outgoing connection could take the port of a stopped service. */
+/**
+ * This range avoids the ephemeral ports, which the system assigns to outgoing connections.
+ * Otherwise such a connection could take a service's port while the service is stopped.
+ */
 const portsFrom = 20_000;
 const portsTo = 32_000;
 

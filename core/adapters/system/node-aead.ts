@@ -6,12 +6,13 @@ import { type Aead, type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypt
 const algorithm = 'aes-256-gcm';
 const options = { authTagLength: aeadTagBytes };
 
-/** Bytes per cipher call. The size is small, so that the allocator can reuse freed memory for each output buffer. */
+/** The number of bytes per cipher call. It is small so that the allocator can reuse freed memory for each output buffer. */
 const pieceBytes = 16 * 1024;
 
 /**
- * Runs a cipher over `input` into `target`, and frees each piece of output at once. Larger pieces, or waiting for the garbage
- * collector, would need fresh pages from the kernel. That costs several times as much as the encryption.
+ * Runs a cipher over `input` and writes the result to `target`. Each piece of output is freed at once.
+ * If the pieces were larger, or were left to the garbage collector, the allocator would need fresh pages from the kernel.
+ * Getting those pages costs several times as much as the encryption.
  */
 function run(cipher: CipherGCM | DecipherGCM, input: Uint8Array, target: Uint8Array): void {
   for (let offset = 0; offset < input.length; offset += pieceBytes) {

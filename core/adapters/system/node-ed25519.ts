@@ -16,8 +16,8 @@ export function signerOf(privateKey: KeyObject): Sign {
 }
 
 /**
- * Creates a verifier that caches valid signatures, because the same vote appears in group votes, certificates and retransmissions.
- * Validators in one process share a verifier.
+ * Creates a verifier that caches valid signatures. Caching helps because the same vote appears in group votes, certificates and
+ * retransmissions. All validators in one process use the same verifier.
  */
 export function rememberingVerifier(): Verify {
   const keys = new Map<string, KeyObject>();

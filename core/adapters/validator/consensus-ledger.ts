@@ -150,7 +150,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     return proposed;
   }
 
-  /** Executes a block, or reuses the result of another validator in this process. Only valid results are shared. */
+  /** Executes a block, or reuses the result of another validator in this process. Only the results of valid blocks are reused. */
   async #verify(proposed: ProposedBlock, checkClock: boolean): Promise<BlockVerdict> {
     const { ledger, blocks } = this.#options;
     const block = blocks.read(proposed);
@@ -188,8 +188,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * Returns the records that a vote log lacks after a snapshot was installed: the current epoch and the last final block. The list is
- * empty unless the ledger is ahead of the log.
+ * Returns the records that a vote log lacks after a snapshot was installed: the current epoch and the last final block.
+ * The returned list is empty unless the ledger is ahead of the vote log.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {
   const { height } = ledger.head().header;
@@ -212,8 +212,8 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
 }
 
 /**
- * Returns the height of the last final block whose body is not in the vote log. A ledger below this height cannot catch up from the
- * log.
+ * Returns the height of the last final block whose body is not in the vote log.
+ * The vote log can supply only later blocks, so a ledger below this height cannot catch up from it.
  */
 export function heightBeforeLog(log: readonly DurableRecord[]): number {
   const bodies = new Set(log.flatMap((record) => (record.kind === 'body' ? record.block.hash : [])));

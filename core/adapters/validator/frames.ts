@@ -22,7 +22,8 @@ export class FrameReader {
   #isLength = true;
 
   /**
-   * Passes each complete frame to `onFrame`, and stops if `onFrame` returns false. `bytesMax` is called before each frame.
+   * Passes each complete frame to `onFrame`, and stops if `onFrame` returns false.
+   * `bytesMax` is called before each frame, and returns the size limit for that frame.
    * @throws DecodeError for an oversized frame, before it is buffered
    */
   push(chunk: Uint8Array, bytesMax: () => number, onFrame: (frame: Uint8Array) => boolean): void {

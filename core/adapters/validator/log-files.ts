@@ -1,4 +1,4 @@
-/** The system calls of the vote log, one per method. This lets tests simulate a power failure between any two calls. */
+/** The file operations of the vote log, one per method. This lets tests simulate a power failure between any two operations. */
 
 import { constants } from 'node:fs';
 import { open, readFile, rm, truncate } from 'node:fs/promises';
@@ -25,7 +25,7 @@ export interface LogFiles {
   open(name: string): Promise<LogFile>;
   /** Creates or overwrites a file. */
   create(name: string): Promise<LogFile>;
-  /** Neither file may be open. */
+  /** Renames a file. Both the source and the target must be closed. */
   rename(from: string, to: string): Promise<void>;
   /** Removes a file, if there is one. */
   remove(name: string): Promise<void>;

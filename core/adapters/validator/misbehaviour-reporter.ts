@@ -1,7 +1,7 @@
 /**
- * Sends proofs of misbehaviour to the chain from the validator's account. The proofs are sent one at a time, because an account without
- * coins may have only one pending transaction. If several validators send the same proof, the first is recorded and the rest are
- * dropped.
+ * Sends proofs of misbehaviour to the chain from the validator's account.
+ * The proofs are sent one at a time, because an account without coins may have only one pending transaction.
+ * If several validators send the same proof, the first copy is recorded and the other copies are dropped.
  */
 import { Wallet } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -41,7 +41,7 @@ export class MisbehaviourReporter {
     this.advance();
   }
 
-  /** Call after each block. Sends the next proof if the previous one is final or was dropped. */
+  /** Call this after each block. It sends the next proof if the previous proof's transaction is final or was dropped. */
   advance(): void {
     if (this.#isSending || this.#isOver || this.#found.length === 0) return;
     if (this.#waiting !== null && this.#ledger.isWaiting(this.#waiting)) return;
@@ -77,7 +77,7 @@ export class MisbehaviourReporter {
       });
       this.#waiting = fromHex(raw as Hex);
       const verdict = await this.#ledger.submit(this.#waiting);
-      // The pool is full, or a report from before a restart is still pending. Retry after the next block.
+      // The pool of pending transactions is full, or a report from before a restart is still pending. Retry after the next block.
       if (!verdict.ok) this.#found.unshift(next);
       return;
     }

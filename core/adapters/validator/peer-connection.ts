@@ -1,6 +1,6 @@
 /**
- * One connection to an authenticated peer. Both sides first send their protocol version and genesis hash, and exchange no messages
- * until these match. The send queue, the socket buffer and the incomplete incoming frame are all bounded.
+ * One connection to an authenticated peer. Both sides first send a greeting with their protocol version and genesis hash. They exchange
+ * messages only if the greetings match. The send queue, the socket buffer and the incomplete incoming frame all have size limits.
  */
 import type { TLSSocket } from 'node:tls';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -22,17 +22,19 @@ const ping = frameOf(new Uint8Array(0));
 export const queueBytesMax = 16_777_216;
 /**
  * Limits the bytes that a peer may send. Each signed part of a message counts as `partCostBytes` additional bytes, because verifying a
- * signature takes time.
- * This allows about 1,000 parts per second, ten times the traffic of a view change in a large network.
+ * signature takes time. The limit allows about 1,000 parts per second. That is ten times the traffic of a view change in a large network.
  */
 export const inboundRate: RateLimit = { burst: 134_217_728, perSecond: 33_554_432 };
 export const partCostBytes = 32_768;
-/** The limits for an observer, which only requests blocks and forwards transactions. Its queue can hold the largest message. */
+/**
+ * The limits for an observer, which is a node that does not vote. It only requests blocks and forwards transactions.
+ * An observer's send queue can hold the largest message.
+ */
 export const observerRate: RateLimit = { burst: 8_388_608, perSecond: 1_048_576 };
 export const observerPartCostBytes = 4_096;
 export const observerQueueBytesMax = 7_340_032;
 
-/** A peer's traffic. Fields that end in `Bytes` count bytes, and the other fields count envelopes. */
+/** A peer's traffic. Fields that end in `Bytes` count bytes. The other fields count envelopes, which are batches of messages. */
 export interface PeerCounters {
   sent: number;
   sentBytes: number;
@@ -44,7 +46,7 @@ export interface PeerCounters {
   refused: number;
 }
 
-/** A peer's remaining inbound budget. Reconnecting does not reset it. */
+/** How many more bytes a peer may send. Reconnecting does not reset this allowance. */
 export interface Allowance {
   readonly bytes: TokenBucket;
   /** Extra bytes charged for each signed part. */
@@ -183,8 +185,8 @@ export class PeerConnection {
 }
 
 /**
- * Counts the parts that need signature checks on arrival. The blocks in a snapshot reply are not counted. This node requested them, so
- * it must not ban the sender for answering quickly.
+ * Counts the signed parts of an envelope that must be checked on arrival. The blocks in a snapshot reply are not counted.
+ * This node requested those blocks, so it must not ban the sender for sending them quickly.
  */
 function partsIn({ messages }: Envelope): number {
   let parts = 0;

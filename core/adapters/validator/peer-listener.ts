@@ -40,8 +40,8 @@ export class PeerListener {
   constructor(security: SecureContextOptions, limits: ListenerLimits, onCaller: (socket: TLSSocket) => void) {
     this.#limits = limits;
     this.#handshakes = new RateLimiter(limits.handshakes, { nowMs: () => performance.now() });
-    // `rejectUnauthorized` is off because the certificates are self-signed. The handshake still proves that the client holds its
-    // private key. The transport then compares the public key with the validator list.
+    // `rejectUnauthorized` is off because the certificates are self-signed. The handshake still proves that the client holds its private
+    // key. peer-transport.ts then looks for the client's public key in the validator list.
     this.#server = createServer({ ...security, requestCert: true, rejectUnauthorized: false, handshakeTimeout: limits.handshakeMs });
     this.#server.on('connection', (socket) => this.#admit(socket));
     this.#server.on('secureConnection', (socket) => {

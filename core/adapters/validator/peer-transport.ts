@@ -1,7 +1,7 @@
 /**
- * Connects validators over TLS 1.3 with pinned Ed25519 keys. The validator with the smaller public key (`name`) dials, so each pair has
- * one connection. A few other nodes may connect as observers, with lower rate limits. Delivery is best effort: messages for slow or
- * offline peers are dropped and counted.
+ * Connects validators over TLS 1.3 with pinned Ed25519 keys. In each pair of validators, the one with the smaller public key (`name`)
+ * dials, so the pair has one connection. A few other nodes may connect as observers, with lower rate limits.
+ * Delivery is best effort: messages for slow or offline peers are dropped and counted.
  */
 import { constants, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -43,19 +43,19 @@ export interface TransportLimits extends ListenerLimits {
   readonly tickMs: number;
   /** A connection closes if the peer sends nothing for more than this many keepalive intervals. */
   readonly silentTicksMax: number;
-  /** The first reconnect delay. It doubles up to the maximum. */
+  /** The delay before the first attempt to reconnect. The delay doubles with each attempt, up to `retryMaxMs`. */
   readonly retryMs: number;
   readonly retryMaxMs: number;
   /** How long a misbehaving peer is banned. */
   readonly cutOffMs: number;
   /**
-   * The limit of connected observers. At the limit, a new observer replaces an old one, so nobody is locked out. Disconnected observers are
-   * replaced first, then those from the new observer's IP network.
+   * The limit of connected observers. At the limit, a new observer replaces an old one, so nobody is locked out.
+   * Disconnected observers are replaced first. Next come the observers that are in the same IP network as the new one.
    */
   readonly observersMax: number;
   /**
-   * How long this node waits for a peer to dial before it dials the peer itself. A peer stops dialling once it has removed this node
-   * from its validator list.
+   * How long this node waits for a peer to dial. After this time, this node dials the peer itself.
+   * The timeout is needed because a peer stops dialling once it has removed this node from its validator list.
    */
   readonly orphanMs: number;
   /** The rate of invalid messages above which a peer is banned. */
@@ -131,7 +131,7 @@ export class PeerTransport {
   readonly #peers = new Map<Hex, Peer>();
   /** The observers by transport key, oldest first. */
   readonly #observers = new Map<Hex, Peer>();
-  /** Whether this node is in the validator list. If it is not, it dials every peer. */
+  /** Whether this node is in the validator list. A node that is not in the list dials every peer. */
   #isMember = true;
   readonly #lies: RateLimiter;
   readonly #ownKey: Hex;
@@ -166,7 +166,7 @@ export class PeerTransport {
     return this.#listener.port;
   }
 
-  /** Replaces the list of peers. With `isMember` false, this node dials all of them as an observer. */
+  /** Replaces the list of peers. If `isMember` is false, this node acts as an observer and dials every peer. */
   setPeers(addresses: readonly PeerAddress[], isMember = true): void {
     const wasMember = this.#isMember;
     this.#isMember = isMember;
@@ -297,7 +297,7 @@ export class PeerTransport {
     else this.#connect(peer, socket);
   }
 
-  /** Admits an unknown node as an observer. Its transport key serves as its name. Returns null if the node is refused. */
+  /** Admits an unknown node as an observer. The node's transport key serves as its name. Returns null if the node is refused. */
   #admit(key: Hex, socket: TLSSocket): Peer | null {
     const known = this.#observers.get(key);
     if (known !== undefined) return known;

@@ -34,8 +34,8 @@ interface Remembered {
 }
 
 /**
- * Decodes blocks from peers, and caches each block while the consensus refers to it. Validators that share an instance also share
- * execution results.
+ * Decodes blocks from peers, and caches each block while the consensus refers to it.
+ * Validators that use the same instance of this class also reuse each other's execution results.
  */
 export class ProposedBlocks {
   readonly #keccak256: Keccak256;

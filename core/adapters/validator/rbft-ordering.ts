@@ -1,6 +1,6 @@
 /**
- * Connects the RBFT runtime to a validator's ledger, vote log, peer connections and clock. All consensus decisions belong in
- * core/consensus.
+ * Connects the runtime of RBFT, the consensus protocol, to a validator's ledger, vote log, peer connections and clock.
+ * This file makes no consensus decisions. They all belong in core/consensus.
  */
 import { type KeyObject, randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
@@ -46,19 +46,19 @@ interface RbftOptions {
   readonly store: LedgerStore;
   /** Receives a snapshot when this validator is far behind. */
   readonly copyPlace: CopyPlace;
-  /** For tests: the lag in blocks that triggers a snapshot. */
+  /** For tests: how many blocks this validator must be behind before it downloads a snapshot. */
   readonly farBehindBlocks?: number;
   /** Folder of the vote log. */
   readonly folder: string;
   readonly keys: ValidatorKeys;
   /** The validators in the genesis document. */
   readonly validators: ValidatorList;
-  /** The address on which the other validators connect. */
+  /** The address on which this validator accepts connections from the other validators. */
   readonly listen: { readonly host: string; readonly port: number };
   readonly keccak256: Keccak256;
-  /** Decodes blocks. Validators in one process share the cache of decoded blocks. */
+  /** Decodes blocks. All validators in one process use the same cache of decoded blocks. */
   readonly blocks: ProposedBlocks;
-  /** Verifies signatures. Validators in one process share the cache of valid signatures. */
+  /** Verifies signatures. All validators in one process use the same cache of valid signatures. */
   readonly verify: Verify;
   /** Receives events for the validator's log. */
   readonly onEvent: (event: OrderingEvent) => void;
@@ -70,7 +70,7 @@ export type OrderingEvent =
   | { readonly kind: 'consensus'; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** Peers hold votes by this validator that its vote log lacks. The validator stops voting, and its key must be replaced. */
+  /** Peers hold votes from this validator that are missing from its vote log. The validator stops voting, and its key must be replaced. */
   | { readonly kind: 'votes-lost' }
   /** The snapshot failed, so the validator catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
@@ -88,12 +88,12 @@ export interface OrderingStatus {
   readonly lag: number;
   readonly view: number;
   readonly isViewEntered: boolean;
-  /** Whether signing is disabled, because the vote log may be incomplete or lost blocks are being fetched again. */
+  /** Whether signing is disabled. It is disabled while the vote log may be incomplete, and while lost blocks are being fetched again. */
   readonly isMute: boolean;
   readonly term: number;
   /** The leader of this validator's group, if known. */
   readonly leader: Hex | null;
-  /** The follower that also receives the other groups' votes. */
+  /** The follower in this validator's group that receives the other groups' votes, as the leader does. */
   readonly supervisor: Hex | null;
   readonly peers: readonly PeerStatus[];
   readonly strangers: StrangerStatus;
@@ -192,8 +192,8 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
 }
 
 /**
- * Opens the vote log and returns the runtime's signing options. If the ledger lacks blocks up to `refillTo`, the validator runs as an
- * observer. It then has no key and writes no records, so it cannot vote twice.
+ * Opens the vote log and returns the runtime's signing options. If the ledger lacks blocks up to the height `refillTo`, the validator runs
+ * as an observer. An observer has no key and writes no records, so it cannot vote twice.
  */
 export async function openVoteLog(
   { ledger, folder, keys, onEvent }: Pick<RbftOptions, 'ledger' | 'folder' | 'keys' | 'onEvent'>,
@@ -206,9 +206,10 @@ export async function openVoteLog(
     onEvent({ kind: 'ledger-refilling', from: settledHeight(), to: refillTo });
     return { log, refillTo, voter: { ...observer, restored: recordsOfLedger(ledger, []) } };
   }
-  // If the log was truncated, do not add records from the ledger. The ledger lacks the lost votes, so the validator must first recover them
-  // from its peers. The exception is the empty log after a restore from backup. That log does get the ledger's records, because all peers
-  // may have been restored too and have empty logs themselves.
+  // If the vote log was truncated, do not add records from the ledger.
+  // The ledger lacks the lost votes, so the validator must first recover those votes from its peers.
+  // The exception is an empty vote log after a restore from backup, which does get the ledger's records.
+  // All peers may have been restored too, and their vote logs would then be empty as well.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -270,7 +271,7 @@ function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   runtime.notifyExecutable();
 }
 
-/** Returns the key of the accused validator. The evidence holds only an index, which is valid within its epoch. */
+/** Returns the key of the accused validator. The evidence holds only the validator's index, which is valid only in that epoch. */
 function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
@@ -321,8 +322,8 @@ class LedgerPeers {
 /** Returns the current peers. The returned `version` changes whenever the set of peers may have changed. */
 function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
-  // Removed validators stay connected until the new epoch has a final block. A node that missed the change may know only those
-  // validators, and needs them to catch up.
+  // Removed validators stay connected until the new epoch has a final block.
+  // A node that missed the change may know only the removed validators, and can then catch up only through them.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
@@ -348,7 +349,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
     if (present > view) port.sift();
     view = present;
   };
-  // If the event loop was blocked, messages may be waiting. setImmediate lets them be handled before the tick checks for timeouts.
+  // If the event loop was blocked, messages may be waiting. With setImmediate, they are handled before `tick` checks for timeouts.
   return setInterval(() => setImmediate(tick), tickMs);
 }
 

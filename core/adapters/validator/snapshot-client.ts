@@ -8,7 +8,7 @@ import { farBehindBlocks } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus/rbft/message.ts';
 import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
 
-/** Errors that mean the disk cannot hold a second ledger. */
+/** The error codes for a disk that cannot hold a second ledger. */
 const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** The timeout for a peer's reply. */
 const answerMs = 10_000;
@@ -86,8 +86,8 @@ export class SnapshotClient {
   }
 
   /**
-   * Whether enough peers report that this node is far behind. More than `liarsMax` must agree, so that Byzantine peers alone cannot
-   * trigger a copy.
+   * Whether enough peers report that this node is far behind.
+   * More than `liarsMax` peers must agree, so that Byzantine peers alone cannot trigger a copy.
    */
   get #isAgreed(): boolean {
     return [...this.#offers.values()].filter((height) => this.#isFar(height)).length > this.#options.liarsMax();
@@ -147,7 +147,8 @@ export class SnapshotClient {
       const answer = await this.#ask(node, { kind: 'past-wanted', fromHeight: copy.height + 1 });
       const blocks = answer?.blocks.slice(0, height - copy.height) ?? [];
       if (!(await copy.addBlocks(blocks))) return this.#refuse(node, 'past');
-      // Skip a peer that sends no blocks or is slower than normal catch-up.
+      // Give up on a peer that sends no blocks.
+      // Also give up if the existing ledger, which catches up block by block, has reached the height of the copy.
       if (blocks.length === 0 || copy.height <= this.#options.height()) return false;
     }
     return true;

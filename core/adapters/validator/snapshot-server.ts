@@ -1,5 +1,5 @@
 /**
- * Serves snapshots: blocks with their receipts, and the state. Requests run one at a time and use a limited share of the validator's
+ * Serves snapshots: blocks with their receipts, and the state. Requests run one at a time and use a limited fraction of the validator's
  * time. Each client reads a frozen view of the state while the chain continues.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -15,9 +15,15 @@ import { RateLimiter } from '../http/rate-limiter.ts';
 const restShare = 9;
 /** The maximum pause. If the machine stalls during a reply, the stall counts as work and would otherwise cause a very long pause. */
 const restMsMax = 1_000;
-/** The limit of clients with a queued request or a frozen state. It is higher than the observer limit. The oldest clients are evicted. */
+/**
+ * The limit of clients that have a queued request or a frozen state. It is higher than the transport's limit of observers.
+ * Above this limit, the oldest clients are evicted.
+ */
 const nodesMax = 64;
-/** The idle timeout and maximum age of a frozen state. A frozen state must expire, because it keeps overwritten values on disk. */
+/**
+ * The idle timeout and the maximum age of a frozen state.
+ * A frozen state must expire, because the store cannot delete overwritten values from the disk while that state exists.
+ */
 const idleMs = 60_000;
 const keptMsMax = 3_600_000;
 /** Limits how often a node is offered a snapshot. */

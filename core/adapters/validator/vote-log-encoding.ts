@@ -1,7 +1,7 @@
 /**
- * The vote log's file format: a header, then one batch per fsync (docs/formats-consensus.md). A
- * batch is written only after the previous one is durable. A crash can therefore leave only the last batch incomplete. A bad checksum in an
- * earlier batch means damage.
+ * The vote log's file format: a header, then one batch of records per fsync (docs/formats-consensus.md).
+ * A batch is written only after the previous batch is durable. A crash can therefore leave only the last batch incomplete.
+ * A bad checksum in an earlier batch means that the file is damaged.
  */
 import { crc32 } from 'node:zlib';
 import { AppError } from '../../base/app-error.ts';
@@ -20,11 +20,11 @@ const batchHeadBytes = logIdBytes + 8 + 4 + 4;
 const checksumBytes = 4;
 
 interface LogHeader {
-  /** Must match the id in the key file. */
+  /** The log's id. It must match the id in the validator's key file. */
   readonly logId: Uint8Array;
   /**
-   * Random bytes that begin every batch of this file. After a crash, the file can contain disk blocks of an older log. Their batches
-   * have a different marker, so they are not accepted.
+   * Random bytes that begin every batch of this file. After a crash, the file can contain disk blocks of an older log.
+   * The batches of that log have a different marker, so they are not accepted.
    */
   readonly marker: Uint8Array;
 }

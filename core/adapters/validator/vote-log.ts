@@ -1,6 +1,7 @@
 /**
- * The vote log on disk, with group commit: appends that arrive during an fsync share the next one. `done` callbacks run in append
- * order, after their records are durable. The home's lock ensures that only one process opens the log.
+ * The vote log on disk, with group commit: all appends that arrive during one fsync are made durable by the next fsync.
+ * The `done` callbacks run in the order of the appends, each after its records are durable.
+ * The home's lock ensures that only one process opens the log.
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Random } from '../../base/ports.ts';
@@ -17,9 +18,12 @@ import { encodeBatch, encodeHeader, logIdBytes, missingLog, readLog } from './vo
 /** The name of the log in its folder. */
 export const voteLogName = 'vote-log';
 const partialName = voteLogName + partialSuffix;
-/** An empty marker file. It is created when the log is truncated, and deleted when recovery is complete. */
+/**
+ * The name of an empty marker file. The file is created when the log is truncated.
+ * It is deleted once the validator has recovered its votes from its peers.
+ */
 const cutName = `${voteLogName}-cut`;
-/** Maximum record bytes per fsync. A larger append is split. */
+/** The maximum number of bytes of records per fsync. A larger append is split. */
 const batchBytesMax = 33_554_432;
 /** The file size that triggers compaction. */
 const compactionBytes = 67_108_864;
@@ -42,9 +46,9 @@ export interface OpenedVoteLog {
   /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether an invalid last batch was removed. Disk damage looks like an interrupted write, so the batch may have held votes that were
-   * already sent. The validator must therefore recover its votes from its peers before it signs. The flag survives restarts until {@link
-   * FileVoteLog.confirmCut} is called.
+   * Whether an invalid last batch was removed. Disk damage looks the same as an interrupted write, so the batch may have been complete, and
+   * its votes may have been sent. The validator must therefore recover its votes from its peers before it signs.
+   * The flag survives restarts until {@link FileVoteLog.confirmCut} is called.
    */
   readonly isCut: boolean;
 }
@@ -136,7 +140,8 @@ export class FileVoteLog implements VoteLog {
   }
 
   append(records: readonly DurableRecord[], done: () => void): void {
-    // Dropping the records is safe, because the messages that depend on them are sent only after `done` is called.
+    // A failed or closed log drops the records and never calls `done`.
+    // This is safe, because the messages that depend on the records are sent only after `done` is called.
     if (this.#hasFailed || this.#isClosed) return;
     if (records.length === 0 && !this.#isWriting) {
       done();
@@ -158,8 +163,9 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Flushes and closes the log. An invalid last batch counts as an interrupted write, so this method appends an empty batch. Damage to the
-   * newest records is then recognised as damage.
+   * Flushes and closes the log. First appends an empty batch, so that the newest records are not in the last batch.
+   * An invalid last batch counts as an interrupted write.
+   * With the empty batch at the end, damage to the newest records is recognised as damage.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -221,7 +227,7 @@ export class FileVoteLog implements VoteLog {
     this.#marker = marker;
     this.#batches = batches;
     this.#bytes = bytes;
-    // If the ledger lags, compaction removes little. Let the file grow before the next attempt.
+    // If the ledger lags, most records are still needed, and compaction removes little. Let the file grow before the next attempt.
     this.#compactAt = Math.max(this.#options.compactionBytes ?? compactionBytes, 2 * bytes);
   }
 
