@@ -30,7 +30,7 @@ export const localId = z.string().regex(/^[a-z0-9]{8,32}$/);
 export const line = (lengthMax: number) => z.string().max(lengthMax).overwrite(visibleText);
 /** The maximum length of an error's sentence, and of each value in that sentence. */
 export const sentenceLengthMax = 4000;
-/** The maximum nesting of sentences. An error can quote a service's error, which can quote its own cause. */
+/** The maximum depth to which sentences can be nested. An error can quote a service's error, which can quote its own cause. */
 const sentenceDepth = 8;
 /** A sentence that the window translates into the user's language. */
 export const said = saidShape(line(sentenceLengthMax), sentenceDepth);
@@ -90,7 +90,7 @@ export const keychainView = z.strictObject({
 });
 export const profileView = z.strictObject({
   id: localId,
-  /** The name that the user gave the profile. The name stays on this machine. */
+  /** The name that the user gave to the profile. The name stays on this machine. */
   name: line(80),
   networkName: line(80),
   networkId: localId.nullable(),
@@ -184,7 +184,9 @@ export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), t
 /** A file that the user chose or dropped. A window's calls refer to it by `token`, never by `path`. */
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
-/** A contributor to the proving keys. Contributors choose their own names, so only `code` identifies a contribution. */
+/**
+ * A contributor to the proving keys. Contributors choose their own names, so only `code`, a short fingerprint, identifies a contribution.
+ */
 export const contributorView = z.object({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
 export type ContributorView = z.infer<typeof contributorView>;
 /** The parties that the members of a network rely on, according to the network file. */
@@ -237,7 +239,7 @@ const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
 });
-/** Saved import settings for files that have this header (core/dataset/import/preset.ts). */
+/** Saved import settings. They apply to files whose column names match `header` (core/dataset/import/preset.ts). */
 export const presetView = z.strictObject({
   name: line(200).trim().min(1),
   header: z.array(line(titleLengthMax)).readonly(),
@@ -245,7 +247,7 @@ export const presetView = z.strictObject({
   units: z.record(z.string(), line(unitLengthMax)).readonly(),
   columns: z.array(line(titleLengthMax)).readonly().nullable(),
 });
-/** The folder whose new files become datasets; core/services/watched-folder.ts. */
+/** The folder whose new files become datasets (core/services/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /** A file is imported once it has not changed for `quietSeconds`. */
   folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),
@@ -291,7 +293,7 @@ export const inspectionView = z.strictObject({
       least: figure,
       greatest: figure,
       mean: figure,
-      /** The minimum and maximum of each bucket of rows, for a small chart. Null for a bucket without numbers. */
+      /** The minimum and maximum of each bucket (a run of consecutive rows), for a small chart. Null for a bucket without numbers. */
       sketch: z.array(z.tuple([z.number(), z.number()]).nullable()).max(64),
     }),
   ),
@@ -350,7 +352,7 @@ export const tableView = z.strictObject({
   offset: z.int(),
   rows: z.array(z.array(line(1024))),
 });
-/** Chart data: the minimum and maximum of each bucket. Both are null for a bucket without values. */
+/** Chart data: the minimum and maximum of each bucket (an interval of the x axis). Both are null for a bucket without values. */
 export const seriesView = z.strictObject({
   column: columnView,
   /** The unit of `at`: milliseconds if the data has a time column, otherwise row numbers. */
@@ -378,7 +380,7 @@ export const termsView = z.strictObject({
   /** The amount that an owner must deposit with an offer. */
   deposit: wei,
   deadline: seconds,
-  /** The end of the buyer's exclusivity, or 0 if others may buy the same data. */
+  /** The time until which only this buyer may buy the data, or 0 if others may buy the same data. */
   exclusiveUntil: seconds,
 });
 export type TermsView = z.infer<typeof termsView>;
@@ -389,7 +391,7 @@ export const requirementView = z.strictObject({
   mine: z.boolean(),
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
-  /** True if the user's own request gets no more offers, because its market closed in a split. */
+  /** True if the user's own request gets no more offers, because its market was closed when the PKG's master secret was split. */
   marketClosed: z.boolean().optional(),
   publisher: address,
   words: requirementWordsView.nullable(),
@@ -412,7 +414,7 @@ export const matchView = z.strictObject({
   ready: z.boolean(),
 });
 export type MatchView = z.infer<typeof matchView>;
-/** The verdicts that mean a dataset's values meet every condition, even if its column names differ or a unit is missing. */
+/** With these verdicts, a dataset's values meet every condition. Its column names may still differ, or a unit may be missing. */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
  * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Slots
@@ -426,7 +428,7 @@ export const dryRunView = z.strictObject({
       column: z.int().nullable(),
       /** Whether that column measures the requested quantity. */
       fits: z.boolean(),
-      /** `found` is the actual value, in the claim's unit. It is null for text, because only a numeric code of the text is known. */
+      /** `found` is the actual value, in the claim's unit. It is null for text, because only a number that stands for the text is known. */
       claims: z.array(z.strictObject({ holds: z.boolean(), found: line(400).nullable() })),
     }),
   ),
@@ -452,7 +454,7 @@ export const offerView = z.strictObject({
   workState: line(40).nullable(),
   chainState: offerStateName,
   waitsFor: partyName,
-  /** The deadline of the party in `waitsFor`, or null if there is none. */
+  /** The time by which the party in `waitsFor` must act, or null if there is none. */
   dueAt: seconds.nullable(),
   owner: address,
   consumer: address,
@@ -533,7 +535,7 @@ export const statementView = z.strictObject({
   notes: z.array(line(1000)).max(20),
   columns: z.array(line(100)).max(20),
   rows: z.array(statementRow),
-  /** The last row of the page. The CSV leaves it out, so a spreadsheet can add up a column. */
+  /** The last row of the page. The CSV omits this row, so that a spreadsheet does not count the total twice when it sums a column. */
   total: statementRow.nullable(),
 });
 export type StatementView = z.infer<typeof statementView>;
@@ -576,7 +578,7 @@ export const noteWordsView = z.strictObject({ language: languageName, conditions
 export const identityView = z.strictObject({
   state: z.enum(['not-applied', 'pending', 'approved', 'refused', 'revoked', 'enrolled']),
   reason: line(500),
-  /** The companies that have not decided a pending application. Absent if the network has one authority. */
+  /** The companies that have not yet decided on a pending application. Absent if the network has one authority. */
   undecided: z.array(line(80)).exactOptional(),
   roles: z.array(roleName),
   pseudonyms: z.array(z.strictObject({ index: z.int(), address, balance: wei.nullable(), credit: wei.nullable() })),
@@ -598,7 +600,7 @@ export const networkStatusView = z.strictObject({
   threshold: z.int(),
   contracts: z.record(z.string(), address),
   trust: trustView,
-  /** Warnings about authorities that sent an invalid key part or none. The list starts empty when the profile is unlocked. */
+  /** Warnings about authorities that sent an invalid key part or no key part. The list starts empty when the profile is unlocked. */
   warnings: z.array(z.strictObject({ company: line(80), warning: said, atMs: z.int() })),
 });
 export type NetworkStatusView = z.infer<typeof networkStatusView>;
@@ -712,7 +714,7 @@ export const joinedValidatorView = z.strictObject({
       /** The group in which the validator votes, or null while it only follows the chain. */
       group: z.int().nullable(),
       isMute: z.boolean(),
-      /** The number of connected validators, out of `others`. */
+      /** The number of validators that this validator is connected to. `others` is the number of all other validators. */
       connected: z.int(),
       others: z.int(),
     })
@@ -791,7 +793,7 @@ export const blockProofView = z.strictObject({
 });
 export type BlockProofView = z.infer<typeof blockProofView>;
 export const proxyStorageView = z.strictObject({
-  /** Null for a node on another computer. Its counts and sizes are unknown and reported as 0. */
+  /** Null for a node on another computer. That node's counts and sizes are unknown and reported as 0. */
   index: z.int().nullable(),
   url: line(300),
   /** A retired node serves earlier trades only. */
@@ -813,13 +815,13 @@ export const authoritiesView = z.strictObject({
   threshold: z.int(),
   /** The number of further authorities that may fail. It is negative if fewer than a majority are working. */
   mayFail: z.int(),
-  /** Whether the first operator still holds the treasury or the validators. Null if the chain does not answer. */
+  /** Whether the first operator still controls the treasury or the list of validators. Null if the chain does not answer. */
   handOverPending: z.boolean().nullable(),
-  /** Whether the next change splits the master secret of a version 1 network. */
+  /** Whether the next change to the list of authorities splits the master secret of a version 1 network. */
   needsSplit: z.boolean(),
-  /** The chain node that this company's authority reads, or null if it reads the nodes in the network file. */
+  /** The chain node that this company's authority reads the chain from. Null if the authority uses the nodes in the network file. */
   ownNode: line(300).nullable(),
-  /** The paths of backups from the time when this authority held the whole secret. */
+  /** The paths of backups from the time when this authority held the whole master secret. */
   wholeBackups: z.array(line(4096)),
   members: z.array(z.object({ name: line(80), url: line(300), answers: z.boolean(), hasShare: z.boolean(), isOwn: z.boolean() })),
 });

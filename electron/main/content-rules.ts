@@ -14,7 +14,7 @@ export function isOpenable(address: string): boolean {
   return protocol === 'https:' && port === '' && username === '' && password === '' && openableHosts.includes(hostname);
 }
 
-/** Restricts all web contents that are created afterwards. */
+/** Restricts all web contents (Electron's term for pages) that are created after this call. */
 export function applyContentRules(): void {
   app.on('web-contents-created', (_, contents) => {
     contents.on('will-navigate', (event) => event.preventDefault());
@@ -28,7 +28,7 @@ export function applyContentRules(): void {
   });
 }
 
-/** Denies permissions, devices, downloads and all requests except those for the app's own pages. */
+/** Denies all permissions, devices and downloads. Allows only requests for the app's own pages. */
 export function applySessionRules(session: Session): void {
   session.setPermissionRequestHandler((_contents, _permission, decide) => decide(false));
   session.setPermissionCheckHandler(() => false);

@@ -1,4 +1,4 @@
-/** Parses `vouchsafe:` links. A link only names an item, and the window asks before showing it. No link triggers an action. */
+/** Parses `vouchsafe:` links. A link only identifies an item, and the window asks before it shows that item. No link triggers an action. */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { type AboutView, type InvitationView, id32, line, offerIdText, type RoleName } from '../views.ts';
@@ -11,8 +11,8 @@ const network = z.strictObject({
 });
 
 /**
- * Parses a link for a profile with these roles. `roles` is null if there is no profile. @throws AppError `LINK_INVALID`,
- * `LINK_NEEDS_PROFILE`
+ * Parses a link. `roles` are the roles of the active profile, or null if there is no profile.
+ * @throws AppError `LINK_INVALID`, `LINK_NEEDS_PROFILE`
  */
 export function readLink(
   link: string,

@@ -29,7 +29,7 @@ export function diagnosticsText(input: DiagnosticsInput, home = homedir()): stri
   return `${redact(JSON.stringify(bundle, null, 2), home)}\n`;
 }
 
-/** Formats log lines for sharing, redacted like a bundle. */
+/** Formats log lines that the user can send to others. They are redacted in the same way as the diagnostics bundle. */
 export function logsText(lines: readonly LogLine[], home = homedir()): string {
   return redact(lines.map((line) => `${written(line)}\n`).join(''), home);
 }

@@ -1,4 +1,7 @@
-/** Tracks the files that the user chose or dropped. A window refers to them by token, so its calls cannot name other files. */
+/**
+ * Tracks the files that the user chose or dropped.
+ * A window refers to each file by a token (a random id) instead of its path, so the window cannot reach other files.
+ */
 import { open, stat } from 'node:fs/promises';
 import { basename, isAbsolute } from 'node:path';
 import { AppError } from '../../core/base/app-error.ts';
@@ -9,7 +12,7 @@ import { newLocalId } from './tasks.ts';
 /** The maximum number of tokens. When it is exceeded, the oldest token becomes invalid. */
 const tokensMax = 1000;
 
-/** Chosen files by token. */
+/** Maps each token to its file. */
 export class ChosenFiles {
   readonly #files = new Map<string, { readonly view: FileView; text?: Promise<string> }>();
 

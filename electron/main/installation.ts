@@ -21,20 +21,23 @@ export type KeychainRecord = z.infer<typeof keychainRecord>;
 
 const profileRecord = profileView.extend({
   lastBackupAtMs: z.int().nullable(),
-  /** Older files lack this field. */
+  /** Older installation files lack this field. */
   watchesFolder: z.boolean().default(false),
 });
 export type ProfileRecord = z.infer<typeof profileRecord>;
 const networkRecord = ownNetworkView.omit({ state: true }).extend({
-  /** Older files lack this field. */
+  /** Older installation files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
-  /** The request that creates the network, kept until the creation is complete. `tls` holds file paths instead of tokens. */
+  /**
+   * The request that creates the network, kept until the creation is complete.
+   * `tls` holds file paths, not the window's file tokens (files.ts).
+   */
   plan: contract['ownNetwork.create'].request
     .extend({ tls: z.strictObject({ certificate: z.string(), privateKey: z.string() }).exactOptional() })
     .optional(),
   /** Whether the network was running when the app last quit. */
   wanted: z.boolean(),
-  /** Older files lack this field. */
+  /** Older installation files lack this field. */
   lastBackupAtMs: z.int().nullable().default(null),
 });
 export type NetworkRecord = z.infer<typeof networkRecord>;
@@ -50,11 +53,11 @@ const installationSchema = z.strictObject({
   profiles: z.array(profileRecord).max(100),
   activeProfile: localId.nullable(),
   networks: z.array(networkRecord).max(100),
-  /** Validators that joined existing networks. Older files lack this field. */
+  /** Validators that joined existing networks. Older installation files lack this field. */
   validators: z.array(validatorRecord).max(100).default([]),
   /** The id of the network that "Try with sample data" is still setting up. */
   unfinishedSample: localId.nullable().default(null),
-  /** Older files lack `proveWhileLocked`. */
+  /** Older installation files lack `proveWhileLocked`. */
   settings: settingsView.extend({ proveWhileLocked: z.boolean().default(true) }),
 });
 export type InstallationState = z.infer<typeof installationSchema>;
@@ -94,7 +97,7 @@ export class Installation {
   readonly #changed: () => void;
   #state: InstallationState;
 
-  /** The store must be empty or have passed {@link setAsideIfUnreadable}. */
+  /** The store must be empty, or {@link setAsideIfUnreadable} must have checked its file. */
   constructor(store: InstallationStore, changed: () => void) {
     this.#store = store;
     this.#changed = changed;
@@ -113,7 +116,7 @@ export class Installation {
     this.#changed();
   }
 
-  /** Renames the file and starts a new one with only the settings. Returns the old file's new name. */
+  /** Renames the installation file, and starts a new file that keeps only the settings. Returns the old file's new name. */
   beginAnew(): string {
     const { settings } = this.#state;
     const aside = this.#store.setAside();
@@ -122,7 +125,7 @@ export class Installation {
     return aside;
   }
 
-  /** Asserts that the profile exists. */
+  /** Returns a profile's record. The profile must exist. */
   profile(id: string): ProfileRecord {
     const profile = this.#state.profiles.find((known) => known.id === id);
     assert(profile !== undefined, 'the profile must exist');

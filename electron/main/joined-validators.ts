@@ -1,6 +1,6 @@
 /**
- * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts on unlock. A new
- * validator starts syncing the chain at once, but votes only after the network's operator has added it.
+ * Validators that this installation adds to existing networks. Each has its own process, home and keys, and starts when the app is
+ * unlocked. A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
  */
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
@@ -113,7 +113,7 @@ export class JoinedValidators {
     return textFile(join(this.#ports.places.validator(id), 'validator.json'), say`the file of a validator`);
   }
 
-  /** Starts the validators that should run, after an unlock. */
+  /** Starts the validators that should run. Call it after the app is unlocked. */
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) return;

@@ -9,8 +9,8 @@ export function linkAmong(argv: readonly string[]): string | undefined {
 }
 
 /**
- * Returns `argv` with overlong links replaced, or null if it has no such link. A second instance of the app forwards its arguments to the
- * first. If the arguments are too long, the first instance does not accept them, and Chromium kills that instance.
+ * Returns `argv` with overlong links replaced, or null if `argv` has no such link. A second instance of the app forwards its arguments to
+ * the first instance. If the arguments are too long, the first instance does not accept them, and Chromium then kills the first instance.
  */
 export function wordsWithoutLongLink(argv: readonly string[]): string[] | null {
   const isLong = (word: string) => word.length > linkLengthMax && word.toLowerCase().startsWith(`${linkScheme}:`);

@@ -1,6 +1,6 @@
 /**
- * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). Main holds the sealing key only while unlocked, and passes it to
- * the services that it starts.
+ * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). The sealing key encrypts the installation's secrets. Main holds that
+ * key only while the app is unlocked, and passes the key to each service that it starts.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -26,9 +26,9 @@ export interface LockPorts {
   unlocked(): void;
   /** Closes the secret window without an answer. */
   dismiss(): void;
-  /** Stops all processes that hold the user's keys. The sealing key is already erased, so none can restart. */
+  /** Stops all processes that hold the user's keys. The sealing key is already erased, so none of these processes can restart. */
   locking(): Promise<void>;
-  /** Stops the services that keep running while the app is locked. Called before the installation starts over. */
+  /** Stops the services that keep running while the app is locked. Called before {@link Lock.startOver} empties the installation. */
   leaving(): Promise<void>;
   changed(): void;
   wait(ms: number): Promise<void>;
@@ -42,7 +42,7 @@ export class Lock {
   readonly #installation: Installation;
   readonly #ports: LockPorts;
   #key: Uint8Array | undefined;
-  /** Wrong passphrases since the last correct one, across all windows. */
+  /** The number of wrong passphrases since the last correct one, counted across all windows. */
   #wrong = 0;
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -89,8 +89,8 @@ export class Lock {
   }
 
   /**
-   * Erases the key from memory. Any open passphrase prompt is closed first. Otherwise this call would queue behind the prompt, and lock
-   * the app right after the user unlocked it.
+   * Erases the key from memory. Any open passphrase prompt is closed first. Otherwise this call would queue behind the prompt, and would
+   * lock the app right after the user unlocked it.
    */
   async lock(): Promise<void> {
     if (this.state === 'first-start') return;

@@ -1,6 +1,6 @@
 /**
- * Keeps proofs running while the app is locked. Locking stops the vaults, so they first hand their pending proofs to the data process.
- * That process is stopped after the last proof.
+ * Keeps proofs running while the app is locked. Locking stops the vaults, so each vault first hands its pending proofs to the data process.
+ * The data process is stopped after the last proof.
  */
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../link.ts';

@@ -45,7 +45,10 @@ interface AnsweringParts {
   /** Reads a network file or validator file that the user chose. The page refers to a chosen file by a token instead of its path. */
   readonly networkText: (token: string) => Promise<string>;
   readonly languageChanged: () => void;
-  /** An installation file that is unreadable at startup is renamed. This is its new name, or null if the file was not renamed. */
+  /**
+   * An installation file that is unreadable at startup is renamed.
+   * This field holds the file's new name, or null if the file was not renamed.
+   */
   readonly setAside: string | null;
 }
 

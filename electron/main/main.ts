@@ -34,8 +34,8 @@ function startAgain([, ...words]: readonly string[]): void {
 }
 
 /**
- * Exits after failing to get the single-instance lock. Usually another instance holds the lock and has received our arguments. Taking the
- * lock also fails if the data folder is not writable. In that case the user sees an error.
+ * Exits the app, which has failed to get the single-instance lock. Usually another instance holds the lock and has received our arguments.
+ * Taking the lock also fails if the data folder is not writable. In that case the user sees an error.
  */
 function leave(): void {
   app
@@ -61,14 +61,15 @@ async function failToStart(error: unknown): Promise<void> {
 
 function openWindows(): void {
   keepMemoryOutOfCoreFiles();
-  // The root user on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes.
+  // The root user on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes, so the sandbox must
+  // stay off.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
   // Must match appId in electron-builder.yml. The Windows taskbar uses this id to group the app's window with its shortcut.
   if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();
-  // On Linux the package's desktop file registers the scheme. There, `setAsDefaultProtocolClient` would run an external program and
-  // delay the start.
+  // On Linux the package's desktop file registers the `vouchsafe:` scheme. Calling `setAsDefaultProtocolClient` on Linux would run an
+  // external program and delay the start.
   if (app.isPackaged && process.platform !== 'linux') app.setAsDefaultProtocolClient(linkScheme);
   // A link may come before the app is ready to follow it.
   const links: string[] = [];
@@ -89,7 +90,7 @@ function openWindows(): void {
       applySessionRules(session.defaultSession);
       serveApp(session.defaultSession, rendererFolder);
       const frame = openFrame(app.getPath('userData'));
-      // Loading the app's code would delay the first paint, so it loads only after the page has painted. The page's IPC calls wait
+      // Loading the app's code would delay the first paint, so that code loads only after the page has painted. The page's IPC calls wait
       // until the app is ready.
       const running = Promise.race([frame.painted, delay(paintMsMax)]).then(async () => {
         const { startApp } = await import('./app.ts');

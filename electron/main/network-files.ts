@@ -1,6 +1,6 @@
 /**
- * Reads network files and validator files for the window. A network file's signature is checked first. The code for that check loads on
- * first use.
+ * Reads network files and validator files for the window. A network file's signature is checked first. The module that checks signatures is
+ * loaded on first use.
  */
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -18,14 +18,17 @@ export async function networkOf(text: string) {
   return (await reader()).readNetworkFile(text);
 }
 
-/** Identifies a network by its public parameters and chain, which are the same in every version of its file. @throws AppError `NETWORK_FILE_*` */
+/**
+ * Identifies a network by its public parameters and its chain. Both are the same in every version of the network file.
+ * @throws AppError `NETWORK_FILE_*`
+ */
 export async function networkIdentity(text: string): Promise<string> {
   const { network } = await networkOf(text);
   return JSON.stringify([network.pkg.parametersHash, network.chain.chainId, network.chain.genesisHash]);
 }
 
 /**
- * Reads a network file, but at most one byte more than the size limit. That extra byte tells the parser that the file is too large.
+ * Reads a network file, and stops one byte after the size limit. That extra byte tells the parser that the file is too large.
  * @throws AppError `FILE_UNREADABLE`
  */
 export async function readNetworkText(path: string): Promise<string> {

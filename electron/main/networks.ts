@@ -1,6 +1,6 @@
 /**
  * Manages the networks that this installation runs. Each validator group, the PKG, each proxy and the operator has its own process. A
- * network starts on unlock and runs until it is stopped or the app quits.
+ * network starts when the app is unlocked, and runs until the user stops it or the app quits.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +30,7 @@ export interface NetworkPorts {
   onEvent(service: string, event: string, value: unknown): void;
   /** Called once a network's services use its upgraded network file. */
   onUpgraded(id: string): void;
-  /** Called when {@link Networks.views} changes without a change to the installation or a service. */
+  /** Called when the result of {@link Networks.views} changes, although neither the installation nor a service has changed. */
   changed(): void;
   log(line: string): void;
 }
@@ -62,7 +62,8 @@ export class Networks {
 
   /**
    * Creates and starts a network. `plan.tls` holds file paths, not the file tokens that the window sent. A failed creation leaves no files,
-   * unless other founders are already invited. In that case the files stay, and {@link start} resumes the creation.
+   * unless other companies are already invited to create the network together. In that case the files stay, and {@link start} resumes the
+   * creation.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
@@ -79,7 +80,10 @@ export class Networks {
     return id;
   }
 
-  /** Creates or completes a network's folder. Registers the network when it is complete, or as soon as other founders are invited. */
+  /**
+   * Creates or completes a network's folder.
+   * Registers the network when it is complete, or as soon as the other founding companies are invited.
+   */
   #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext, onInvited?: () => void): Promise<void> {
     const { services } = this.#ports;
     const { name, proxies, threshold } = plan;
@@ -184,8 +188,8 @@ export class Networks {
   }
 
   /**
-   * If the authority has just joined a network, marks that network as ready. Then asks the operator process to apply changes of the network
-   * file and to send new members their starting coins.
+   * Marks the network as ready if this company's authority has just joined it.
+   * Then asks the operator process to apply any changes in the network file, and to send new members their starting coins.
    */
   #catchUp(id: string): void {
     const { services, installation, places, log } = this.#ports;
@@ -210,7 +214,7 @@ export class Networks {
     const { services, installation } = this.#ports;
     const operator = await this.operatorOf(id);
     const { proxies } = upgraded.parse(await services.call(operator, 'upgrade', {}));
-    // The operator process must restart to see the new file and the new number of proxies.
+    // The operator process must restart to see the new network file and the new number of proxies.
     await services.stop(operator);
     installation.updateNetwork(id, { proxies });
     return true;
@@ -239,7 +243,10 @@ export class Networks {
     await this.#ports.services.startAnew(this.#group(id, group));
   }
 
-  /** Stops one group of validators, until it or the whole network is started again. @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN` */
+  /**
+   * Stops one group of validators, until that group or the whole network is started again.
+   * @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`
+   */
   async stopGroup(id: string, group: number): Promise<void> {
     await this.#ports.services.stop(this.#group(id, group).id);
   }
@@ -259,7 +266,7 @@ export class Networks {
     return [operatorId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }
 
-  /** Starts the networks that should run, after an unlock. */
+  /** Starts the networks that should run. Call it after the app is unlocked. */
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) {
@@ -269,7 +276,7 @@ export class Networks {
     for (const { id, wanted } of installation.state.networks) if (wanted) this.start(id).catch(() => undefined); // each service's state shows its error
   }
 
-  /** Returns the id of a network's operator service, and starts it if needed. */
+  /** Returns the id of a network's operator service, and starts that service if needed. */
   async operatorOf(id: string): Promise<string> {
     await this.#ports.services.start(this.#operator(id, this.#record(id).proxies));
     return operatorId(id);
@@ -289,7 +296,7 @@ export class Networks {
     return true;
   }
 
-  /** Registers a network whose homes were restored to its folder. @throws AppError `NETWORK_HERE_ALREADY` */
+  /** Registers a network after a backup has been restored into the network's folder. @throws AppError `NETWORK_HERE_ALREADY` */
   async takeIn(id: string, groups: readonly number[]): Promise<void> {
     const { installation, places } = this.#ports;
     const text = await readNetworkText(networkFileIn(places.network(id)));
@@ -394,7 +401,7 @@ export class Networks {
 
 const silent: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 
-/** Maps progress from 0..1 to `from`..`to`. */
+/** Returns a context that scales progress, so that 0 is reported as `from` and 1 as `to`. */
 export function scaled({ signal, onProgress }: CallContext, from: number, to: number): CallContext {
   return {
     signal,

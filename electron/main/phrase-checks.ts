@@ -18,7 +18,7 @@ export async function phraseProblem(text: string): Promise<Said | null> {
   return problemOf(() => parsePhrase(text));
 }
 
-/** Checks that `text` has the phrase's words at the given positions, in that order. */
+/** Checks the words that the user typed to confirm a phrase. They must be the phrase's words at `positions`, in that order. */
 export function confirmationProblem(phrase: string, positions: readonly number[], text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);

@@ -1,6 +1,6 @@
 /**
  * Manages profiles. Each profile has a folder (its home) and, while the app is unlocked, a vault process that holds its keys. If the
- * network cannot enrol a new profile yet, the user can finish that later.
+ * network cannot enrol a new profile yet, the user can finish the enrolment later.
  * Invariant: main only forwards the recovery phrase between the vault and the secret window, and never keeps it.
  */
 
@@ -51,8 +51,8 @@ export interface ProfilePorts {
 }
 
 /**
- * The source of a new profile's recovery phrase. `entered`: the user types it. `shown`: the app generates and displays it. `unseen`: the
- * app generates it without displaying it.
+ * The source of a new profile's recovery phrase. `entered`: the user types the phrase. `shown`: the app generates and displays the phrase.
+ * `unseen`: the app generates the phrase but does not display it.
  */
 type PhraseWay = 'shown' | 'entered' | 'unseen';
 
@@ -63,7 +63,7 @@ export interface NewProfile {
   readonly roles: readonly RoleName[];
   /** Text of the network's file. */
   readonly networkFile: string;
-  /** The network's id if this installation runs that network, or null. If set, the app approves the profile at once. */
+  /** The network's id if this installation runs that network, or null. If the id is set, the app approves the profile at once. */
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
 }
@@ -77,7 +77,7 @@ export class Profiles {
     this.#ports = ports;
   }
 
-  /** Returns the id of the active profile's vault, and starts it if needed. @throws AppError `NO_PROFILE`, `LOCKED` */
+  /** Returns the id of the active profile's vault, and starts that vault if needed. @throws AppError `NO_PROFILE`, `LOCKED` */
   async vault(): Promise<string> {
     return this.startVault(this.activeId());
   }
@@ -98,7 +98,7 @@ export class Profiles {
     return this.#ports.places.profile(this.activeId());
   }
 
-  /** Returns the id of the data service, and starts it if needed. */
+  /** Returns the id of the data service, and starts that service if needed. */
   async dataService(): Promise<string> {
     await this.#ports.services.start(dataPlan);
     return dataPlan.id;
@@ -169,7 +169,7 @@ export class Profiles {
       if (networkId === network && services.stateOf(vaultId(id)) === 'running') await this.reopen(id).catch(() => undefined); // the service's state shows the error
   }
 
-  /** Starts all vaults one by one, the active one first, so each resumes its pending work. */
+  /** Starts all vaults one by one, so that each resumes its pending work. The active profile's vault starts first. */
   async startVaults(): Promise<void> {
     const { profiles, activeProfile } = this.#ports.installation.state;
     const inOrder = [...profiles].sort((one, other) => Number(other.id === activeProfile) - Number(one.id === activeProfile));
@@ -177,7 +177,7 @@ export class Profiles {
       try {
         await this.startVault(id);
       } catch (error) {
-        // Stop if the app is locked again. The service's state shows any other error, and the next vault may still start.
+        // Stop if the app is locked again. After any other error, go on to the next vault. The service's state shows that error.
         if (isAppError(error, 'LOCKED')) return;
       }
     }
@@ -200,7 +200,7 @@ export class Profiles {
     return { profileId };
   }
 
-  /** Creates a profile, and enrols it if the network allows. */
+  /** Creates a profile, and enrols it at once if that is possible. */
   async make(profile: NewProfile, { signal, onProgress }: CallContext): Promise<string> {
     const { installation, services, places } = this.#ports;
     const tell = (step: string, fraction: number) => {
@@ -245,7 +245,7 @@ export class Profiles {
     return id;
   }
 
-  /** Rebuilds the profile's history from the network while its vault is stopped. Warns the user if items are missing. */
+  /** Rebuilds the profile's history from the network. The profile's vault is stopped meanwhile. Warns the user if items are missing. */
   async #rebuild(id: string, context: CallContext): Promise<void> {
     const { places, log, warn } = this.#ports;
     try {
@@ -300,19 +300,23 @@ export class Profiles {
     return this.#ports.ask({ kind: 'rehearse-phrase' }, (text) => rehearsalProblem(phrase, text));
   }
 
-  /** Applies for membership. On a local network it also approves, enrols and funds the profile. Failed steps can be repeated later. */
+  /**
+   * Applies for membership. If this installation runs the network, it also approves, enrols and funds the profile. Failed steps can be
+   * repeated later.
+   */
   async #enrol(vault: string, profile: NewProfile, tell: (step: string, fraction: number) => void): Promise<void> {
     const { services, networks, log } = this.#ports;
     const { realName, contact, roles, ownNetwork } = profile;
     try {
       tell('apply', 0.45);
       await services.call(vault, 'identity.apply', { realName, contact, roles });
-      // On a network that runs elsewhere, its operator must approve first. A restored profile finds its pseudonyms on the chain.
+      // If the network runs elsewhere, its operator must approve the application first. A restored profile needs no enrolment, because its
+      // pseudonyms are already on the chain.
       if (ownNetwork === null || profile.phrase === 'entered') return;
       tell('approve', 0.6);
       const operator = await networks.operatorOf(ownNetwork);
       const { applicationId } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
-      // Approve by id, because anybody can apply under the same name.
+      // Select the application by its id, because anybody can apply under the same name.
       const decision = { networkId: ownNetwork, applicationId, outcome: 'approve', reason: '' };
       // With several authorities, the enrolment and the coins follow once a majority has approved.
       const needsOthers = ((await networkOf(profile.networkFile)).network.authorities?.members.length ?? 1) > 1;

@@ -22,8 +22,8 @@ export function endWithServices(services: Services): void {
         app.quit();
       });
   });
-  // Stay alive without a window while services run, so networks and proofs continue. The user can reopen the window from the tray or by
-  // launching the app again.
+  // While services run, the app keeps running without a window, so that networks and proofs continue. The user can reopen the window from
+  // the tray or by launching the app again.
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin' && !services.views().some(({ state }) => state === 'running')) app.quit();
   });

@@ -17,7 +17,7 @@ import type { Profiles } from './profiles.ts';
 import type { Services } from './supervisor.ts';
 import { markUnfinished } from './unfinished.ts';
 
-/** Rows of the sample that the owner gets: enough to look at, few enough to prove in a minute. */
+/** The number of sample rows that the owner gets. They are enough to look at, and can be proved in a minute. */
 const sampleRows = 2000;
 
 export interface SamplePorts {
@@ -28,7 +28,7 @@ export interface SamplePorts {
   readonly places: UserPlaces;
 }
 
-/** A cancelled, failed or interrupted set-up is removed, so a retry creates no duplicates. */
+/** Sets up the sample. A cancelled, failed or interrupted set-up is removed, so a retry creates no duplicates. */
 export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const network = await ports.networks.create({ name: sampleNetworkName, proxies: 4, threshold: 2 }, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
@@ -58,7 +58,7 @@ export function forgetUnfinishedSample({ installation, places }: Pick<SamplePort
   });
 }
 
-/** Creates Carl and Ada, and imports Ada's readings. */
+/** Creates the buyer Carl and the owner Ada, and imports Ada's readings. */
 async function makePeople(ports: SamplePorts, network: string, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const { services, installation, networks, profiles, places } = ports;
   const networkFile = await networks.networkFile(network);

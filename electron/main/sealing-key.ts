@@ -38,7 +38,7 @@ export function createSealingKey(): Uint8Array {
   return randomBytes(32);
 }
 
-/** Pass `passphrase` if and only if the mode uses one. */
+/** Encrypts the sealing key for storage. Pass `passphrase` if and only if the mode uses one. */
 export async function sealKey(
   system: SystemKeychain,
   sealing: PassphraseSealing,

@@ -1,6 +1,6 @@
 /**
  * The only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md). Each prompt gets its own renderer
- * process and uses an in-memory session. Screen captures omit the window where the system supports that.
+ * process and uses an in-memory session. Screen captures omit the window on systems that can hide a window from them.
  */
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
@@ -42,8 +42,8 @@ export class SecretWindow {
   }
 
   /**
-   * Opens the window. Resolves to true once the input passes `accept`, or to false if the window closes first. @throws AppError
-   * `SECRET_WINDOW_BUSY`
+   * Opens the window. Resolves to true once the input passes `accept`, or to false if the window closes first.
+   * @throws AppError `SECRET_WINDOW_BUSY`
    */
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean> {
     if (this.#question !== undefined) {

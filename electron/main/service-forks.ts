@@ -1,4 +1,4 @@
-/** Electron's utility processes and channels, for the supervisor. */
+/** Gives the supervisor access to Electron's utility processes and message channels. */
 
 import { app, MessageChannelMain, utilityProcess } from 'electron';
 import { executableVariable } from '../../core/adapters/system/own-process.ts';

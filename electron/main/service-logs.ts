@@ -11,7 +11,7 @@ export interface LogLine {
 const linesMax = 2000;
 const lineLengthMax = 2000;
 
-/** Drops the oldest lines when it is full. */
+/** A buffer of log lines. When the buffer is full, the oldest lines are dropped. */
 export class ServiceLogs {
   #lines: LogLine[] = [];
 

@@ -7,7 +7,7 @@ import { serviceWords } from '../service-words.ts';
 import { serviceProgram } from './places.ts';
 import { environment, utilityProcesses } from './service-forks.ts';
 
-/** `log` receives the process's log lines, and `answers` handles its calls to main. */
+/** `log` receives the process's log lines, and `answers` handles the process's calls to main. */
 type AskOptions = NonNullable<Parameters<Link['call']>[2]> & { readonly log?: (line: string) => void; readonly answers?: Handlers };
 
 /** @throws the process's AppError, or `SERVICE_ENDED` */

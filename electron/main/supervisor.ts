@@ -34,13 +34,14 @@ export interface ServicePlan {
   /** The id of the profile or network that the service belongs to. */
   readonly belongsTo: string | null;
   /**
-   * Returns the service's configuration. It may hold a key, so the supervisor asks for it at each start instead of storing it.
+   * Returns the service's configuration.
+   * The configuration may hold a key, so the supervisor does not store it and calls this function at each start.
    * @throws AppError if the service may not start now, for example while the app is locked
    */
   readonly configuration: () => unknown;
-  /** The services that this service calls directly. It refers to each peer by `name`. */
+  /** The other services (peers) that this service calls directly. This service refers to each peer by `name`. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
-  /** Receives the service's events, and `ended` whenever its process exits. */
+  /** Receives the service's events. It also receives the event `ended` whenever the service's process exits. */
   readonly onEvent?: (event: string, value: unknown) => void;
 }
 
@@ -113,8 +114,8 @@ export class Services {
   }
 
   /**
-   * Starts a service if needed, and resolves when it answers. Retries a service that reported a startup error. A service that crashed
-   * too often needs {@link restart} instead.
+   * Starts a service if needed, and resolves when it answers. If the service reported a startup error earlier, it is started again. A
+   * service that crashed too often needs {@link restart} instead.
    * @throws the AppError that keeps the service from running
    */
   async start(plan: ServicePlan): Promise<void> {
@@ -146,8 +147,8 @@ export class Services {
   }
 
   /**
-   * Calls a service, waiting if it is still starting. @throws AppError `SERVICE_STOPPED`, `SERVICE_FAILING`, `SERVICE_ENDED`, or the
-   * service's error
+   * Calls a service. If the service is still starting, the call waits.
+   * @throws AppError `SERVICE_STOPPED`, `SERVICE_FAILING`, `SERVICE_ENDED`, or the service's error
    */
   async call<Result>(id: string, method: string, value: unknown, options: Parameters<Link['call']>[2] = {}): Promise<Result> {
     const service = this.#services.get(id);
@@ -179,7 +180,7 @@ export class Services {
     await service.ready.promise;
   }
 
-  /** Retries every service whose start failed with `code`. */
+  /** Retries every service whose start failed with the error code `code`. */
   resume(code: string): void {
     for (const service of this.#services.values())
       if (service.state === 'failing' && service.error?.code === code) {

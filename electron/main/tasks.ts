@@ -1,4 +1,7 @@
-/** Tracks running, waiting and recent tasks for the tasks drawer. A task is a slow call from a window, or background work of a vault. */
+/**
+ * Tracks running, waiting and recent tasks for the tasks drawer, the window's list of tasks.
+ * A task is a slow call from a window, or background work of a vault.
+ */
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import { type ChannelName, contract } from '../ipc-contract.ts';
@@ -7,7 +10,7 @@ import { type AboutView, type ProgressView, progressView, type TaskView, taskVie
 
 /** Above this limit the oldest finished tasks are dropped. */
 const tasksMax = 200;
-/** Limit of background tasks shown for one vault. */
+/** The maximum number of background tasks that are shown for one vault. */
 const workMax = 200;
 
 /** A background task as a vault reports it. */
@@ -137,7 +140,7 @@ export class Tasks {
     this.#listener.changed();
   }
 
-  /** Drops finished tasks and all tasks of vaults when the app locks. */
+  /** Called when the app locks. Drops all finished tasks, and also the vaults' unfinished tasks. */
   forgetEnded(): void {
     for (const [id, { view, vault }] of this.#tasks) if (view.endedAtMs !== null || vault !== null) this.#tasks.delete(id);
     this.#listener.changed();

@@ -1,6 +1,6 @@
 /**
  * Creates and removes the folders of profiles, networks and validators in a crash-safe way. During this work, a marker file exists beside
- * the folder. At its next start, the app removes a folder only if it has a marker and is not listed in the installation file.
+ * the folder. At its next start, the app removes a folder only if the folder has a marker and is not listed in the installation file.
  */
 import { writeFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
@@ -38,12 +38,15 @@ export function markUnfinished(folder: string): void {
   writeFileSync(`${folder}${suffix}`, '');
 }
 
-/** Removes the marked folders in `parent`. Folders in `known` lose only their marker. Call it once at startup. */
+/**
+ * Removes the marked folders in `parent`. A folder that is listed in `known` stays, and only its marker is removed. Call this function once
+ * at startup.
+ */
 export async function clearUnfinished(parent: string, known: readonly string[]): Promise<void> {
   for (const mark of await readdir(parent).catch(noFolder)) {
     if (!mark.endsWith(suffix)) continue;
     const id = basename(mark, suffix);
-    // Remove the marker last, so the next start can finish after a crash.
+    // Remove the marker last, so that after a crash the next start can finish the removal.
     if (!known.includes(id)) await rm(join(parent, id), { recursive: true, force: true });
     await rm(join(parent, mark), { force: true });
   }

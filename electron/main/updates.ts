@@ -30,8 +30,8 @@ export function watchForUpdates(isWanted: () => boolean, log: (line: string) => 
 }
 
 /**
- * Returns true for a signed package with an update address. Always returns false on Linux. Updates there are unsigned, so a compromised
- * server could deliver a .deb that is installed as root.
+ * Returns true for a signed package that knows the address of an update server. Always returns false on Linux. Linux updates are unsigned,
+ * so a compromised server could deliver a .deb that is installed as root.
  */
 export function updatesItself(): boolean {
   const source = join(process.resourcesPath, 'app-update.yml');
@@ -40,7 +40,7 @@ export function updatesItself(): boolean {
 }
 
 /**
- * Downloads a newer version, if any, to install when the app quits.
+ * Downloads a newer version if there is one. That version is installed when the app quits.
  * @throws AppError `UPDATE_NOT_HERE` if this build does not update itself, `UPDATE_UNREACHABLE`
  */
 export async function checkForUpdate(): Promise<{ version: string | null }> {

@@ -1,6 +1,6 @@
 /**
- * Defines the options for all windows, and opens the main window. That window opens before the rest of the app's code loads, so this file
- * must import as little as possible.
+ * Defines the options for all windows, and opens the main window.
+ * The main window opens before the rest of the app's code loads, so this file must import as little as possible.
  */
 import { BrowserWindow, nativeTheme, screen } from 'electron';
 import { pageUrl } from './app-protocol.ts';

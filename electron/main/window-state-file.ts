@@ -1,6 +1,6 @@
 /**
- * Stores the window's position. This is only a convenience, so read and write errors are ignored. This file imports no library, because
- * it runs before the window opens and must load quickly.
+ * Stores the window's position. The saved position is only a convenience, so read and write errors are ignored. This file imports no
+ * library, because it runs before the window opens and must load quickly.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -16,7 +16,7 @@ export class MainWindow {
   /** The window that main.ts opened at startup. The first call of `show` uses it instead of opening a new window. */
   #frame: WindowFrame | null;
   #window: BrowserWindow | undefined;
-  /** Events that wait until the page listens, such as the link that started the app. */
+  /** Events that are queued until the page listens. An example is the link that started the app. */
   #early: [EventName, unknown][] = [];
   #isPageThere = false;
   #pageEndsAtMs: number[] = [];
@@ -54,7 +54,7 @@ export class MainWindow {
     else if (name === 'app.show' || name === 'app.invited') this.#early = [[name, checked]];
   }
 
-  /** Sends the queued events. Call it at the page's first IPC call, because the page is listening by then. */
+  /** Sends the queued events. Call this method when the page makes its first IPC call, because the page is listening by then. */
   pageIsThere(): void {
     if (this.#isPageThere) return;
     this.#isPageThere = true;

@@ -1,4 +1,7 @@
-/** The main window's bridge. It exposes only the channels in ipc-contract.ts, has no logic, and gives the page no access to Node. */
+/**
+ * The bridge between the main window's page and the main process.
+ * It exposes only the channels in ipc-contract.ts, has no logic, and gives the page no access to Node.
+ */
 import { contextBridge, ipcRenderer, webUtils } from 'electron';
 import { contract, events } from '../ipc-contract.ts';
 

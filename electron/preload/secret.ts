@@ -1,4 +1,4 @@
-/** The secret window's bridge, with only its two channels. */
+/** The bridge of the secret window, which handles recovery phrases and passphrases. It exposes only that window's two channels. */
 import { contextBridge, ipcRenderer } from 'electron';
 import { secretContract } from '../ipc-contract.ts';
 

@@ -20,12 +20,12 @@ const restoreRequest = backupRequest.extend({ network: path });
 
 type Progress = { readonly step: string; readonly done: number; readonly total: number };
 
-/** Returns a callback that reports progress to the tasks drawer. */
+/** Returns a callback that reports progress to the window's list of tasks. */
 function tellOf({ onProgress }: CallContext) {
   return ({ step, done, total }: Progress) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }
 
-/** Prefixes the step with `work`, to match the window's translation keys. */
+/** Puts the value of `work` before the step's name, to match the window's translation keys. */
 function named(work: string, progress: Progress): Progress {
   return { ...progress, step: `${work}-${progress.step}` };
 }

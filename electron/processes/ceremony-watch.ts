@@ -1,4 +1,4 @@
-/** Passes a call's cancellation to a ceremony, and the ceremony's progress to the tasks drawer. */
+/** Lets a call cancel its ceremony step, and reports the step's progress to the window's list of tasks. */
 import type { CeremonyWatch } from '../../core/sharing/ceremony.ts';
 import type { CallContext } from '../link.ts';
 

@@ -16,7 +16,7 @@ import { ProgressPace } from './data-pace.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';
 
-/** Runs proof jobs in the prover process. If that process exits, only its current jobs fail. */
+/** Runs proof jobs in the prover process. If that process exits, only the jobs that it was running fail. */
 export function linkRunner(prover: () => Promise<Link>): JobRunner {
   return {
     async run(job, signal) {
@@ -32,7 +32,7 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
 
 interface FilePorts {
   readonly hash: FieldHash;
-  /** Closes a home's open tables, which must happen before a dataset is removed. */
+  /** Closes a home's open tables. They must be closed before a dataset is removed. */
   readonly closeTables: (home: string) => Promise<void>;
 }
 
@@ -57,7 +57,7 @@ export class FileWorker {
   readonly handlers = {
     'files.settle': async (value: unknown) => {
       const { home, datasetIds } = settleShape.parse(value);
-      // Operations of the previous vault process may still be writing.
+      // If the vault has restarted, operations that its previous process began may still be writing files.
       await Promise.all(this.#turns.values());
       await settleFolders(home, datasetIds);
       return {};

@@ -17,7 +17,7 @@ import { clipped } from './data-columns.ts';
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
 
-/** An inspection without the file's token, which only main knows and adds later. */
+/** An inspection without the token, the id by which a window refers to the file. Only main knows the token, and adds it later. */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
 /** Converts the result of `inspectTable` for the import screen. To preview a faulty row far from the start, it reads the file again. */
@@ -55,7 +55,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    // Skip the questions about time zone, sheet and table, which have their own fields in `layout`.
+    // Skip the questions about time zone, sheet and table, because these three have their own fields in `layout`.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []

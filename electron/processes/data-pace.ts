@@ -3,7 +3,7 @@
 /** Minimum interval between reports. */
 const PACE_MS = 100;
 
-/** Always forwards the first and the last report. */
+/** Drops reports that come too quickly, but always forwards the first and the last report. */
 export class ProgressPace {
   readonly #pass: (done: number, total: number) => void;
   #lastMs = Number.NEGATIVE_INFINITY;

@@ -18,7 +18,7 @@ import { ReadingsLeft } from './readings-left.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { morePaths, path } from './work-shapes.ts';
 
-/** Requests from windows, after main has replaced file tokens with paths and added its own fields. */
+/** Requests from windows, as main forwards them. Main has replaced each file token with the file's path, and has added its own fields. */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'table.rows': contract['table.rows'].request.extend({ home: path }),

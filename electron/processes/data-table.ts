@@ -8,7 +8,7 @@ import type { ColumnView } from '../views.ts';
 import { FirstCells } from './first-cells.ts';
 import { TableCells } from './table-cells.ts';
 
-/** Rows of a series that are read at once. */
+/** The number of rows that are read at once for a chart. */
 const BATCH_ROWS = 8192;
 
 type TableView = ResponseOf<'table.rows'>;
@@ -54,7 +54,7 @@ export class DataTable {
     return { totalRows, columns: [...columns], offset, rows };
   }
 
-  /** Returns a column's minimum and maximum in each bucket of time or rows. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
+  /** Returns a column's minimum and maximum in each bucket (an interval of time or of rows). @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
   async series(request: SeriesRequest, signal: AbortSignal): Promise<SeriesView> {
     const { totalRows, columns } = this.#cells;
     const column = columns.find(({ source }) => source === request.source);

@@ -1,6 +1,6 @@
 /**
  * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, with their argument schemas.
- * Invariant: both sides parse the arguments. In the vault, parsing strips extra fields such as keys. In the data process, it rejects
+ * Invariant: both sides parse the arguments. In the vault, parsing strips extra fields such as keys. In the data process, parsing rejects
  * malformed paths and ids before any file is touched.
  */
 import { z } from 'zod';
@@ -46,7 +46,7 @@ export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0)
 
 /** A vault's first request. It asks the data process to clean up the files that a crash left in the vault's home. */
 export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id).max(100_000) });
-/** A vault's call of one method in `fileWork`. {@link givenTo} validates its arguments. */
+/** A vault's call of one method in `fileWork`. {@link givenTo} validates the method's arguments. */
 export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),

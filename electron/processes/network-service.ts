@@ -23,7 +23,7 @@ export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));
 }
 
-/** Starts one service for each folder in `config.homes`. Only validators share a process. */
+/** Starts one service for each folder in `config.homes`. Only a validator process has more than one folder. */
 export async function startNetworkService(kind: ServiceName, config: unknown, { main, log }: Surroundings): Promise<StartedService> {
   const { homes, key, joining } = configSchema.parse(config);
   const running: Running[] = [];

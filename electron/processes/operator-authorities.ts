@@ -69,8 +69,8 @@ export function authoritiesHandlers(operating: Operating) {
       const apply: typeof changeAuthorities = (await mustSplit()) ? splitPkg : changeAuthorities;
       const propose = () => operator.whileClosed(() => apply(home, lock, change, signal)).finally(changed);
       const first = await propose();
-      // If an earlier renewal of the shares finished in the background, the first call only reports its result.
-      // A second call then proposes the new renewal.
+      // An earlier renewal of the authorities' shares may have finished in the background. The first call then only reports the result of
+      // that renewal, and a second call proposes the new renewal.
       const { faulty } = change.renew && !first.isNew ? await propose() : first;
       return { faulty };
     },

@@ -1,4 +1,4 @@
-/** State and functions that all handlers of the operator's service share. */
+/** The state and functions that are common to all handlers of the operator's service. */
 import { english } from '../../core/base/sentence.ts';
 import type { DocumentLock } from '../../core/crypto/sealed-document.ts';
 import type { NetworkOperator } from '../../core/services/network-operator.ts';

@@ -1,4 +1,4 @@
-/** The operator's handlers for applications, starting coins and settlement. */
+/** The operator's handlers for membership applications, the coins that new members start with, and the monthly settlement. */
 
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Member } from '../../core/services/network-operator.ts';

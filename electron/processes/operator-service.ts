@@ -38,7 +38,7 @@ const blocksPage = 50;
 const paceParts = 120;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
-/** The window names the TLS files by tokens. Main replaces the tokens with paths before it forwards the request. */
+/** The window refers to the TLS files by tokens (random ids). Main replaces the tokens with paths before it forwards the request. */
 const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
@@ -118,7 +118,7 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
 }
 
-/** `genesis.json` can be missing from `home` if the company runs only an authority. */
+/** Returns the genesis document. `home` may lack `genesis.json` if the company runs only an authority. */
 function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
   const file = join(home, 'genesis.json');
   return existsSync(file) ? readGenesisFile(file) : genesisOf(network);

@@ -14,7 +14,8 @@ const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadByt
 export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
-      // Each market numbers its nodes from 1. Local processes are named by their number in the first market, so look that number up.
+      // Each market numbers its nodes from 1. The process of a local node is named after the node's number in the first market, so look up
+      // that number.
       const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
       const state =
         peer === null || index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);

@@ -21,7 +21,7 @@ export interface Surroundings {
 export interface StartedService {
   /** Calls from main. */
   readonly handlers: Handlers;
-  /** Calls from peers. None are allowed by default, because a peer that parses untrusted files could be compromised. */
+  /** Calls from peers. By default, no calls are allowed, because a peer that parses untrusted files could be compromised. */
   readonly peerHandlers?: Handlers;
   /** Stops all work and releases resources before the process exits. */
   stop(): Promise<void>;
@@ -55,7 +55,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     const kind = (event.data as { readonly connect?: unknown } | null)?.connect;
     if (port === undefined || typeof kind !== 'string') return;
     const link = new Link(port, service?.peerHandlers ?? {}, log);
-    // Waiting callers get this connection. Later callers get the newest one, because the peer may restart.
+    // Callers that are already waiting get this connection. Later callers get the newest connection, because the peer may restart.
     expected(kind).resolve(link);
     const newest = Promise.withResolvers<Link>();
     newest.resolve(link);

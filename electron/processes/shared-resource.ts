@@ -1,4 +1,4 @@
-/** Shares one open resource among concurrent calls, and closes it for work that needs exclusive access. */
+/** Lets concurrent calls use one open resource, and closes the resource for work that needs exclusive access. */
 import { takeTurns } from '../../core/base/in-turn.ts';
 
 export class SharedResource<Resource extends { close(): Promise<void> }> {

@@ -9,7 +9,7 @@ import { clipped, tableColumnView } from './data-columns.ts';
 import type { OpenCells } from './data-table.ts';
 import { CELL_LENGTH_MAX } from './first-cells.ts';
 
-/** Enough cached blocks for a screen full of columns. */
+/** The cache holds enough blocks for all columns that fit on a screen. */
 const BLOCKS_MAX = 64;
 
 type Block = BigInt64Array | readonly string[];

@@ -1,6 +1,6 @@
 /**
  * A short-lived process that uses a passphrase to encrypt or decrypt the sealing key, which protects the app's secrets.
- * The process is separate because Argon2id would block main for half a second. Its exit also frees its copy of the passphrase.
+ * The process is separate because Argon2id would block main for half a second. When the process exits, its copy of the passphrase is freed.
  */
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';

@@ -17,7 +17,10 @@ export async function enrolFirst({ participant, changed }: Vault): Promise<boole
   return isNew;
 }
 
-/** Runs until the profile has pseudonyms or `signal` aborts. An enrolled profile applies to new authorities instead. */
+/**
+ * Polls until the profile has pseudonyms or `signal` aborts.
+ * If the profile is already enrolled, this function only sends its application to any new authorities.
+ */
 export async function awaitAdmission(vault: Vault, main: Link, log: (line: string) => void, signal: AbortSignal): Promise<void> {
   const { participant } = vault;
   const approved: Notice = {
@@ -45,7 +48,7 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
   }
 }
 
-/** Asking for the status also sends the application to authorities that joined later. */
+/** Asks for the application's status. That request also sends the application to authorities that joined the network later. */
 async function applyToNewAuthorities({ participant }: Vault, log: (line: string) => void, signal: AbortSignal): Promise<void> {
   if (participant.network.serial === 1 || participant.applied.applicationId === null) return;
   try {

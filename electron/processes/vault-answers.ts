@@ -90,7 +90,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     },
     'requirement.close': ({ requestId }) => requestClose(vault, requestId as Hex),
     'requirement.reclaim': async ({ requestId }) => {
-      // Only requests of version 1 lock money. This call throws for any other id.
+      // Only requests of version 1 lock money. `requirementGet` throws if the id belongs to no such request.
       await requirementGet(vault, requestId as Hex);
       return requirementReclaim(vault, requestId as Hex);
     },

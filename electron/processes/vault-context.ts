@@ -1,4 +1,4 @@
-/** State and functions that all parts of a vault share. */
+/** The state and functions that are common to all parts of a vault, the process that holds one profile's keys. */
 
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -36,13 +36,13 @@ export function isOwn({ participant }: Vault, address: Hex): boolean {
   return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
-/** Returns the error that blocks an agenda entry, or null. */
+/** Returns the error that blocks an entry of the agenda (the vault's queue of background work), or null. */
 export function obstacleOf({ agenda }: Vault, name: EntryName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
 }
 
-/** Clamps a chain time to the range of valid dates, because other members can publish any value. */
+/** Clamps a time from the chain to the range of valid dates, because other members can publish any value. */
 export function secondsView(seconds: bigint): number {
   return Number(seconds < secondsMax ? seconds : secondsMax);
 }

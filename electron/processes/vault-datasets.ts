@@ -112,8 +112,8 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // A failed download of proving keys does not block a ready dataset, because the download is retried when the owner makes an offer.
-    // The task list shows that failure.
+    // A failed download of proving keys does not block a dataset that is ready, because the download is retried when the owner makes an
+    // offer. The task list shows the failed download.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,

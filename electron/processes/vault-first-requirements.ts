@@ -1,4 +1,4 @@
-/** Views of requirements of version 1. Their trades can finish, but no new ones start. */
+/** Views of requirements of version 1. Trades for these requirements can finish, but no new trades start. */
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { requirements } from '../../core/version-1/buying.ts';

@@ -80,7 +80,7 @@ export async function offerStep(vault: Vault, offerId: string, step: TradeStep):
   return { blockNumber };
 }
 
-/** Continues a purchase. It stops before accepting or confirming, unless the user has approved that step. */
+/** Continues a purchase. The purchase stops before it accepts the offer or confirms the data, unless the user has approved that step. */
 export async function purchaseGoOn(
   vault: Vault,
   offerId: string,
@@ -117,7 +117,7 @@ export async function receivedList(vault: Vault): Promise<ReceivedView[]> {
   return found.reverse();
 }
 
-/** Returns the owner of received data, from the saved encryption context if there is one, otherwise from the chain. */
+/** Returns the owner of received data. Uses the saved encryption context if there is one, and otherwise asks the chain. */
 async function ownerOf({ participant }: Vault, offerId: string, work: PurchaseWork): Promise<Hex> {
   if ('context' in work) return decodeSourceContext(fromHex(work.context)).owner;
   const offer = await participant.market.marketOffer(BigInt(offerId));
@@ -231,7 +231,7 @@ function amountsOf(
   requirement: MarketRequirement | null,
   work: OfferWork | undefined,
 ): Pick<OfferView, 'price' | 'deposit'> {
-  // An ended offer holds no money, so the amounts come from the requirement.
+  // Once an offer has ended, it holds no money on the chain. So the amounts are taken from the requirement.
   return {
     price: String(requirement?.terms.price ?? offer?.price ?? 0n),
     deposit: work?.bond ?? String(requirement?.terms.bond ?? offer?.ownerBond ?? 0n),

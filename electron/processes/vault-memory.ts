@@ -1,6 +1,6 @@
 /**
- * Caches chain reads until the next block, because windows repeat their calls. Failed reads are not cached. Offers that have ended
- * stay cached across blocks, because they cannot change.
+ * Caches the results of reading the chain until the next block, because windows repeat their calls. Failed reads are not cached. An offer
+ * that has ended cannot change, so it stays cached across blocks.
  */
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -23,7 +23,7 @@ export class ChainMemory {
     this.#participant = participant;
   }
 
-  /** Clears the cache after a new block or one of our own transactions. */
+  /** Clears the cache after a new block, or after a transaction of this profile. */
   forget(): void {
     this.#known.clear();
   }

@@ -15,7 +15,7 @@ export interface Notice {
   readonly body: Said;
 }
 
-/** Notification texts by side and trade state. */
+/** The texts of the notifications. Each key is the user's side of the trade, followed by the trade's state. */
 const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
   'consumer open': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
   'consumer verified': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],

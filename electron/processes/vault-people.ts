@@ -178,7 +178,7 @@ async function areRevoked({ participant, chain }: Vault): Promise<boolean> {
 /** Returns the application's status, or its last known status if the PKG is unreachable. */
 async function applicationStatus({ participant }: Vault, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
   const known = await participant.documents.load(statusDocument, statusSchema);
-  // Once a profile is enrolled, the chain shows whether it is revoked. The PKG is then asked only for the reason for a revocation.
+  // Once a profile is enrolled, the chain shows whether it is revoked. The vault then asks the PKG only to learn why a profile was revoked.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {
@@ -216,7 +216,7 @@ export async function identityWithdraw({ participant }: Vault, index: number, to
   return { blockNumber };
 }
 
-/** Omits roles that the window does not show. */
+/** Converts a bit set of roles to their names. Omits roles that the window does not show. */
 export function roleNames(roles: number): RoleName[] {
   return (['owner', 'consumer'] as const).filter((role) => (roles & entityRoles[role]) !== 0);
 }
@@ -226,7 +226,7 @@ export async function networkStatus({ participant, warnings }: Vault): Promise<N
   const block = await whileOnline(() => participant.blockClock.newest(), undefined);
   const askedMs = clock.nowMs();
   const chainSeconds = block === undefined ? undefined : await whileOnline(() => participant.blockClock.nowSeconds(), undefined);
-  // Estimate the local time of the chain's answer as the middle of the round trip.
+  // Assume that the chain read its clock halfway between our request and its answer.
   const localSeconds = Math.round((askedMs + clock.nowMs()) / 2000);
   const [answering, makesBlocks] = await Promise.all([
     participant.servicesThatAnswer(),

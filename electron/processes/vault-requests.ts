@@ -37,7 +37,7 @@ export function offersOf({ participant, chain }: Vault, requestId: Hex): Promise
 
 /** Returns the chain's time or the local time, whichever is later. */
 export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
-  // The cached time can be old, because an idle chain makes no blocks.
+  // The chain's time is cached until the next block. That time can be old, because an idle chain makes no blocks.
   const cached = await whileOnline(() => chain.timeSeconds(), 0n);
   return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }

@@ -33,7 +33,7 @@ export function offerOnChain({ participant, chain }: Vault, offerId: string): Pr
   return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
 }
 
-/** Returns the owner's description of the offered columns, or null if it does not match the proof. */
+/** Returns the owner's description of the offered columns, or null if that description does not match the proof. */
 function answerOnChain({ participant, chain }: Vault, offerId: string, requirement: Requirement): Promise<OfferView['answer']> {
   return chain.once(`answer ${offerId}`, async () => {
     const { words, answer } = await participant.trade.offerWords(BigInt(offerId));
@@ -98,7 +98,7 @@ export async function saleGet(vault: Vault, offerId: string): Promise<OfferView 
   return (await viewsOf(vault, [offerId]))[0];
 }
 
-/** Continues a purchase. It stops before accepting or confirming, unless the user has approved that step. */
+/** Continues a purchase. The purchase stops before it accepts the offer or confirms the data, unless the user has approved that step. */
 export async function boughtGoOn(
   vault: Vault,
   offerId: string,
@@ -155,7 +155,10 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
   };
 }
 
-/** Checking that the folder exists is enough, because the folder gets its final name only after the data is complete and checked. */
+/**
+ * Whether the data has been received. It is enough to check that the data's folder exists. The folder gets its final name only after the
+ * data is complete and checked.
+ */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));
 }
@@ -244,7 +247,8 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
-  // Add each request's own events. The offers' timelines do not cover a request without offers, and never include its closing.
+  // Add each request's own events. The timelines of offers are not enough: they miss requests without offers, and they never show that a
+  // request was closed.
   for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
     const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
     if (state === 'published')

@@ -1,4 +1,4 @@
-/** Runs the steps of a vault's agenda in the background, and reports them to the windows. */
+/** Runs the steps of a vault's agenda (its queue of background work), and reports them to the windows. */
 
 import { createHash } from 'node:crypto';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -47,7 +47,7 @@ export async function goOn(
   return state === 'ended' || state === 'closed' || waitsForUser ? 'done' : 'waits';
 }
 
-/** Datasets and requirements always count as version 2, because version 1 can continue only offers and purchases. */
+/** Only offers and purchases can still continue in version 1. Datasets and requirements therefore always count as version 2. */
 async function isOfVersion2(participant: Participant, { kind, id }: EntryName): Promise<boolean> {
   if (kind === 'dataset' || kind === 'requirement') return true;
   if ((await participant.documents.list(kind === 'offer' ? saleDocument(id) : boughtDocument(id))).length > 0) return true;
@@ -73,7 +73,7 @@ async function goOnTrading(
     return 'done';
   }
   if (kind === 'requirement') {
-    // Without a request document, this is a version 1 draft. Such a draft is published only when the user asks.
+    // An entry without a request document is a draft of version 1. Such a draft is published only when the user asks.
     if ((await participant.documents.list(requestDocument(id))).length === 0) return 'done';
     begin('prove');
     await publishRequest(participant, id as Hex, watch);

@@ -1,4 +1,4 @@
-/** Schemas that file-work.ts and table-work.ts share. */
+/** Schemas that both file-work.ts and table-work.ts use. */
 import { z } from 'zod';
 
 export const path = z.string().min(1).max(4096);
