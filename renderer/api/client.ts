@@ -41,7 +41,7 @@ declare global {
   }
 }
 
-/** A failed IPC call. `view` says what happened, what it means for the data, and what to do. */
+/** A failed IPC call. `view` says what happened, what the failure means for the user's data, and what to do. */
 export class CallError extends Error {
   readonly view: ErrorView;
   constructor(view: ErrorView) {
@@ -282,7 +282,8 @@ export function useRunning<Name extends ChannelName>({
   startedAtMs,
 }: Task<Name>): { readonly task: TaskView | null; readonly progress: ProgressView | null; readonly cancel: () => void } {
   const tasks = useCall('app.tasks', {}, { enabled: running });
-  // Take this channel's newest task that began since `startedAtMs`. This assumes that a window runs one task per channel at a time.
+  // Take this channel's newest task that began at or after `startedAtMs`. That choice assumes that a window runs one task per channel at a
+  // time.
   const newest = tasks.data
     ?.filter((candidate) => candidate.kind === channel && candidate.startedAtMs >= startedAtMs - 1000)
     .toSorted((first, second) => second.startedAtMs - first.startedAtMs)[0];

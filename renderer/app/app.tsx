@@ -1,4 +1,4 @@
-/** The root component. It shows the lock screen, the first-start screen or the shell. */
+/** The root component. It shows the lock screen, the first-start screen or the shell (the frame around all other screens). */
 import { useQueryClient } from '@tanstack/react-query';
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { I18nProvider, RouterProvider } from 'react-aria-components';

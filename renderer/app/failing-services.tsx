@@ -5,7 +5,10 @@ import { ErrorPanel } from '../ui/index.ts';
 import styles from './shell.module.css';
 import { useProfile } from './state.tsx';
 
-/** Covers shared services and the active profile's services. Failures of a network's services appear on the operator's screens. */
+/**
+ * Reports the active profile's services, and the services that all profiles use.
+ * Failures of a network's services appear on the operator's screens.
+ */
 export function FailingServices() {
   const profile = useProfile();
   const services = useCall('app.services', {});

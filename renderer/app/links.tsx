@@ -1,6 +1,6 @@
 /**
- * Handles navigation requests from the main process. The user must confirm a deep link before it opens. While the app is locked, the
- * confirmation dialog stays hidden.
+ * Handles navigation requests from the main process. The user must confirm a deep link (a `vouchsafe:` link) before its target opens. While
+ * the app is locked, the confirmation dialog stays hidden.
  */
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';

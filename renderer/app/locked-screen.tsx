@@ -1,4 +1,4 @@
-/** The lock screen. It shows no user data, and offers to start over if the keychain has lost the key. */
+/** The lock screen. It shows no user data, and offers to start over if the keychain has lost the key to that data. */
 import { useState } from 'react';
 import { CallError, useAction, useCall } from '../api/client.ts';
 import { Button, ConfirmDialog, ErrorPanel, toast } from '../ui/index.ts';

@@ -1,4 +1,4 @@
-/** The navigation rail on the left. Each link shows how many items on its screen need the user's attention. */
+/** The navigation rail on the left. Each link shows how many items on the linked screen need the user's attention. */
 
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';

@@ -1,6 +1,6 @@
 /**
- * The table of screens. Each screen is the default export of `features/<name>/index.tsx` and is loaded lazily. A trader's screens
- * depend on the profile's roles. The operator has separate screens.
+ * The table of screens. Each screen is the default export of `features/<name>/index.tsx` and is loaded lazily. A trader is an owner or a
+ * buyer, and a trader's screens depend on the profile's roles. The operator has separate screens.
  */
 import {
   BadgeCheck,
@@ -84,7 +84,7 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
   };
   return screens.flatMap((each): Screen[] => {
     if (shown[each.group]) return [each];
-    // The rail lists the activity screen only for buyers. Keep it available for owners, who open it from Home.
+    // The rail lists the activity screen only for buyers. Keep that screen available for owners, who open it from Home.
     return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
   });
 }

@@ -60,7 +60,7 @@ export function useCommands(onTasks: () => void): SearchSections {
   };
 }
 
-/** Returns the entries that appear only once the user types. The operator gets only settings. */
+/** Returns the entries that appear only once the user types. In operator mode, these entries are only the settings. */
 export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();

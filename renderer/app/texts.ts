@@ -40,10 +40,10 @@ export async function changeLanguage(language: Language): Promise<void> {
   if (i18next.language !== language) await i18next.changeLanguage(language);
 }
 
-/** Whether the current network has several authorities. If so, a text `<key>_several` replaces the text `<key>`. */
+/** Whether the current network has several authorities. If so, the text `<key>_several` is used instead of `<key>` where it exists. */
 export const SeveralAuthorities = createContext(false);
 
-/** Returns the translation function for one area. */
+/** Returns the translation function for one area, that is, one file of UI texts. */
 export function useTexts(area: string): TFunction {
   const { t } = useTranslation(area);
   const several = useCallback((key: string, values?: object) => t(key, { ...values, context: 'several' }), [t]);

@@ -1,6 +1,6 @@
 /**
- * Tracks whether the window is in trader mode or operator mode. The mode is derived from the route, so a link to an operator's screen
- * also switches the mode.
+ * Tracks whether the window is in trader mode (for owners and buyers) or in operator mode.
+ * The mode is derived from the route, so a link to an operator's screen also switches the mode.
  */
 import { createContext, useContext, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -34,7 +34,7 @@ export function useTraderAt(path: string): ProfileView | null {
   return isOperating ? null : profile;
 }
 
-/** Returns the names of the networks that this computer hosts. Also includes networks in which it only runs a validator. */
+/** Returns the names of the networks that this computer hosts. Also includes networks for which this computer runs only a validator. */
 export function useOperated(): readonly string[] {
   const { networks } = useApp();
   const validators = useCall('validator.list', {});

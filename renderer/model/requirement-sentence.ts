@@ -25,13 +25,14 @@ export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
 
 const catalogue = 'open-requirements:sentence';
-// These characters delimit values in a translated text. They are from Unicode's private use area, which never occurs in text sent to
-// the window (core/base/visible-text.ts).
+// These characters delimit values in a translated text. They are from Unicode's private use area, and such characters never occur in text
+// that is sent to the window (core/base/visible-text.ts).
 const open = '\ue000';
 const close = '\ue001';
 /**
- * A lower and an upper bound are stated in one clause, as in "between 0 and 3.5". Each row is [fact that has the lower bound, fact that has
- * the upper bound, key of the clause's UI text].
+ * A lower and an upper bound are stated in one clause, as in "between 0 and 3.5". A bound applies to a fact, which is a statistic of a
+ * column, such as its least value.
+ * Each row lists the fact with the lower bound, the fact with the upper bound, and the key of the clause's UI text.
  */
 const ranges = [
   ['least', 'greatest', 'range'],
@@ -70,7 +71,10 @@ export function requirementSentence(
   return parts;
 }
 
-/** Returns the claims "at least N rows" and "no empty cells" if all numeric columns have them. The sentence states these only once. */
+/**
+ * Returns the claims (conditions) "at least N rows" and "no empty cells" if all numeric columns have them.
+ * The sentence states such common claims only once.
+ */
 function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
   const numbers = slots.filter(({ kind }) => kind === 'number');
   const common = (numbers[0]?.claims ?? []).filter(

@@ -1,4 +1,4 @@
-/** The IPC client of the secret window. Input goes straight to the main process. This file never stores, logs or caches it. */
+/** The IPC client of the secret window. Input goes straight to the main process. This file never stores, logs or caches the input. */
 import { z } from 'zod';
 import { secretContract } from '../../electron/ipc-contract.ts';
 import { english, type Said } from '../../electron/language.ts';

@@ -1,4 +1,4 @@
-/** The entry point of the secret window. It shows one prompt for a recovery phrase or passphrase, and then its process exits. */
+/** The entry point of the secret window. The window shows one prompt for a recovery phrase or passphrase. Its process then exits. */
 import '../app/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';

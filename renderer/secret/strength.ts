@@ -1,6 +1,6 @@
 /**
- * Estimates a passphrase's strength from its length and character classes, without a dictionary. The estimate is only a hint. The code
- * that encrypts with the passphrase decides whether to accept it.
+ * Estimates a passphrase's strength from its length and character classes, without a dictionary. The estimate is only a hint. The function
+ * that encrypts with the passphrase decides whether the passphrase is accepted.
  */
 
 /** Returns a score from 1 (weak) to 4 (strong). */

@@ -1,7 +1,10 @@
 /** The labels of a time axis in the user's date format. */
 const DAY_SECONDS = 86_400;
 
-/** `ticks` and `step` are in seconds. If the date or year has changed since the previous label, a label shows it on a second line. */
+/**
+ * `ticks` and `step` are in seconds.
+ * If the date or year has changed since the previous label, the label shows the new date or year on a second line.
+ */
 export function timeLabels(ticks: readonly number[], step: number, locale: string): string[] {
   const [first, second] = formatsFor(step).map((options) => new Intl.DateTimeFormat(locale, options));
   const below = ticks.map((tick) => second?.format(tick * 1000));

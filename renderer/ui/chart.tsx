@@ -191,7 +191,10 @@ function appearance({
   };
 }
 
-/** Returns the range of the y axis. It includes the request's bounds, unless they are far from the data, which would flatten the line. */
+/**
+ * Returns the range of the y axis. The range includes the request's bounds, unless they are far from the data. Distant bounds would flatten
+ * the line.
+ */
 function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
   if (least === null || greatest === null) return [null, null];
   const reach = 2 * (greatest - least);

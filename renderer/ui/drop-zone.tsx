@@ -15,7 +15,7 @@ export interface DropZoneProps {
   readonly title: string;
   readonly detail?: ReactNode;
   readonly kind: 'data' | 'network' | 'validator' | 'backup' | 'powers';
-  /** Receives one file. If `kind` is `data`, it can receive several, and the user can also drop folders. */
+  /** Receives one file. If `kind` is `data`, this callback can receive several files, and the user can also drop folders. */
   readonly onFile: (file: FileView, ...others: readonly FileView[]) => void;
   readonly compact?: boolean;
   /** An extra control beside the button. */

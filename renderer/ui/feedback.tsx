@@ -19,8 +19,8 @@ export interface ErrorPanelProps {
 }
 
 /**
- * Shows an error with its consequence, remedy and code. `AUTHORITIES_WAITING` appears as a notice instead, because waiting for the approval
- * of other authorities is normal.
+ * Shows an error with its consequence, remedy and error code.
+ * `AUTHORITIES_WAITING` appears as a notice instead, because waiting for the approval of other authorities is normal.
  */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');

@@ -219,7 +219,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
     return numbers;
   }, [drawnFirst, drawnEnd]);
   const load = useCallback(() => {
-    // Debounce, so that dragging the scrollbar loads only the pages where it stops.
+    // Debounce, so that dragging the scrollbar loads only the pages at the position where the user stops.
     const timer = setTimeout(() => {
       for (const page of wanted) {
         if (pages.current.has(page) || asked.current.has(page)) continue;

@@ -132,7 +132,10 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
   return <span aria-hidden="true" className={styles.identicon} dangerouslySetInnerHTML={{ __html: svg }} />;
 }
 
-/** Returns a function that looks up the name the user gave to a pseudonym. The fallback is a role and a code, such as "Owner 46AF". */
+/**
+ * Returns a function that looks up the name that the user gave to a pseudonym.
+ * The fallback is a role and four digits of the address, such as "Owner 46AF".
+ */
 export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');
   const people = useCall('person.list', {});
@@ -143,7 +146,7 @@ export function usePersonName(): (address: string, side?: RoleName) => string {
   };
 }
 
-/** Shows a pseudonym's name and identicon. Unless `plain` is set, a click copies its address. */
+/** Shows a pseudonym's name and identicon. Unless `plain` is set, a click copies the pseudonym's address. */
 export function PersonName({
   address,
   side,

@@ -1,4 +1,4 @@
-/** Shows a profile's balance, and describes how each event changed it. */
+/** Shows a profile's balance, and describes how each event changed the balance. */
 import type { ActivityView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

@@ -1,6 +1,6 @@
 /**
- * Shows one block of a network hosted here: header, transactions and finality certificate. The certificate is verified starting from
- * the genesis document, so the app does not have to trust the validator that sends the certificate.
+ * Shows one block of a network hosted here: header, transactions and finality certificate. The app verifies the certificate itself,
+ * starting from the genesis document. So the app does not have to trust the validator that sends the certificate.
  */
 import { ChevronLeft, ChevronRight, ShieldCheck } from 'lucide-react';
 import type { BlockDetailView, BlockProofView } from '../../../electron/views.ts';

@@ -28,7 +28,8 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
   const changing = useTask('ownNetwork.changeAuthorities');
   const add = addressesIn(typed);
   const added = kind === 'invite' || kind === 'replace' ? finding.value : [];
-  // A network's only authority has a default name. So the operator enters the company's name when inviting a second company.
+  // While a network has only one authority, that authority has a default name. So the operator enters the name of their own company when
+  // they invite a second company.
   const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 ? '' : null);
   const staying = ownName === null ? seen.members.map((member) => member.name).filter((each) => each !== name) : [ownName];
   const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };

@@ -1,4 +1,4 @@
-/** Lets a company choose the chain node that its authority reads. Warns if the authority relies on another company's nodes. */
+/** Lets a company choose the node from which its authority reads the chain. Warns if the authority relies on another company's nodes. */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
@@ -21,7 +21,8 @@ export function OwnNode({ network: { id: networkId, groups } }: { readonly netwo
     },
   });
   const own = seen?.members.find(({ isOwn }) => isOwn);
-  // Only the company that created the network has `groups`. It needs no extra node, because it runs the nodes in the network file.
+  // Only the company that created the network has validator groups. That company needs no extra node, because it runs the nodes in the
+  // network file.
   if (seen === undefined || groups.length > 0) return null;
   const { ownNode } = seen;
   return (

@@ -1,4 +1,4 @@
-/** Lists the proposals that need a majority of the authorities, and lets the operator decide them. */
+/** Lists the proposals that need a majority of the authorities, and lets the operator decide on them. */
 
 import { useState } from 'react';
 import type { ProposalView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Shows the name and the text of terms of use. */
+/** Shows a dataset's terms of use: their name and their text. */
 import { useState } from 'react';
 import type { TermsOfUseView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';

@@ -9,7 +9,7 @@ import styles from '../network/network.module.css';
 
 interface ContributorsProps {
   readonly contributors: readonly ContributorView[];
-  /** The codes of the profile's own contributions. */
+  /** The short fingerprints of the profile's own contributions. */
   readonly mine?: readonly string[];
 }
 
@@ -53,10 +53,10 @@ export function Keys(props: ContributorsProps) {
   );
 }
 
-/** Like {@link Keys}, but names the contributors only after this computer has verified their contributions. */
+/** Like {@link Keys}, but lists the contributors only after this computer has verified their contributions. */
 export function CheckedKeys(props: ContributorsProps) {
   const t = useTexts('ceremony');
-  // The contributors are part of the cache key, so the result for earlier keys does not count for new keys.
+  // The contributors are part of the cache key, so a check of earlier proving keys does not count for new proving keys.
   const check = useQuery({
     queryKey: ['network.checkKeys', props.contributors],
     queryFn: () => call('network.checkKeys', {}),

@@ -1,4 +1,4 @@
-/** The list of datasets. A file may be dropped anywhere on it. */
+/** The list of datasets. A file may be dropped anywhere on the list. */
 import { Database, FileUp, FolderSync, Plus } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { Text as DropText, DropZone } from 'react-aria-components';

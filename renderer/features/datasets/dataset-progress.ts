@@ -23,7 +23,10 @@ export interface DatasetStep {
 
 type Progressing = Pick<DatasetView, 'state' | 'publishing' | 'obstacle'>;
 
-/** Returns whether recording continues without the user. That includes a pause after a temporary error, such as a network outage. */
+/**
+ * Returns whether recording continues without the user.
+ * It also returns true during a pause after a temporary error, such as a network outage.
+ */
 export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publishing' | 'obstacle'>): boolean {
   return publishing && (obstacle === null || passingErrors.includes(obstacle.code));
 }

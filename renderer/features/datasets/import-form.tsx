@@ -45,7 +45,7 @@ function WhoSeesWhat() {
 /** The user's import settings for a file. */
 export interface KnownOfFile {
   readonly answers: ReadingAnswers;
-  /** The preset applied to this file. */
+  /** The preset (saved import settings) that is applied to this file. */
   readonly preset: Preset | undefined;
   readonly presets: readonly Preset[];
 }
@@ -148,8 +148,8 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
 }
 
 /**
- * Builds a preset from the user's choices. It stores only units that the user changed, and lists columns only if some are excluded.
- * This way, the preset does not override the units of later files or drop their extra columns.
+ * Builds a preset from the user's choices. The preset stores only the units that the user changed, so later files keep their other units.
+ * It lists columns only if the user excluded some. Otherwise it would drop the extra columns of later files.
  */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {

@@ -68,7 +68,10 @@ export function ImportOptions({
   );
 }
 
-/** A dropdown for one import option. Selecting an item stores its `value`, or its `id` if it has no value. */
+/**
+ * A dropdown for one import option.
+ * When the user selects an item, the option is set to the item's `value`, or to its `id` if it has no value.
+ */
 export function Chosen({
   name,
   options,
@@ -142,7 +145,7 @@ function Columns({
   onChange,
 }: Answering & { readonly name: 'time' | 'sensor'; readonly found: readonly number[]; readonly options: readonly SelectOption[] }) {
   const t = useTexts('datasets');
-  // A preset from the command line refers to columns by name or by number.
+  // A preset (saved import settings) from the command line refers to columns by name or by number.
   const idOf = (told: string) => (options.find(({ label }) => label === told) ?? options[Number(told) - 1])?.id ?? told;
   const chosen = answers[name]?.map(idOf) ?? found.map(columnId);
   return (

@@ -81,7 +81,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
     try {
       const found = await inspect.run({ file, more, answers: answersOf(next) });
       if (newest.current !== next) return;
-      // From the second file of a batch on, apply a matching preset without asking the user.
+      // For every file of a batch except the first, apply a matching preset (saved import settings) without asking the user.
       const preset = hasBegun && next === nothingSaid ? presetFor(await call('preset.list', {}), found.header) : undefined;
       if (preset !== undefined) return await read({ preset, questions: [] });
       // A React transition keeps the window responsive while a form with many columns renders.

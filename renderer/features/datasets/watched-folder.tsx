@@ -1,4 +1,7 @@
-/** Shows the import presets and the status of each file in the watched folder. The app imports that folder's new files automatically. */
+/**
+ * Shows the saved import settings, and the status of each file in the watched folder.
+ * The app imports that folder's new files automatically.
+ */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
 import type { WatchedFolderView } from '../../../electron/views.ts';

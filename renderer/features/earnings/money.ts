@@ -1,4 +1,4 @@
-/** Computes a profile's balance and groups its payments by month. */
+/** Computes a profile's balance and groups the profile's payments by month. */
 import type { IdentityView, PaymentView } from '../../../electron/views.ts';
 
 /**

@@ -1,4 +1,4 @@
-/** Lets the user choose a network file, and shows its contents and verified signer before the user accepts it. */
+/** Lets the user choose a network file, and shows the file's contents and its verified signer before the user accepts the file. */
 
 import { useState } from 'react';
 import { signerCode } from '../../../core/sharing/signer-code.ts';

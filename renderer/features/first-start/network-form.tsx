@@ -1,4 +1,4 @@
-/** The form for a new network: its name, who can use it, its founders, its storage nodes and its TLS certificate. */
+/** The form for a new network: its name, who can use it, its founding companies, its storage nodes and its TLS certificate. */
 
 import { Laptop, Users } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';

@@ -125,7 +125,7 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
   return myTurn ? 'warning' : 'info';
 }
 
-/** Shows extra actions, such as revoking the offer. Each needs confirmation, and destructive actions are in a menu. */
+/** Shows extra actions, such as revoking the offer. Each action needs confirmation, and destructive actions are in a menu. */
 function Steps({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('grants');
   const task = useTask('offer.step');

@@ -60,7 +60,7 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps }: Offe
   return chainState;
 }
 
-/** Returns whether this computer has unfinished work on the offer, and the user can resume that work. */
+/** Returns whether this computer has unfinished work on the offer that the user can resume. */
 export function canContinue({ workState, chainState, waitsFor }: OfferView): boolean {
   if (workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;

@@ -1,4 +1,7 @@
-/** Computes a profile's progress through the five steps of a first trade. The progress is derived from its trades and is not stored. */
+/**
+ * Computes a profile's progress through the five steps of a first trade.
+ * The progress is derived from the profile's trades and is not stored.
+ */
 import { type ProfileView, type RoleName, sampleNetworkName } from '../../../electron/views.ts';
 import { isOver, stagesOf } from '../grants/offer-turn.ts';
 import { matchingRequests } from '../open-requirements/matching.ts';
@@ -22,7 +25,7 @@ export interface FirstStep {
 export interface FirstTrade {
   readonly isSample: boolean;
   readonly steps: readonly FirstStep[];
-  /** Undefined once a trade was paid. */
+  /** The next step. Undefined once a trade has been paid. */
   readonly next: FirstStep | undefined;
 }
 

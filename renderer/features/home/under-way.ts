@@ -1,6 +1,6 @@
 /**
- * Loads the active profile's offers, datasets, requests, outbox and identity. Home, the navigation rail and the search share the cached
- * results.
+ * Loads the active profile's offers, datasets, requests, outbox and identity.
+ * Home, the navigation rail and the search all use the same cached results.
  */
 
 import { useCall } from '../../api/client.ts';

@@ -6,7 +6,7 @@ import { isMyTurn, isOver, turnKey } from '../grants/offer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requirements/matching.ts';
 import { buyerTurn } from '../requirements/buyer-turn.ts';
 
-/** A line of the home screen. */
+/** One item in a list on Home. */
 export interface WaitingItem {
   readonly id: string;
   readonly kind: 'offer' | 'purchase' | 'dataset' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';

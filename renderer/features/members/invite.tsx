@@ -1,4 +1,4 @@
-/** The "Invite" dialog: the network file, a message to copy, and the code with which the new member verifies the file. */
+/** The "Invite" dialog: the network file, a message to copy, and the short fingerprint with which the new member verifies the file. */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
 import { useState } from 'react';

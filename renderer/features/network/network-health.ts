@@ -2,8 +2,8 @@
 import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.ts';
 
 /**
- * The user is warned if the computer's clock and the chain's time differ by more than this limit. Deadlines use the chain's time, and
- * services reject requests with a wrong timestamp.
+ * The user is warned if the computer's clock and the chain's time differ by more than this limit.
+ * The difference matters because deadlines use the chain's time, and services reject requests with a wrong timestamp.
  */
 export const CLOCK_TOLERANCE_SECONDS = 120;
 
@@ -25,7 +25,7 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
 
 /**
  * Returns the network's health for its operator. A new offer needs receipts from `2 * threshold - 1` storage nodes. `storageToSpare` is
- * negative if fewer nodes are reachable.
+ * negative if fewer nodes than that are reachable.
  */
 export function operatorHealth(
   { groups, resilience }: ValidatorsView,

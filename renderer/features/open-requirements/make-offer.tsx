@@ -10,7 +10,10 @@ import { Button, Card, formatCoins, formatTime, Notice, Row, Stack, TaskProgress
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 
-/** Shown once the dry run has passed. `answers` are the dataset columns chosen for the requested columns. */
+/**
+ * Shown once the data has passed the dry run, a local check of the conditions.
+ * `answers` are the dataset columns chosen for the requested columns.
+ */
 export function MakeOffer({
   requirement: { requestId, terms },
   datasetId,

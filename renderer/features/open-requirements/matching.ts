@@ -26,7 +26,10 @@ export function fitOf({ verdict, ready }: MatchView): Fit {
 const order: readonly Fit[] = ['fits', 'nearly', 'no'];
 const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.options.indexOf(verdict) + (ready ? 0 : 1);
 
-/** Returns the ids of requests for which the user has made an offer. Unsold offers do not count, because they can be made again. */
+/**
+ * Returns the ids of requests for which the user has made an offer.
+ * An offer that ended unsold does not count, because the owner can make it again.
+ */
 export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
   return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
 }
@@ -37,7 +40,7 @@ export function matchingRequests(all: readonly OpenRequirement[], offers: readon
   return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
 }
 
-/** Returns all requests, and keeps in each only the match result for `datasetId`. */
+/** Returns all requests. Each request keeps only its match result for the dataset `datasetId`. */
 export function forDataset(all: readonly OpenRequirement[], datasetId: string): readonly OpenRequirement[] {
   return all.map(({ requirement, matches }) => ({ requirement, matches: matches.filter((match) => match.datasetId === datasetId) }));
 }

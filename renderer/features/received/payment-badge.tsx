@@ -2,7 +2,7 @@
 import { useTexts } from '../../app/texts.ts';
 import { StateBadge } from '../../ui/index.ts';
 
-/** In the state `received`, the data has arrived but the buyer has not yet released the payment. */
+/** In the state `received`, the data has arrived, but the buyer has not yet released the payment. */
 export function PaymentBadge({ state }: { readonly state: string }) {
   const t = useTexts('received');
   return state === 'received' ? (

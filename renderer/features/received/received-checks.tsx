@@ -1,4 +1,4 @@
-/** Verifies received data. Each check recomputes a value from the local file and compares it with the chain. */
+/** Verifies received data. Each check recomputes a value from the local file and compares it with the value on the chain. */
 import { CircleCheck, CircleX, ShieldCheck } from 'lucide-react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useTask } from '../../api/client.ts';

@@ -72,7 +72,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   const confirming = useTask('purchase.confirm');
   const [isAsking, setAsking] = useState(false);
   const confirm = async () => {
-    // The call also returns if the confirmation is still waiting for the network, so check the result.
+    // The call can return while the confirmation still waits for the network. So check the result before reporting success.
     if (isDone('confirm', await confirming.run({ offerId }))) toast({ kind: 'success', text: t('confirmed') });
   };
   const progress = (

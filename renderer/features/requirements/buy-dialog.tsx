@@ -28,7 +28,7 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const stated = useCall('market.stated', { offerId });
   const hash = stated.data?.terms?.hash;
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
-  // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces them.
+  // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces the terms.
   const [agreed, setAgreed] = useState<string>();
   // Keep the hash that the offer had when the dialog opened. The purchase then fails if the owner changes the offer.
   // The buyer would not see such a change, because the dialog covers the offer.

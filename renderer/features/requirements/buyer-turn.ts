@@ -57,7 +57,7 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
   switch (chainState) {
     case 'none':
-      // If a purchase has begun, the offer exists on the chain. `none` then means that the chain is unreachable.
+      // If a purchase has begun, the offer exists on the chain. The state `none` then means that the chain is unreachable.
       return waiting(workState === null ? 'proving' : 'unknown');
     case 'proving':
       return waiting('proving');
@@ -103,8 +103,8 @@ function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'so
 }
 
 /**
- * Returns the offer that gets the primary button. Open offers have the same price and prove the same conditions, so the oldest is
- * preferred.
+ * Returns the offer that gets the primary button.
+ * Open offers have the same price and prove the same conditions, so among open offers the oldest is preferred.
  */
 export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {
   const due = offers.filter((offer) => buyerTurn(offer, nowSeconds).mine);
@@ -137,7 +137,7 @@ const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confi
 };
 
 /**
- * Returns whether an action has completed. A successful call is not enough, because the call also returns when the action is still
+ * Returns whether an action has completed. A successful call is not enough, because the call also succeeds when the action is still
  * waiting for the network or another party.
  */
 export function isDone(action: keyof typeof reachedBy, { workState }: Pick<OfferView, 'workState'>): boolean {

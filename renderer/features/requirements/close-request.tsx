@@ -1,4 +1,4 @@
-/** The menu that closes an open request after confirmation. */
+/** The menu that closes an open request after the user confirms. */
 import { CircleOff } from 'lucide-react';
 import { useState } from 'react';
 import type { RequirementView } from '../../../electron/views.ts';

@@ -15,8 +15,8 @@ export function decimalMarkOf(language: string): DecimalMark {
 }
 
 /**
- * Parses a decimal number, ignoring spaces and apostrophes. The decimal separator may be a point or a comma. Input is rejected if that
- * character could also be a thousands separator.
+ * Parses a decimal number, ignoring spaces and apostrophes. The decimal separator may be a point or a comma. Input is rejected if the typed
+ * point or comma could also be a thousands separator.
  */
 export function readNumber(typed: string, mark: DecimalMark): NumberReading {
   const text = typed
@@ -26,7 +26,7 @@ export function readNumber(typed: string, mark: DecimalMark): NumberReading {
   if (text === '') return { ok: false, problem: 'empty' };
   const marks = text.match(/[.,]/g) ?? [];
   if (marks.length > 1) return { ok: false, problem: 'ambiguous' };
-  // "1,000" can mean 1000 or 1. Accept this form only with the decimal separator of the user's language.
+  // "1,000" can mean 1000 or 1. Accept such a number only if its point or comma is the decimal separator of the user's language.
   if (marks.length === 1 && marks[0] !== mark && /^-?[1-9]\d{0,2}[.,]\d{3}$/.test(text)) return { ok: false, problem: 'ambiguous' };
   const match = /^(-?)0*(\d{1,40})(?:\.(\d{1,38}))?$/.exec(text.replace(',', '.'));
   if (match === null) return { ok: false, problem: 'notNumber' };

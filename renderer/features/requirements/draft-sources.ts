@@ -21,7 +21,7 @@ const COLUMNS_MAX = SLOTS_MAX - 1;
 export interface Start {
   readonly draft: RequirementDraft;
   readonly source: 'request' | 'catalogue' | 'file';
-  /** False if the form cannot hold everything that the source has. */
+  /** False if the form cannot hold everything in the request, catalogue entry or file that the draft is copied from. */
   readonly isWhole: boolean;
 }
 
@@ -68,8 +68,8 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
 }
 
 /**
- * Lower bounds are rounded down and upper bounds up, so that the example file meets them. The file's period is not copied, because the
- * buyer already has data for that period.
+ * Lower bounds are rounded down and upper bounds up, so that the example file meets the bounds.
+ * The file's period is not copied, because the buyer already has data for that period.
  */
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);
@@ -136,7 +136,7 @@ function divided(figure: string, divisor: number, mark: DecimalMark): string {
   return figure === '' ? '' : String(Number((Number(figure) / divisor).toFixed(6))).replace('.', mark);
 }
 
-/** Serializes the conditions for comparison. It skips "at least one value", which every column meets. */
+/** Serializes the conditions for comparison. Skips the condition "at least one value", which every column meets. */
 function conditionsOf({ slots }: RequirementWordsView): string {
   const counts = (claim: Claim) => !(claim.fact === 'values' && 'atLeast' in claim && claim.atLeast === '1');
   return slots

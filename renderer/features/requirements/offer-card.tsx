@@ -61,8 +61,8 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
             )}
           </div>
           {next !== null && (
-            // `key` makes React create a new button when the action changes. Otherwise a press in progress could trigger the next
-            // action, which may be a payment.
+            // `key` makes React create a new button when the action changes. Otherwise a press that began on the old action could trigger
+            // the new action, which may be a payment.
             <Button key={next} kind={kind} isDisabled={actions.running} onPress={() => begin(next)}>
               {t(`action.${next}`)}
             </Button>

@@ -3,7 +3,7 @@ import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useRequirementText } from '../open-requirements/requirement-words.tsx';
 
-/** A request without a title is named after its columns. */
+/** Returns a function that gives a request's title. A request without a title is named after its columns. */
 export function useRequestTitle(): (words: RequirementWordsView | null) => string {
   const t = useTexts('requirements');
   return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('requirement');

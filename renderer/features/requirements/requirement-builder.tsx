@@ -121,7 +121,7 @@ function isMissing(problem: DraftProblem, path: string, draft: RequirementDraft)
   return problem === 'empty' || (problem === 'date' && draft[path as 'from' | 'to'] === '');
 }
 
-/** Asks the vault process whether any data could meet the conditions. The call waits for a pause in typing. */
+/** Asks the vault process whether any data could meet the conditions. The call is made only when the user pauses typing. */
 function useVerdict(words: RequirementWordsView | null): {
   problem: Said | null;
   error: Error | null;
@@ -147,7 +147,7 @@ function usePublication() {
   const task = useTask('requirement.publish');
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
-    // While offline, the request waits in the outbox. Report success only once it is in a block.
+    // While the network is offline, the request waits in the outbox. Report success only once the request is in a block.
     if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     navigate(`/requirements/${requestId}`);
   };

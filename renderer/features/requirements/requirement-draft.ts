@@ -1,6 +1,6 @@
 /**
- * Holds the fields of the request form as typed, validates them, and converts them to a request. The `requirement.check` call
- * separately detects conditions that no data could meet.
+ * Holds the fields of the request form as typed, validates them, and converts them to a request. This file does not detect conditions that
+ * no data could meet. The call `requirement.check` does that.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
 import { ucumOf } from '../../../core/dataset/import/units.ts';
@@ -124,7 +124,7 @@ export function withType(column: ColumnDraft, type: ColumnDraft['type']): Column
   return type === 'number' ? { ...emptyNumberColumn(key), name } : { key, type: 'text', name, equals: '', share: '100' };
 }
 
-/** Returns the draft with `column` added, or replaced if its key exists. */
+/** Returns the draft with `column` added. If a column with the same key exists, `column` replaces it. */
 export function withColumn(draft: RequirementDraft, column: ColumnDraft): RequirementDraft {
   const known = draft.columns.some(({ key }) => key === column.key);
   const columns = known ? draft.columns.map((other) => (other.key === column.key ? column : other)) : [...draft.columns, column];

@@ -1,4 +1,4 @@
-/** Shows whether the buyer's own sample files would meet the request being written. */
+/** Shows whether the buyer's own sample files would meet the request that the buyer is writing. */
 import { Plus, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';

@@ -18,7 +18,7 @@ export function totalOf(lines: readonly SettlementLineView[], amount: (typeof am
   return String(lines.reduce((sum, line) => sum + BigInt(line[amount]), 0n));
 }
 
-/** `subject` appears in the title. It is the name of the network or of a single member. */
+/** `subject` appears in the title, and is the name of the network or of a single member. */
 export function statementOf({ month, isOver, lines }: Month, subject: string, t: TFunction): Omit<StatementView, 'language'> {
   return {
     title: t('statement.title', { month, subject: subject.slice(0, 100) }),

@@ -14,7 +14,10 @@ export function useTaskTitle(): (kind: string) => string {
   return (kind) => (hasText('tasks', `kind.${kind}`) ? t(`kind.${kind}`) : kind);
 }
 
-/** Returns the task's subject for display. An id is replaced by the dataset's name, or by an empty string if no dataset matches. */
+/**
+ * Returns the task's subject for display.
+ * If the subject is an id, returns the name of the dataset with that id, or an empty string if there is none.
+ */
 function useSubject({ subject }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
   const datasets = useCall('dataset.list', {}, { enabled: isId });

@@ -56,9 +56,9 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     const own = (await authorities.run({ networkId })).members.find(({ isOwn }) => isOwn);
     const host = own === undefined ? '127.0.0.1' : new URL(own.url).hostname;
     const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
-    // Select the validator, so that a retry reuses it instead of creating another.
+    // Select this validator in the dialog, so that a retry reuses it instead of creating another validator.
     setWanted(made.validatorId);
-    // Let the validator catch up first. It counts towards its group's majority as soon as the change takes effect.
+    // Let the validator catch up with the chain first, because it counts towards its group's majority as soon as the change takes effect.
     await following.run({ validatorId: made.validatorId, height: seen.height });
     return made.listed;
   };

@@ -246,7 +246,7 @@ function GroupPower({ networkId, group, seen, service, members, onChange }: Grou
   );
 }
 
-/** Whether the network's validator groups run on this computer. They do not if this computer runs just one company's authority. */
+/** Whether the network's validator groups run on this computer. False if this computer runs only one company's authority. */
 function useIsHostedHere(networkId: string): boolean {
   return useApp().networks.some(({ id, groups }) => id === networkId && groups.length > 0);
 }
