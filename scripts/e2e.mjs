@@ -1,6 +1,6 @@
 /**
  * `npm run e2e` drives the app in a real window, on a virtual display with a real keyring. Chromium's sandbox does not work for root,
- * so under root this script switches to a test user. That user can write only to a temporary folder.
+ * so if root runs this script, it switches to a test user. That user can write only to a temporary folder.
  */
 import { cpSync, existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -50,8 +50,8 @@ export async function countEndToEnd(args) {
 }
 
 /**
- * Calls `work` with a temporary folder and a runner. The runner starts a program on Electron's Node in a desktop session and resolves
- * to its exit code.
+ * Calls `work` with a temporary folder and a runner function.
+ * The runner starts a program on Electron's Node in a desktop session, and resolves to the program's exit code.
  */
 export async function inSession(work) {
   const place = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-e2e-'));
@@ -88,7 +88,7 @@ export async function inSession(work) {
   }
 }
 
-/** Installs the packages for a virtual desktop on Linux. If the user is not root, it throws an error that names the install command. */
+/** Installs the packages for a virtual desktop on Linux. If the user is not root, it throws an error that contains the install command. */
 export async function ensureSession() {
   if (process.platform !== 'linux') return;
   const missing = Object.entries(sessionCommands)
@@ -114,7 +114,7 @@ async function mountSmallDisk(place) {
  */
 export async function runOnDesktop(args, { place, environment, owned }) {
   await ensureSession();
-  // The keyring is opened inside the session, so that the app finds it as it would on a desktop.
+  // The keyring is opened inside the session, so that the app finds the keyring in the same way as on a real desktop.
   // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
   const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
   const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...args];

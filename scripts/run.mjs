@@ -39,7 +39,8 @@ const program = (steps, file, ...fixed) => ({
 });
 
 /**
- * Defines a command that runs in the user's working folder, so relative paths work. By default, npm would run it in the project's folder.
+ * Defines a command that runs in the user's working folder, so that relative paths work.
+ * By default, npm would run the command in the project's folder.
  */
 const userProgram = (...words) => {
   const { steps, run } = program(...words);
@@ -47,7 +48,7 @@ const userProgram = (...words) => {
 };
 
 const commands = {
-  // The app opens before the circuits are made (start.mjs).
+  // The app opens before the circuits are built (start.mjs).
   start: { steps: ['contracts', 'windows'], run: openApp },
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
   // These two commands omit the `circuits` step, because they build missing circuits when they create a network.

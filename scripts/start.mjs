@@ -1,6 +1,6 @@
 /**
  * `npm start` opens the app from source, and builds circuits and proving keys in the background. The build stops with the app and
- * resumes at the next start. The app waits for the build only when the user creates a network (circuits/prepared-keys.ts).
+ * resumes at the next start. The app waits for that build only when the user creates a network (circuits/prepared-keys.ts).
  */
 import os from 'node:os';
 import { build, isBuilt } from './setup/build-steps.mjs';

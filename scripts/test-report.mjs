@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 /** @typedef {{passed: number, failed: number}} Counts */
 
 /**
- * Counts the tests of vitest's JSON report. These also count as failures: a skipped test, a file that fails to load,
+ * Counts the tests of vitest's JSON report. Each of the following also counts as a failure: a skipped test, a file that fails to load,
  * an empty run, and a non-zero exit code without a failed test.
  * @param {number} code the exit code of vitest
  * @param {string} file the report

@@ -19,7 +19,7 @@ export async function runTests(args) {
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
-  // Network tests mostly wait, which leaves a core for the other tests. At most two vitest processes run at a time.
+  // Network tests mostly wait, which leaves a processor core free for the other tests. At most two vitest processes run at a time.
   const runs = [runVitest(['light', 'heavy'], []), runVitest(['network'], [])];
   runs.push(Promise.race(runs).then(() => runVitest(['own-ports'], [])));
   return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer'])]);

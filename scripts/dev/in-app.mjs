@@ -6,7 +6,9 @@ import inspector from 'node:inspector';
 import path from 'node:path';
 import { app, BrowserWindow, utilityProcess } from 'electron';
 
-/** The debugger port of the first service of each kind. Other services of that kind pick a free port and log it. Main uses 9229. */
+/**
+ * The debugger port of the first service of each kind. Other services of that kind pick a free port and log it. The main process uses 9229.
+ */
 const debuggerPorts = { vault: 9230, data: 9231, prover: 9232, operator: 9233, pkg: 9234, proxy: 9235, validator: 9236 };
 
 if (inspector.url() !== undefined) {

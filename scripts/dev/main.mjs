@@ -23,7 +23,7 @@ const ownWords = words.filter((word) => !word.startsWith('--inspect'));
 const electronWords = [
   '--require',
   fileURLToPath(new URL('in-app.mjs', import.meta.url)),
-  // Loopback only: a client of this port can run any code.
+  // Listen on loopback only, because a client of this port can run any code.
   ...(ownWords.length < words.length ? ['--inspect=127.0.0.1:9229'] : []),
   `--user-data-dir=${path.join(buildFolder, 'dev-profile')}`,
 ];
@@ -84,8 +84,8 @@ async function follow() {
 }
 
 /**
- * Holds the set-up lock while building, because other npm commands write to the same folders. Marks the build step `windows` as outdated,
- * so those commands do not reuse this development build.
+ * Holds the set-up lock while building, because other npm commands write to the same folders.
+ * Marks the build step `windows` as outdated, so that those commands do not reuse this development build.
  */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {

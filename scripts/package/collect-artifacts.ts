@@ -47,7 +47,8 @@ for (const circuit of defaultCircuits) {
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }
-// The package needs the constraints, because a ceremony computes its first keys from them. A ceremony's rehearsal uses `small-readings`.
+// The package needs the circuits' constraints, because a ceremony computes its first proving keys from them. A practice run of a ceremony
+// (`--rehearsal`) uses the circuit `small-readings`.
 for (const circuit of [...defaultCircuits, 'small-readings']) {
   await buildCircuits([circuit]);
   await collect(path.join(circuitFolder(circuit), 'circuit.r1cs'), circuitArtifactNames(circuit).constraints);

@@ -1,6 +1,6 @@
 /**
- * Runs the command of each installed systemd unit on a new network. A container has no running systemd, so this script supplies the
- * passphrase file in place of systemd. The units' sandbox settings are not tested.
+ * Creates a network, and runs the command of each installed systemd unit for it. A container has no running systemd, so this script
+ * supplies the passphrase file in place of systemd. The units' sandbox settings are not tested.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';

@@ -3,7 +3,7 @@
  * Without this file, npm skips optional native packages that do not support the system's Node.
  */
 
-/** The Node version of the fallback Electron (electron-runtime.mjs), which is the oldest Electron in use. A test checks this value. */
+/** The Node version of the oldest Electron in use, which is the fallback copy (electron-runtime.mjs). A test checks this value. */
 const electronNodeVersion = 'v24.15.0';
 
 Object.defineProperty(process, 'version', { value: electronNodeVersion, enumerable: true });

@@ -10,12 +10,12 @@ import { filesUnder } from './build-steps.mjs';
 import { SetUpError } from './failure.mjs';
 import { cacheFolder, projectRoot } from './places.mjs';
 
-/** The devDependencies that the copy keeps. Electron runs the command line, and the others build contracts and circuits. */
+/** The devDependencies that the copy keeps. Electron runs the command line, and the other packages build contracts and circuits. */
 const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circomlib'];
 
 const read = (file) => readFileSync(path.join(projectRoot, file));
 
-/** Returns the folder to run from. A checkout runs in place, also after `npm link`. */
+/** Returns the folder to run from. A git checkout is not copied, even after `npm link`. */
 export function runnableFolder() {
   if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
   const manifest = JSON.parse(read('package.json'));

@@ -67,7 +67,10 @@ function compareWithLock() {
   return [...missing.map(([place]) => `missing: ${place}`), ...changed.map(([place]) => `differs from the lock file: ${place}`)];
 }
 
-/** Whether this platform requires the package. An optional package is required only if it names this platform. */
+/**
+ * Whether this platform requires the package.
+ * An optional package is required only if its `os`, `cpu` and `libc` fields match this platform.
+ */
 function isForHere({ optional, os, cpu, libc }) {
   if (!optional) return true;
   const glibc = process.platform === 'linux' && process.report.getReport().header.glibcVersionRuntime !== undefined;

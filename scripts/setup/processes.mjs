@@ -56,14 +56,14 @@ export async function runElectronNode(args, options = {}) {
   return code;
 }
 
-/** Returns the environment in which Electron and its children behave as Node. The compile cache halves their start time. */
+/** Returns the environment in which Electron and its children behave as Node. The compile cache halves the time that they take to start. */
 export function electronNodeEnvironment(env = process.env) {
   return { NODE_COMPILE_CACHE: path.join(buildFolder, 'compiled'), ...env, ELECTRON_RUN_AS_NODE: '1' };
 }
 
 /**
- * Returns a `stdio` that passes on the descriptors named in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`. By default, a child
- * process does not inherit them.
+ * Returns a `stdio` that passes on the file descriptors that the arguments mention, as in `--passphrase-fd 3` or `/dev/fd/11`.
+ * By default, a child process does not inherit these descriptors.
  */
 export function descriptorsFor(words) {
   const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));

@@ -12,8 +12,8 @@ const ownersFolder = path.join(setUpFolder, 'owners');
 const retryMs = 150;
 
 /**
- * Runs `work` under the lock. `work` gets a function that shares the lock with a child process. The lock then stays held while that child
- * runs, even if this process is killed.
+ * Runs `work` under the lock. `work` gets a function that makes a child process a second holder of the lock. The lock then stays held while
+ * that child runs, even if this process is killed.
  */
 export async function whileAlone(work) {
   const own = processName(process.pid);
@@ -53,7 +53,7 @@ export function processName(id) {
   return `${id}-${startTime(id)}`;
 }
 
-/** Whether the process that {@link processName} named still runs. */
+/** Whether a process still runs. `name` comes from {@link processName}. */
 export function isAlive(name) {
   const id = processId(name);
   try {

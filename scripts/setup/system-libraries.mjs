@@ -30,7 +30,7 @@ const debianPackages = [
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 const loaderCache = '/etc/ld.so.cache';
-/** Holds Electron's path and the loader's state at the last successful check. While they are unchanged, the check is skipped. */
+/** Holds Electron's path and the loader's state at the last successful check. While both are unchanged, the check is skipped. */
 const completeFile = path.join(setUpFolder, 'libraries');
 
 /** Returns the shared libraries that the loader cannot find. Always empty outside Linux. */
