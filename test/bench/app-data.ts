@@ -1,7 +1,7 @@
 /**
- * Measures the window while it imports a 1 GB CSV file and scrolls through the million rows. Goal: no stall or frame over 100 ms. A
- * busy machine stalls every process, so each measurement has a baseline. The import is compared with an idle window, and scrolling is
- * compared with the same table at rest.
+ * Measures the window while it imports a 1 GB CSV file and scrolls through the million rows. The goal is that no stall and no frame takes
+ * longer than 100 ms. A busy machine stalls every process, so each measurement has a baseline. The import is compared with an idle window,
+ * and scrolling is compared with the same table at rest.
  */
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';

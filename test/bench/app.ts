@@ -1,5 +1,5 @@
 /**
- * Compares the app with an empty Electron app. Goals: at most 1.3 times the start time and 1.4 times the memory.
+ * Compares the app with an empty Electron app. Goals: at most 1.3 times the empty app's start time, and 1.4 times its memory.
  * Measures first and largest contentful paint, and the memory (proportional set size) of all processes when idle.
  * Both apps start the way a user starts them. No debugger connects until they are idle.
  * Both run from source. If `npm run package` has built a package of our app, that package is measured too.
@@ -69,7 +69,7 @@ async function measure([executable, ...args]: readonly string[], userData: strin
         return { firstMs: performance.timeOrigin + first, largestMs: performance.timeOrigin + largest };
       });
     await browser.close();
-    // On a busy machine the app may have painted nothing yet. It is then still starting, so the measurement is discarded.
+    // On a busy machine the app may have painted nothing yet. The app is then still starting, so the measurement is discarded.
     if (painted === undefined || !Number.isFinite(painted.firstMs)) return null;
     return { firstFrameMs: painted.firstMs - begunMs, wholeScreenMs: painted.largestMs - begunMs, memoryMiB };
   } finally {

@@ -1,7 +1,7 @@
 /**
  * Times the ceremony's computations for both circuits, then proves with the new key. Needs Linux's /proc.
  * Goals on two idle cores: first keys in 300 s, a contribution in 120 s and 650 MB, a client's check in 1 s.
- * By default, phase 1 is skipped and a test file with known secrets is used. With `--phase-one`, the benchmark also runs phase 1.
+ * Phase 1 (the powers of tau) runs only with `--phase-one`. By default, a test file with known secrets replaces its result.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

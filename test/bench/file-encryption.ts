@@ -1,8 +1,8 @@
 /**
  * Compares file encryption and decryption with `age` (https://age-encryption.org), and measures peak memory at two file sizes.
  * Each of our runs has its own process and times only the function call, including fsync, rename and the ciphertext's SHA-256.
- * age neither hashes nor flushes. It is timed from start to exit, with and without `sync FILE`.
- * Our code and age take turns going first. Usage: file-encryption.ts [bytes] [rounds]
+ * `age` neither hashes its output nor flushes it to disk. `age` is timed from start to exit, with and without `sync FILE`.
+ * Our code and `age` take turns going first. Usage: file-encryption.ts [bytes] [rounds]
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';

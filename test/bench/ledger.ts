@@ -1,5 +1,5 @@
 /**
- * Compares the ledger's throughput with anvil's, on transfers and on the four-pair pairing call of a Groth16 check.
+ * Compares the ledger's throughput with anvil's, on transfers and on the pairing check of a Groth16 proof (four pairs of points).
  * Each node has its own process and receives the same signed transactions in HTTP batches.
  * The time is measured from the first request to the last receipt. The ledger syncs every block to disk, and anvil stores nothing.
  * Usage: ledger.ts [transfers] [checks]

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 interface Bench {
   readonly title: string;
   readonly arguments: readonly string[];
-  /** The file name, if it differs from the benchmark's name. `npm run bench FILE` runs all benchmarks in that file. */
+  /** The name of the benchmark's file, if it differs from the benchmark's name. `npm run bench FILE` runs all benchmarks in that file. */
   readonly file?: string;
   readonly window?: true;
 }

@@ -1,5 +1,5 @@
 /**
- * Runs consensus without executing transactions. All nodes share this process, have their own keys and connect over TLS on loopback.
+ * Runs consensus without executing transactions. All nodes run in this process, have their own keys and connect over TLS on loopback.
  * Group sizes select the protocol. Several groups of several nodes are RBFT, groups of one are flat PBFT, and a single group is flat
  * Raft with signatures.
  */
@@ -49,7 +49,7 @@ interface BlockCost {
 
 /** Results of a run in simulated time. They are the same on every machine. */
 export interface CountedFigures extends BlockCost {
-  /** Sequential network hops from one block to the next. */
+  /** The number of sequential network hops from one block to the next. */
   readonly hops: number;
 }
 
@@ -203,7 +203,7 @@ interface MeasureOptions {
   readonly measureMs: number;
   /** If set, each vote is written to this folder before it is sent. */
   readonly folder?: string;
-  /** Whether the members of a group share signature checks, as validators in one process do. */
+  /** Whether the members of a group reuse each other's signature checks, as validators in one process do. */
   readonly sharesChecks?: boolean;
 }
 

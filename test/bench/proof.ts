@@ -1,6 +1,6 @@
 /**
  * Compares our prover with snarkjs and rapidsnark on 3,024 readings, with the same key and witness. Needs Linux's /proc.
- * Also times the product's path from inputs to verified proof, in its own process.
+ * Also times the whole path that the app uses, from inputs to a verified proof, in the prover's own process.
  * Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB of memory.
  * `--proofs N` (default 5) sets the number of proofs per prover, after one warm-up proof.
  */
@@ -30,7 +30,7 @@ const { values } = parseArgs({ options: { proofs: { type: 'string', default: '5'
 const proofs = Number(values.proofs);
 /**
  * RAPIDSNARK=/path/to/prover adds rapidsnark, the fastest native prover. See github.com/iden3/rapidsnark for how to build it.
- * rapidsnark starts once per proof and maps the key file, while the other provers keep the key in memory.
+ * rapidsnark starts once per proof and memory-maps the key file, while the other provers keep the key in memory.
  */
 const rapidsnark = process.env.RAPIDSNARK;
 

@@ -1,5 +1,5 @@
 /**
- * Times encapsulation, one proxy's fragment, and opening with 2 of 3 fragments, on noble, mcl and Umbral.
+ * Times three steps on noble, mcl and Umbral: encrypting a key, making one proxy's fragment, and decrypting with 2 of 3 fragments.
  * Umbral (@nucypher/umbral-pre) is a threshold proxy re-encryption over secp256k1, without identities or pairings.
  * The candidates take turns, so machine load affects all alike. Prints median and spread in milliseconds of processor time.
  * Usage: re-encryption.ts [rounds]
@@ -66,7 +66,7 @@ function umbral(): Candidate {
   const fragments = () => keys.slice(0, threshold).map((key) => reencrypt(capsule, key).unverify());
   const [key] = keys;
   assert(key !== undefined, 'Umbral must return a key fragment');
-  // Verifying consumes a fragment, so prepare the fragments of all rounds before the timing starts.
+  // A fragment can be verified only once, so prepare the fragments of all rounds before the timing starts.
   const ready = Array.from({ length: WARM_UP_ROUNDS + rounds }, fragments);
   return {
     name: 'umbral-pre',

@@ -108,7 +108,7 @@ async function record(owner: Participant, file: string): Promise<Hex> {
   return datasetId;
 }
 
-/** Proves readings and sends the proofs to the market; stops after `limit` of them. */
+/** Proves readings and sends the proofs to the market. Stops after `limit` proofs. */
 async function prove(owner: Participant, datasetId: Hex, limit: number, onProof?: () => void) {
   const enough = new AbortController();
   const begun = performance.now();

@@ -139,8 +139,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Kills the proposing leader or its whole group under light load. Measures the milliseconds until a transfer sent after the kill is
-   * final, then restarts the killed validators.
+   * Kills the proposing leader or its whole group while the network is idle. Then sends one transfer, and measures the milliseconds from
+   * the kill until that transfer is final. Finally restarts the killed validators.
    */
   async recovery(who: 'leader' | 'group', times: number): Promise<Spread> {
     const taken: number[] = [];
@@ -183,8 +183,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. `over` resolves to the time of that
-   * last call. By default, watches the last validator, whose group proposes only after a view change.
+   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. `over` resolves to the time of that last
+   * call. By default, this method watches the last validator, whose group proposes only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,

@@ -14,7 +14,7 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   const result = circuit.resultOf(target);
   const [own = ''] = signals;
   if (result !== undefined) {
-    // If the result is only squared afterwards, negating it changes no later signal.
+    // Try the negated result. If later constraints only square the result, its sign changes no later signal.
     if (signals.length === 2) yield { [result]: modulo(-circuit.honest(result)) };
     yield { [result]: modulo(circuit.honest(result) + 1n) };
     yield { [result]: modulo(circuit.honest(result) - 1n) };
@@ -33,18 +33,18 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   }
 }
 
-/** Makes a cell count as a wrong number of rows or values. */
+/** Yields attacks in which the circuit counts one cell as a wrong number of rows or values. */
 function* miscountedCell(circuit: AttackedCircuit, index: number, signals: readonly string[]): Generator<Attack> {
   const part = signals.length === 2 ? signals.find((name) => name.includes('.parts[')) : undefined;
   const [cell, u] = [`each[${index}]`, circuit.honest(`u[${index}]`)];
   if (part !== undefined) yield { [part]: STRANGE };
   const nothing: Record<string, bigint> = {};
   for (let step = 0; circuit.has(`${cell}.parts[${step}]`); step++) nothing[`${cell}.parts[${step}]`] = 0n;
-  // Count the cell as u rows.
+  // Count the cell as `u` rows, where `u` is the cell's content.
   yield { [`${cell}.row`]: u, [`${cell}.value`]: 0n };
   const half = modulo(u * inverse(2n));
   yield { ...nothing, [`${cell}.row`]: half, [`${cell}.value`]: half };
-  // Count the cell as u values, but not as a row.
+  // Count the cell as `u` values, but not as a row.
   yield { ...nothing, [`${cell}.row`]: 0n, [`${cell}.value`]: u };
   yield { [`u[${index}]`]: STRANGE };
 }
@@ -55,7 +55,7 @@ function* otherSteps(unit: string): Generator<Attack> {
   yield { [unit]: 0n };
 }
 
-/** Gives a bit a non-binary value, and adjusts another bit to keep the sum. */
+/** Gives a bit a non-binary value, and adjusts another bit so that the bits still add up to the same number. */
 function* shiftedBits(circuit: AttackedCircuit, array: string, index: number): Generator<Attack> {
   let length = 0;
   while (circuit.has(`${array}[${length}]`)) length++;

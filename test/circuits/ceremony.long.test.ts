@@ -39,11 +39,11 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("uses the members' phase 1 to make a key that snarkjs accepts", async () => {
+it("a ceremony that uses the members' phase 1 makes a key that snarkjs accepts", async () => {
   expect(await zKey.verifyFromR1cs(constraints, powers, latest)).toBe(true);
 });
 
-it('makes a key that the fast prover can use', async () => {
+it('a ceremony makes a key that the fast prover can use', async () => {
   const statement = readingsExample(circuit, await loadPoseidon());
   const prover = createWasmProver();
   onTestFinished(() => prover?.close());
@@ -65,7 +65,7 @@ function limitFileSize(child: string): void {
 it.each<[string, string, (child: string) => unknown]>([
   ['is killed', 'CEREMONY_FAILED', (child) => process.kill(Number(child), 'SIGKILL')],
   ['cannot write the whole key', 'DISK_NOT_WRITABLE', limitFileSize],
-])('leaves no file or process if a contribution %s', async (_, code, disturb) => {
+])('no file or process is left if a contribution %s', async (_, code, disturb) => {
   const before = readdirSync(folder);
   const progress = Promise.withResolvers<number>();
   const running = ceremony.contribute({ first, latest, name: 'Cy', out: latest }, { onProgress: progress.resolve });
@@ -80,7 +80,7 @@ it.each<[string, string, (child: string) => unknown]>([
   expect(childProcesses()).toBe('');
 });
 
-it('computes the same first key as snarkjs for 2^17 rows, where snarkjs reads past the powers of tau', async () => {
+it('the first key equals that of snarkjs for 2^17 rows, a size at which snarkjs reads past the end of the powers of tau', async () => {
   const fullSize = await cachedKnownPowers(17);
   await writeTinyCircuit(file('wide'), 2, 2 ** 16);
   const arithmetic = new Arithmetic(curve);

@@ -1,4 +1,7 @@
-/** Shows that every constraint of `readings` is needed. For each one, the test builds a false witness that breaks only that constraint. */
+/**
+ * Shows that every constraint of `readings` is needed.
+ * For each constraint, the test builds a false witness that breaks only that constraint.
+ */
 import { expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -13,7 +16,8 @@ const follows = /^(?:summary|cells|values|empty|sum|u\[\d+\])$/;
 test('for each constraint of `readings`, there is a false witness that only this constraint refuses', async () => {
   const [circuit, plain] = ['small-readings', 'small-plain-readings'] as const;
   await buildCircuits([circuit, plain]);
-  // A spread just below the maximum makes all `steps` signals non-zero, and an attack can still add 1 to the spread.
+  // The spread limits how far a value may exceed the least value. A spread just below the maximum makes all `steps` signals non-zero, and
+  // still lets an attack add 1 to the spread.
   const { inputs } = readingsExample(circuit, await loadPoseidon(), 0, SPREAD_MAX - 7);
   const attacked = await AttackedCircuit.load(circuit, plain, inputs, follows);
   const needed = new Set<number>();

@@ -1,6 +1,6 @@
 /**
  * Evaluates constraints incrementally while a few wires of a witness change. It finds broken constraints and solves for single wires.
- * Identical linear combinations share one cached value.
+ * Identical linear combinations use the same cached value.
  */
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import type { ConstraintSystem, LinearCombination } from './r1cs.ts';
@@ -94,12 +94,12 @@ export class ConstraintValues {
     this.#state++;
   }
 
-  /** Whether a constraint has a product; otherwise it is linear. */
+  /** Whether a constraint multiplies wires. A constraint that does not is linear. */
   isProduct(constraint: number): boolean {
     return this.#side(constraint, 0).wires.length > 0 && this.#side(constraint, 1).wires.length > 0;
   }
 
-  /** Whether the wire occurs in c of a * b = c. */
+  /** Whether the wire occurs in `c`, the right side of the constraint `a * b = c`. */
   isResult(constraint: number, wire: number): boolean {
     return this.#side(constraint, 2).wires.includes(wire);
   }
@@ -111,7 +111,7 @@ export class ConstraintValues {
     return [...wires];
   }
 
-  /** Whether the present values satisfy a constraint. */
+  /** Whether the current values satisfy a constraint. */
   holds(constraint: number): boolean {
     const [a, b, c] = [0, 1, 2].map((side) => this.#evaluate(this.#sides[3 * constraint + side] as number)) as [bigint, bigint, bigint];
     return (a * b - c) % FIELD_ORDER === 0n;
@@ -123,7 +123,7 @@ export class ConstraintValues {
     const [b0, b1] = this.#split(this.#side(constraint, 1), wire);
     const [c0, c1] = this.#split(this.#side(constraint, 2), wire);
     if (a1 !== 0n && b1 !== 0n) return undefined;
-    // (a0 + a1 w)(b0 + b1 w) = c0 + c1 w with a1 b1 = 0.
+    // For the wire w, the constraint is (a0 + a1 * w) * (b0 + b1 * w) = c0 + c1 * w. It is linear in w, because a1 * b1 = 0.
     const slope = modulo(a1 * b0 + a0 * b1 - c1);
     if (slope === 0n) return undefined;
     const rest = c0 - a0 * b0;

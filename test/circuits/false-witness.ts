@@ -40,7 +40,10 @@ export class AttackedCircuit {
   /** The constraint that gives a wire its value, or -1. */
   readonly #constraintOf: Int32Array;
   readonly #checks: Uint8Array;
-  /** For each constraint `terms[i] = hot[i] * values[i]` where `hot[i]` is 0, holds the wire `values[i]`, which has no effect. */
+  /**
+   * In a constraint `terms[i] = hot[i] * values[i]`, the wire `values[i]` has no effect if `hot[i]` is 0. This map leads from each such
+   * constraint to that wire.
+   */
   readonly #idle = new Map<number, number>();
 
   private constructor(
@@ -64,7 +67,10 @@ export class AttackedCircuit {
       this.#checks[constraint] = this.#stepOfConstraint[constraint] === -1 || this.#idle.has(constraint) ? 1 : 0;
   }
 
-  /** Loads a circuit and its unsimplified version. @param follows matches the inputs that an attack recomputes */
+  /**
+   * Loads a circuit and its unsimplified version.
+   * @param follows matches the inputs that an attack recomputes
+   */
   static async load(simplified: string, plain: string, inputs: WitnessInputs, follows: RegExp): Promise<AttackedCircuit> {
     const read = async (circuit: string) => {
       const values = witnessValues(await calculateWitness(circuit, inputs));
@@ -117,7 +123,10 @@ export class AttackedCircuit {
     return this.#wires.has(name);
   }
 
-  /** Runs an attack, ignoring the target constraint. If exactly one constraint of the simplified circuit breaks, returns its index. */
+  /**
+   * Runs an attack, ignoring the target constraint.
+   * If exactly one constraint of the simplified circuit breaks, returns that constraint's index.
+   */
   breaks(target: number, attack: Attack): number | undefined {
     try {
       if (!this.#carryThrough(target, attack)) return undefined;
@@ -260,7 +269,10 @@ export class AttackedCircuit {
     }
   }
 
-  /** Returns the wire `parts[i]` for a wire `steps[i]`. If `steps[i]` changes, a non-zero `parts[i]` follows it, and a zero stays 0. */
+  /**
+   * Returns the wire `parts[i]` for a wire `steps[i]`. If `steps[i]` changes, a non-zero `parts[i]` gets the same new value. A `parts[i]`
+   * that is 0 stays 0.
+   */
   #partOf(step: number): number | undefined {
     const cell = /^(.*)\.steps\[(\d+)\]$/.exec(this.#names[step] as string);
     return cell === null ? undefined : this.#wires.get(`${cell[1]}.parts[${cell[2]}]`);

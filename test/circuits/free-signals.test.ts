@@ -31,7 +31,7 @@ test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
-  // Slot 7 has no column. All its facts are 0, so selecting another fact changes no other signal.
+  // Slot 7 of the request is unused. All its facts (the statistics of a column) are 0, so selecting another fact changes no other signal.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];
@@ -54,7 +54,7 @@ async function freeSignals(circuit: string, { inputs }: Statement): Promise<read
   solveSingles(equations, known);
   for (const equation of equations) for (const wire of equation.keys()) if (known[wire]) equation.delete(wire);
   const solved = new Map<number, Equation>();
-  // Eliminate with short equations first, to keep the others short.
+  // Eliminate with short equations first, to keep the other equations short.
   for (const equation of equations.toSorted((left, right) => left.size - right.size)) {
     for (let wire = firstOf(equation, solved); wire !== undefined; wire = firstOf(equation, solved))
       addTo(equation, solved.get(wire) as Equation, -(equation.get(wire) as bigint));

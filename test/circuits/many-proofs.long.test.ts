@@ -5,7 +5,7 @@ import { makeManyProofs } from './many-proofs.ts';
 test.each([
   { circuit: 'small-readings', proofs: 400 },
   { circuit: 'readings', proofs: 40 },
-])('finishes or cancels $proofs proofs of $circuit without hanging', async ({ circuit, proofs }) => {
+])('the prover finishes or cancels $proofs proofs of $circuit without hanging', async ({ circuit, proofs }) => {
   const { made, cancelled } = await makeManyProofs({ circuit, proofs, seed: '1' });
   expect(cancelled).toBeGreaterThan(0);
   expect(made + cancelled).toBe(proofs);

@@ -16,9 +16,11 @@ import { provingFiles, readingsExample } from './readings-example.ts';
 
 const AT_A_TIME = 2;
 const CANCELLED_SHARE = 0.25;
-/** A proof that takes longer counts as hung. */
+/** A proof that takes longer than this counts as hung. */
 const PATIENCE_MS = 300_000;
-/** Maximum ratio of memory use between the second and the first half of the run. It allows for late garbage collection. */
+/**
+ * The limit for (memory use in the second half of the run) / (memory use in the first half). The margin allows for late garbage collection.
+ */
 const GROWTH_MAX = 1.3;
 
 interface ManyProofs {

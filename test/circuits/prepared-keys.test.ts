@@ -1,6 +1,6 @@
 /**
- * Tests several processes that need the same keys. One process generates the keys while the others wait. If that process dies, another
- * takes over.
+ * Tests several processes that need the same proving keys. One process generates the keys while the others wait. If that process dies,
+ * another takes over.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -41,7 +41,7 @@ afterEach(() => {
 
 test('processes that start together get the same keys and the same progress', async () => {
   const outputs = await Promise.all([start(), start(), start()].map((child) => text(child.stdout as NodeJS.ReadableStream)));
-  // Keys are random, so equal hashes show that they were generated once.
+  // Keys are random, so equal hashes show that the keys were generated only once.
   expect(outputs[0]).toMatch(/^sha256 [0-9a-f]{64}$/m);
   for (const output of outputs) expect(output.match(/^sha256 .*$/m)?.[0]).toBe(outputs[0]?.match(/^sha256 .*$/m)?.[0]);
   expect(outputs.join('\n')).toContain(`making the DEVELOPMENT keys of ${circuit}`);
@@ -57,7 +57,7 @@ test('a waiting process takes over from a killed one and removes its leftovers',
   expect(files.map((name) => path.extname(name)).sort()).toEqual(['.json', '.zkey']);
 });
 
-test('reports progress only if the keys are missing', async () => {
+test('progress is reported only if the keys are missing', async () => {
   vi.stubEnv('XDG_CACHE_HOME', cache);
   const fractions: number[] = [];
   const make = () => makeMissingCircuits([circuit], (_, fraction) => fractions.push(fraction));
@@ -78,7 +78,7 @@ test('cancelling stops the wait, and the next call gets the keys', async () => {
   expect(await preparedKeys(circuit)).toMatchObject({ circuit });
 });
 
-test('reports what to do if the keys cannot be written', async () => {
+test('the error says what to do if the keys cannot be written', async () => {
   const file = path.join(cache, 'a-file');
   writeFileSync(file, '');
   vi.stubEnv('XDG_CACHE_HOME', file);

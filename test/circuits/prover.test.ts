@@ -41,7 +41,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('uses the fast prover on this runtime', async () => {
+it('the fast prover is used on this runtime', async () => {
   expect(await prover.engine()).toBe('webassembly');
 });
 
@@ -67,7 +67,7 @@ function proveJob(): ProofJob {
   return { kind: 'prove', inputs: decimalInputs(statement.inputs), publicSignals: statement.publicSignals.map(String), ...files };
 }
 
-it('proves with snarkjs on a processor without fused multiply-add', async () => {
+it('the prover falls back to snarkjs on a processor without fused multiply-add', async () => {
   // Make two proofs, to check that proving still works after the first proof was verified.
   const [engine, , made] = await answersWith('--no-enable-fma3', [{ kind: 'engine' }, proveJob(), proveJob()]);
   expect(engine).toEqual({ kind: 'engine', name: 'snarkjs' });
@@ -75,17 +75,17 @@ it('proves with snarkjs on a processor without fused multiply-add', async () => 
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(slow))).toBe(true);
 });
 
-it('reports a lack of memory, not a false statement, when memory runs out', async () => {
+it('the prover reports a lack of memory, not a false statement, when memory runs out', async () => {
   expect(await answersWith('--wasm-max-mem-pages=100', [proveJob()])).toEqual([{ kind: 'no-memory' }]);
 });
 
-it('uses fresh randomness for all three points of each proof', async () => {
+it('the prover uses fresh randomness for all three points of each proof', async () => {
   const again = await prover.prove(circuit, statement);
   for (const point of ['pi_a', 'pi_b', 'pi_c'] as const) expect(again[point]).not.toEqual(proof[point]);
   expect(await prover.engine()).toBe('webassembly');
 });
 
-it('accepts a proof only with the public signals that it was made for', async () => {
+it('the verifier accepts a proof only with the public signals that it was made for', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proof)).toBe(true);
   for (const index of statement.publicSignals.keys()) {
     const changed = statement.publicSignals.map((signal, at) => (at === index ? signal + 1n : signal));
@@ -93,13 +93,13 @@ it('accepts a proof only with the public signals that it was made for', async ()
   }
 });
 
-it('refuses a proof with a replaced or malformed point', async () => {
+it('the verifier refuses a proof with a replaced or malformed point', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: proof.pi_c })).toBe(false);
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: ['1', '1', '1'] })).toBe(false);
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, { ...proof, pi_a: ['x', '1', '1'] })).toBe(false);
 });
 
-it('refuses a proof that was made from a tampered witness', async () => {
+it('the verifier refuses a proof that was made from a tampered witness', async () => {
   const witness = await calculateWitness(circuit, statement.inputs);
   const honest = witnessValues(witness);
   // Change a private wire, but keep the public signals.
@@ -111,24 +111,24 @@ it('refuses a proof that was made from a tampered witness', async () => {
   expect(await prover.verify(keys.verifyingKey, statement.publicSignals, proofShape.parse(made.proof))).toBe(false);
 });
 
-it('refuses to prove a false statement, and can then prove a true one', async () => {
+it('the prover refuses to prove a false statement, and can then prove a true one', async () => {
   const untrue = { ...statement, inputs: { ...statement.inputs, values: 5n } };
   await expect(prover.prove(circuit, untrue)).rejects.toMatchObject({ code: 'PROOF_WITNESS_REFUSED' });
   await expect(prover.prove(circuit, statement)).resolves.toBeDefined();
 });
 
-it('does not report malformed inputs as a false statement', async () => {
+it('the prover does not report malformed inputs as a false statement', async () => {
   const { values: _, ...incomplete } = statement.inputs;
   await expect(prover.prove(circuit, { ...statement, inputs: incomplete })).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });
 });
 
-it('refuses public signals that differ from the witness', async () => {
+it('the prover refuses public signals that differ from the witness', async () => {
   const [first, ...others] = statement.publicSignals as [bigint, ...bigint[]];
   const other = { ...statement, publicSignals: [first + 1n, ...others] };
   await expect(prover.prove(circuit, other)).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });
 });
 
-it('stops a cancelled job and completes the others', async () => {
+it('the prover stops a cancelled job and completes the other jobs', async () => {
   const stop = new AbortController();
   const cancelled = prover.prove(circuit, statement, { signal: stop.signal });
   const others = [prover.prove(circuit, statement), prover.prove(circuit, statement)];

@@ -43,7 +43,7 @@ function secrets(...values: [bigint, bigint, bigint, bigint]): Buffer {
   return Buffer.concat(values.map((value) => littleEndian(value, SECRET_BYTES / 4)));
 }
 
-it('writes the known key for known secrets, and wipes the secrets', () => {
+it('the key writer writes the known key for known secrets, and wipes the secrets', () => {
   // Use more wires than the key writer multiplies in one batch.
   const given = secrets(3n ** 300n, 5n ** 200n, 7n ** 170n, 11n ** 140n);
   writeProvingKey(constraintsFile(5000, 4500), given, file);
@@ -53,7 +53,7 @@ it('writes the known key for known secrets, and wipes the secrets', () => {
   expect(given.every((byte) => byte === 0)).toBe(true);
 });
 
-it('multiplies the generators of both groups as noble does', () => {
+it('the key writer multiplies the generators of both groups as noble does', () => {
   const random = seededRandom('multiples');
   const scalars = [0n, 1n, FIELD_ORDER - 1n, ...Array.from({ length: 5 }, () => fromBigEndian(random.bytes(32)) % FIELD_ORDER)];
   for (const scalar of scalars) {
@@ -71,7 +71,7 @@ it('multiplies the generators of both groups as noble does', () => {
   }
 });
 
-it('refuses a file that is not a valid r1cs file for BN254', () => {
+it('the key writer refuses a file that is not a valid r1cs file for BN254', () => {
   const good = constraintsFile(10, 20);
   const otherWire = Buffer.from(good);
   otherWire.writeUInt32LE(20, 12 + 12 + 4);

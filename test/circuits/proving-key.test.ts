@@ -1,4 +1,4 @@
-/** Proves with keys that match their hash but are unusual, malformed, or built to reveal the witness. */
+/** Tests the prover with proving keys that match their expected hash but are unusual, malformed, or built to reveal the witness. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -18,7 +18,7 @@ const { verifyingKey } = await developmentKeys(circuit);
 const statement = readingsExample(circuit, await loadPoseidon());
 const folder = mkdtempSync(path.join(os.tmpdir(), 'vouchsafe-proving-key-'));
 const ALL = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
-/** Byte ranges of points in section 2. */
+/** The byte ranges of points in section 2 of the key file. */
 const header = { beta1: [148, 212], delta1: [468, 532], delta2: [532, 660] } as const;
 
 let provingKey = files.provingKey;

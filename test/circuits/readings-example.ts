@@ -13,7 +13,10 @@ import { summaryHash } from '../../core/dataset/table/commitment.ts';
 import { PACK_CELLS } from '../../core/dataset/table/constants.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
 
-/** Returns a true statement whose second cell is empty. `first` varies the readings. The summary's spread is at least `spread`. */
+/**
+ * Returns a true statement whose second cell is empty. `first` varies the readings. The summary's spread, which limits how far a value may
+ * exceed `least`, is at least `spread`.
+ */
 export function readingsExample(circuit: string, hash: FieldHash, first = 0, spread = 0): Statement {
   const [size] = circuitNamed(circuit).parameters as [number];
   const above = Array.from({ length: size }, (_, row) => BigInt((first + row * 7919) % 5000));

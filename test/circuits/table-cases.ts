@@ -84,13 +84,13 @@ export function commit(columns: readonly FilledColumn[], hash: FieldHash): Promi
   return commitTable(tableOf(columns), { seed: new Uint8Array(32).fill(7), original: null, datasetId: 9n }, hash);
 }
 
-/** Returns the indices of a column's facts. */
+/** Returns the indices of a column's facts, which are statistics such as its least value. */
 function placesOf({ description }: ColumnCommitment): readonly number[] {
   const kind = KINDS[Number(description.kind) - 1] as (typeof KINDS)[number];
   return factNames(kind).map((name) => placeOfFact(kind, name) as number);
 }
 
-/** Builds a slot with the tightest bounds that the column meets. A claim's `by` is added to its bound. */
+/** Builds a slot (a requested column) with the tightest bounds that the column meets. Each claim's `by` is added to that claim's bound. */
 export function slotFor(column: ColumnCommitment, claims: readonly (readonly [place: number, most: boolean, by?: bigint])[]): EncodedSlot {
   const { kind, quantity, numerator, denominator, shift } = column.description;
   const exact = (place: number, most: boolean): bigint => {
@@ -195,7 +195,7 @@ class Scene {
 
   *forgedFacts(): Generator<Case> {
     const refuse = (what: string, inputs: WitnessInputs) => this.#case(what, false, inputs);
-    // The facts that the summary determines.
+    // For each column, the indices of the facts that follow from the column's summary.
     const proved: Readonly<Record<number, readonly number[]>> = {
       0: [0, 1, 2, 6, 7, 8, 9],
       1: [0, 1, 2, 6, 7, 14, 15],

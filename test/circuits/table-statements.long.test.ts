@@ -5,7 +5,7 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { tableCases } from './table-cases.ts';
 import { expectVerdicts } from './table-verdicts.ts';
 
-test('accepts true statements and refuses false ones', async () => {
+test('the circuits accept true statements and refuse false ones', async () => {
   await buildCircuits(['requirement', 'readings']);
   await expectVerdicts(await tableCases(await loadPoseidon()));
 });

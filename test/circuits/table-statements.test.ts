@@ -32,7 +32,7 @@ test.each([1, 2, 3, 40])('a table of %i rows meets bounds that are derived from 
   expect(values.slice(1, 1 + statement.publicSignals.length)).toEqual([...statement.publicSignals]);
 });
 
-test('accepts true statements and refuses false ones', async () => {
+test('the circuit accepts true statements and refuses false ones', async () => {
   const cases = (await tableCases(hash)).filter(({ circuit }) => circuit === 'requirement');
   await expectVerdicts(cases.filter((_, index) => index % 8 === 0));
 });

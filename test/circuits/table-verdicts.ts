@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import type { Case } from './table-cases.ts';
 import { calculateWitness } from './witness.ts';
 
-/** On failure, lists every statement with an unexpected verdict. */
+/** Asserts that each statement is accepted or refused as expected. A failure lists every statement with an unexpected verdict. */
 export async function expectVerdicts(cases: readonly Case[]): Promise<void> {
   const wrong: string[] = [];
   for (const { what, circuit, inputs, holds } of cases) {

@@ -26,7 +26,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   try {
     return await calculator.calculateWTNSBin(inputs, false);
   } catch (error) {
-    // The calculator's own error hides the circuit's message, so throw that message if there is one.
+    // The calculator's own error hides the circuit's message, so throw the circuit's message if there is one.
     throw refusal === '' ? error : new Error(`Assert Failed: ${refusal}`, { cause: error });
   }
 }
@@ -34,7 +34,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
 /** The witness calculator's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 
-/** Cached, because compiling takes longer than computing a witness. */
+/** The compiled calculators are cached, because compiling takes longer than computing a witness. */
 const calculators = new Map<string, WebAssembly.Module>();
 
 function calculatorOf(circuit: string): WebAssembly.Module {

@@ -20,7 +20,7 @@ const projectRoot = path.resolve(import.meta.dirname, '../..');
 const testFolder = path.join(projectRoot, 'contracts', 'test');
 const snapshotFolder = path.join(projectRoot, 'contracts', 'snapshots');
 
-/** Uses the JSON report, because forge's npm wrapper does not pass on the exit code. */
+/** Runs forge and returns its JSON report. The report is needed because forge's npm wrapper does not pass on the exit code. */
 function runForge(): Promise<ForgeReport> {
   return new Promise((resolve, reject) => {
     execFile(

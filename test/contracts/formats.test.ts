@@ -59,7 +59,7 @@ describe('constants', () => {
     for (const role of Object.values(entityRoles)) expect(await evm.read(registry, 'isLive', wallet('4').address, role)).toBe(true);
   });
 
-  test('the states of an offer are named in the same order', () => {
+  test('the states of an offer have the same order in TypeScript and Solidity', () => {
     const source = readFileSync(new URL('../../contracts/interfaces/ISharingMarket.sol', import.meta.url), 'utf8');
     const states = /enum OfferState \{([^}]*)\}/.exec(source.replaceAll(/\/\/.*$/gm, ''))?.[1] ?? '';
     expect(states.split(',').map((state) => state.trim().toLowerCase())).toEqual([...offerStates]);

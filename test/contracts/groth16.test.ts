@@ -54,7 +54,7 @@ describe('a proof by snarkjs', () => {
     for (const candidate of changed) expect(await verify(publicSignals, candidate)).toBe(false);
   });
 
-  test('is refused with a public signal that is not below r', async () => {
+  test('is refused with a public signal that is not below the field order r', async () => {
     await expect(verify([publicSignals[0]! + FIELD_ORDER, publicSignals[1]!], proof)).rejects.toThrow('PublicSignalOutOfField(0)');
     await expect(verify([publicSignals[0]!, FIELD_ORDER], proof)).rejects.toThrow('PublicSignalOutOfField(1)');
   });

@@ -108,7 +108,10 @@ async function examineOutbox({ documents }: Participant, provider: JsonRpcProvid
   }
 }
 
-/** Checks that the trade was paid once. The sale is exclusive, so the owner's second offer must not be on the chain. */
+/**
+ * Checks that the trade was paid once. In the story, the owner also tries to make a second offer. The sale is exclusive, so that offer must
+ * not be on the chain.
+ */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
   const [dataset, purchase] = [allDatasets[0], allPurchases[0]];

@@ -1,5 +1,5 @@
 /**
- * Kills authorities and the command `authorities change` while the list of authorities changes, then repeats the command.
+ * Runs the command `authorities change`, kills authorities or the command itself during the change, and then repeats the command.
  * After each kill, every listed authority must hold its current share. After each change, no other share may remain.
  */
 import assert from 'node:assert/strict';
@@ -21,7 +21,10 @@ import { sharesIn } from '../kit/stored-shares.ts';
 import { startSite } from '../kit/trade-network.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
-/** Each kill comes just after an authority logs one of these rounds. A kill at a random time would usually hit a starting process. */
+/**
+ * Each kill comes just after an authority logs that it has reached one of these protocol rounds.
+ * A kill at a random time would usually hit a starting process.
+ */
 const aimedRounds = ['sealing-key', 'deal', 'part', 'signature'];
 const KILL_DELAY_MS_MAX = 150;
 const WAIT_MS_MAX = 300_000;

@@ -14,7 +14,7 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 import { StoryUnderFire } from './story-under-fire.ts';
 
 const passphrase = 'correct horse battery staple';
-/** Limits the kills within one step. Otherwise proving, the longest step, would never finish. */
+/** Limits how often the story's process is killed within one step. Otherwise proving, the longest step, would never finish. */
 const workflowKillsPerNewsMax = 2;
 /** The longest time that the test waits for the story to make progress before the next kill. */
 const newsWaitMsMax = 8_000;
@@ -35,12 +35,12 @@ interface CrashOptions {
 interface CrashReport {
   readonly kills: number;
   readonly stories: number;
-  /** Kills by victim, and by the stage of the story in which they happened. */
+  /** The number of kills for each victim. `byStage` counts the kills for each stage of the story. */
   readonly byVictim: ReadonlyMap<string, number>;
   readonly byStage: ReadonlyMap<string, number>;
-  /** Kills of a service that was not ready yet. */
+  /** The number of kills that hit a service that was not ready yet. */
   readonly whileStarting: number;
-  /** Steps that found a service down, by their error code. */
+  /** The number of steps that failed because a service was down, for each error code. */
   readonly interrupted: ReadonlyMap<string, number>;
   readonly aftermath: Aftermath;
 }
@@ -165,7 +165,7 @@ class CrashRun {
     const { stage } = story;
     const starting = victim !== 'workflow' && !this.#ready.has(victim);
     this.#lastKillMs = performance.now();
-    // A story that has just ended cannot be killed: the kill does not count.
+    // A story that has just ended cannot be killed, so that kill does not count.
     if (!(await target?.strike())) return;
     if (victim === 'workflow') story.countKill();
     if (starting) this.#whileStarting++;

@@ -8,8 +8,8 @@ type Victim = (typeof victims)[number];
 export interface PlannedKill {
   readonly victim: Victim;
   /**
-   * The event that starts the delay before the kill. `next-news` is the story's next progress line. A kill soon after such a line
-   * hits the short, risky steps. A kill at a random time would usually hit proving, the longest step.
+   * The event that starts the delay before the kill. `next-news` is the next progress line that the demo trade prints. A kill soon after
+   * such a line hits the short, risky steps. A kill at a random time would usually hit proving, the longest step.
    */
   readonly after: 'last-kill' | 'next-news';
   readonly delayMs: number;

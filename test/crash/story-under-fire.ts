@@ -6,7 +6,7 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 
 const script = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
 
-/** Error codes of a step that found a service down. Such a step is retried. */
+/** The error codes with which a step fails if a service is down. Such a step is retried. */
 const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_STOPPING', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);
 
 interface StoryOptions {
@@ -25,7 +25,7 @@ export class StoryUnderFire {
   readonly process: ProcessUnderFire;
   /** Resolves when the story is complete. */
   readonly finished: Promise<void>;
-  /** Counts the steps that found a service down, by error code. */
+  /** The number of steps that failed because a service was down, for each error code. */
   readonly interrupted = new Map<string, number>();
   readonly #options: StoryOptions;
   readonly #heard = new Set<string>();
@@ -106,7 +106,7 @@ export class StoryUnderFire {
   }
 }
 
-/** Starts the story as a process; the passphrase goes through file descriptor 3. */
+/** Starts the story as a process. The passphrase is passed through file descriptor 3. */
 function spawnStory({ folder, data, passphrase, environment }: StoryOptions): ChildProcess {
   const child = spawn(process.execPath, [script, folder, data], { env: environment, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   const pipe = child.stdio[3] as NodeJS.WritableStream;

@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { expect } from 'vitest';
 
 /**
- * Waits for the error panel with this code, and returns its text. Asserts that the panel shows a cause, a consequence and a
+ * Waits for the error panel with this error code, and returns its text. Asserts that the panel shows a cause, a consequence and a
  * remedy. The panel must not show debugging output.
  */
 export async function alertOf(window: Page, code: string, msMax = 60_000): Promise<string> {

@@ -46,7 +46,10 @@ export async function killAtEachStart({ app, window }: RunningApp, id: string): 
   return killed.size;
 }
 
-/** Kills the main window's renderer and waits for the reload. Playwright cannot drive the page afterwards, so inspect it through main. */
+/**
+ * Kills the main window's renderer and waits for the reload.
+ * Playwright cannot drive the page afterwards, so a test must inspect the page through the main process.
+ */
 export async function killPage(app: ElectronApplication): Promise<void> {
   const pid = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getOSProcessId() ?? 0);
   const back = app.evaluate(

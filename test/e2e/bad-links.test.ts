@@ -123,7 +123,7 @@ describe('with a profile', () => {
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
   });
 
-  test('an invitation accepts only a network file from the signer that the link names', async () => {
+  test('an invitation accepts only a network file from the signer that is given in the link', async () => {
     const { window } = running;
     const [network] = (await ask(window, 'app.get', {})).networks;
     const path = join(running.userData, 'networks', network?.id ?? '', 'network.json');

@@ -114,7 +114,8 @@ describe('damaged files', () => {
     const damaged = 'validator-1-1';
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
-    // A validator repairs its ledger automatically only once. This folder makes it look as if that repair has already happened.
+    // A validator repairs its ledger automatically only once. If this folder exists, the validator assumes that it has already made that
+    // repair.
     mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
     await handsAt(window).become('Operator');

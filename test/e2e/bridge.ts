@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test';
 import { english } from '../../core/base/sentence.ts';
 import type { Answer, ChannelName, RequestOf, ResponseOf } from '../../electron/ipc-contract.ts';
 
-/** Calls a channel as the window does. On failure, throws an error with the code and the message. */
+/** Calls a channel as the window does. On failure, throws an error with the app's error code and message. */
 export async function ask<Name extends ChannelName>(window: Page, channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const answer = await window.evaluate(
     ([name, value]) => {

@@ -201,6 +201,6 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
 });
 
-test('all visited screens pass axe, and nothing overflows', () => {
+test('all visited screens pass the accessibility checks of axe, and nothing overflows', () => {
   expect(faults).toEqual([]);
 });

@@ -21,7 +21,7 @@ export function handsAt(window: Page) {
     /** Presses a button in the open confirmation dialog. */
     agree: (name: string) =>
       window.getByRole('alertdialog').or(window.getByRole('dialog')).getByRole('button', { name, exact: true }).click(),
-    /** Fills in fields with the keyboard. The keys of `fields` are their labels. */
+    /** Fills in fields with the keyboard. `fields` maps each field's label to the text to type. */
     async type(fields: Readonly<Record<string, string>>): Promise<void> {
       for (const [label, text] of Object.entries(fields)) {
         await window.getByRole('textbox', { name: label, exact: true }).focus();

@@ -179,7 +179,7 @@ test('files with the same columns become one dataset', async () => {
   await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
 });
 
-test('new files of a watched folder become datasets that can be offered, and wait while the app is locked', async () => {
+test('new files in a watched folder become datasets that can be offered, but not until the app is unlocked', async () => {
   const { app, window } = running;
   const watched = join(folder, 'measured');
   mkdirSync(watched);

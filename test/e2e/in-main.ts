@@ -1,4 +1,4 @@
-/** Playwright can lose the result of a call into the main process to garbage collection. */
+/** When Playwright calls into the main process, the call's result can be garbage-collected before Playwright reads it. */
 
 /** Runs the call, and repeats it if its result was lost. The call must be safe to repeat. */
 export async function inMain<Result>(call: () => Promise<Result>): Promise<Result> {
