@@ -82,7 +82,7 @@ describe('the lock', () => {
     expect(names.filter((name) => JSON.stringify(rest).includes(name))).toEqual([]);
   });
 
-  test('the local network keeps running while locked, and a crashed service restarts after the unlock', async () => {
+  test('the local network keeps running while the app is locked, and a crashed service restarts after the unlock', async () => {
     const { app, window } = running;
     const networks = await ask(window, 'app.get', {});
     expect(networks.networks).toMatchObject([{ state: 'running' }]);
@@ -116,7 +116,7 @@ describe('the lock', () => {
     await picture(app, 'unlock-wrong');
     expect(await lockedScreen().isVisible()).toBe(true);
     await answered(page, () => typePassphrase(page, passphrase));
-    // The previous screen returns with its content.
+    // The screen that was open before the app was locked returns with its content.
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
     await until(
       'the PKG',
@@ -152,7 +152,7 @@ describe('the lock', () => {
 
   test('the app locks after the configured idle time', async () => {
     const { window } = running;
-    // The virtual desktop gets no input, so its real idle time triggers the lock.
+    // The virtual desktop gets no input, so it really is idle, and the app locks itself.
     await ask(window, 'app.settings', { autoLockMinutes: 1 });
     await locked();
     await ask(window, 'app.settings', { autoLockMinutes: 0 });
@@ -219,7 +219,7 @@ describe('the lock', () => {
       (pids) => pids.length === 0,
     );
     await locked();
-    // Seven segments of readings, and seven of times.
+    // There is one proof per segment. The readings have seven segments, and so do the times.
     expect(proofs()).toBe(14);
     await unlock();
     await recorded(window, datasetId);
@@ -267,7 +267,7 @@ const networkId = 'network1';
 const file = 'token001';
 const words: RequirementWordsView = { version: 2, slots: [{ asks: 'a', kind: 'text', claims: [] }], keywords: [] };
 
-/** One request for each channel that involves user data. All must be refused while the app is locked. */
+/** One request for each IPC channel that involves user data. The app must refuse all of them while it is locked. */
 const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock.${string}` | 'file.dropped'>]: RequestOf<Name> } = {
   'profile.create': { name: 'Eve', realName: 'Eve', contact: 'e', roles: ['owner'], network: { own: networkId }, restore: false },
   'profile.switch': { profileId: 'profile1' },

@@ -1,6 +1,6 @@
 /**
- * Checks a window in both themes, at its smallest size, at 200 % zoom, and in German, whose texts are longer. Each variant must pass
- * the axe accessibility check and must not overflow. A screenshot of each is saved.
+ * Checks a window in several variants: in both themes, at its smallest size, at 200 % zoom, and in German, whose texts are longer. Each
+ * variant must pass the axe accessibility check and must not overflow. A screenshot of each variant is saved.
  */
 
 import { readFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ export async function lookAt({ app, window }: Seen, name: string): Promise<strin
   return look({ app, window }, name, window);
 }
 
-/** Checks the secret window, without changing its size or language. */
+/** Checks the secret window (the separate window for passphrases and recovery phrases), without changing its size or language. */
 export function lookAtSecret({ app, window }: Seen, name: string, page: Page): Promise<string[]> {
   return look({ app, window }, name, page);
 }
@@ -80,7 +80,7 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
     const runner = Reflect.get(window, 'axe') as { run(context: { readonly exclude: readonly string[] }): Promise<Result> };
     // Skip screen reader announcements. They stay in the page for several seconds, and may refer to an element that is already gone.
     const { violations } = await runner.run({ exclude: ['[data-live-announcer]'] });
-    // A list need not be focusable if the focused field controls it.
+    // axe requires a scrolling list to be focusable. That is unnecessary if the user controls the list from the focused field.
     const led = document.activeElement?.getAttribute('aria-controls') ?? null;
     const isLed = (id: string, html: string) => id === 'scrollable-region-focusable' && led !== null && html.includes(`id="${led}"`);
     return violations.flatMap(({ id, nodes }) =>
@@ -109,7 +109,8 @@ function overflows(window: Page): Promise<string[]> {
       if (right > edge + 1 || left < -1)
         faults.push(`${told(element)} reaches from ${Math.round(left)} to ${Math.round(right)} of ${edge}`);
       const { overflowX, color } = getComputedStyle(element);
-      // Ignore transparent text. The narrow navigation rail shows divider lines in place of titles, but keeps the text for screen readers.
+      // Ignore transparent text. The narrow navigation rail shows divider lines in place of titles. It keeps the titles as transparent text
+      // for screen readers.
       const cuts = ['hidden', 'clip'].includes(overflowX) && !color.endsWith(', 0)');
       if (cuts && element.matches('h1, h2, button, label') && element.scrollWidth > element.clientWidth + 1)
         faults.push(`${told(element)} cuts its words off: ${element.scrollWidth} in ${element.clientWidth}`);

@@ -1,7 +1,7 @@
 /** Replaces the system's message boxes and save dialog, which a test cannot read or click. */
 import type { ElectronApplication } from '@playwright/test';
 
-/** Answers all further message boxes with OK. The returned function yields the texts that were shown since its last call. */
+/** Answers all further message boxes with OK. Returns a function that lists the texts shown since that function was last called. */
 export async function readMessageBoxes(app: ElectronApplication): Promise<() => Promise<string[]>> {
   await app.evaluate(({ dialog }) => {
     const said: string[] = [];

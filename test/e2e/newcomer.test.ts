@@ -1,6 +1,6 @@
 /**
- * Follows the app's checklist from the first start to a payment, using only the buttons and values that the checklist names.
- * The duration of each step is printed but not asserted, because machines differ.
+ * Follows the app's checklist from the first start to a payment, using only the buttons and values that the checklist mentions.
+ * The duration of each step is printed but not asserted, because machines differ in speed.
  */
 import type { Locator } from '@playwright/test';
 import { afterAll, beforeAll, expect, test } from 'vitest';

@@ -1,4 +1,7 @@
-/** Tests that an owner can import, encrypt, check and prove while offline. Pending steps are shown, and sent when the network is back. */
+/**
+ * Tests that an owner can import, encrypt, check and prove while offline. The app shows the steps that need the network as pending, and
+ * performs them when the network is back.
+ */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';

@@ -1,6 +1,6 @@
 /**
- * Tests the operator's screens: sending coins, stopping groups, verifying blocks, changing validators, seeing misbehaviour and saving
- * logs.
+ * Tests the operator's screens: sending coins, stopping groups of validators, verifying blocks, changing validators, seeing misbehaviour
+ * and saving logs.
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -124,7 +124,7 @@ describe('an operator', () => {
     await window.keyboard.press('Escape');
   });
 
-  test('sees the chain continue with one group stopped and halt with two, then restarts both', async () => {
+  test('sees the chain continue with one group stopped and halt with two, then restarts both groups', async () => {
     const { window } = running;
     await goTo('/validators');
     await hands.pick('Actions for group 2', 'Stop group 2');
@@ -176,7 +176,8 @@ describe('an operator', () => {
     await goTo(`/network/${networkId}/blocks`);
     expect.soft(await lookAt(running, 'operator-blocks')).toEqual([]);
     const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
-    // Find the transfer's block by its gas. On a slow machine, a view change may have added an empty block since.
+    // Find the transfer's block by the gas that it used. It need not be the newest block, because on a slow machine a view change may have
+    // added an empty block.
     await blocks.getByRole('row').filter({ hasText: '21,000' }).first().focus();
     await window.keyboard.press('Enter');
     await says(window, 'It is final: 3 of 4 groups signed it');

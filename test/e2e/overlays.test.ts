@@ -1,6 +1,7 @@
 /**
- * Checks accessibility and layout (look.ts) outside the regular screens. It covers the first start, the lock screen, the secret window,
- * the palette, menus, the tasks drawer and confirmation dialogs.
+ * Checks accessibility and layout (look.ts) outside the regular screens. The tests cover the first start, the lock screen, the command
+ * palette, menus, the tasks drawer and confirmation dialogs. They also cover the secret window, which asks for passphrases and recovery
+ * phrases.
  */
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
@@ -33,7 +34,7 @@ describe('accessibility and layout of overlays', () => {
   afterAll(() => running.close());
 
   const look = async (name: string) => void faults.push(...(await lookAt(running, name)));
-  /** Opens the secret window with `asking`, checks it, and closes it unanswered. */
+  /** Calls `asking` to open the secret window. Then checks the window and closes it without an answer. */
   async function lookAtQuestion(name: string, asking: () => Promise<unknown>): Promise<void> {
     const asked = asking();
     const page = await secretPage(running.app);

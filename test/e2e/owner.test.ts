@@ -141,7 +141,7 @@ test('the price arrives in the balance, and the checklist is gone', async () => 
   await look('home-paid');
 });
 
-test('the search finds requests, settings and people, and the statement uses the name given to the buyer', async () => {
+test('the search finds requests, settings and people, and the statement shows the name that the owner gave the buyer', async () => {
   await search('winter', /Water pressure/);
   await see('You have offered this dataset');
   await search('passphrase', /Passphrase/);
@@ -166,7 +166,7 @@ test('the search finds requests, settings and people, and the statement uses the
   }
 });
 
-test('the paid offer leads to its buyer, and the price can be paid out', async () => {
+test('the paid offer links to its buyer, and the price can be paid out', async () => {
   for (const notice of (await hands.button('Dismiss').all()).reverse()) await notice.waitFor({ state: 'detached' });
   await hands.open('My offers');
   await hands.choose(/North pump.*Paid/);

@@ -112,7 +112,7 @@ describe('refused actions', () => {
     await window.getByText('Do not rely on this data', { exact: false }).waitFor({ timeout: PATIENCE_MS });
   });
 
-  test('a revoked member is informed, and cannot start new trades', async () => {
+  test('a revoked member is told about the revocation, and cannot start new trades', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await hands.become('Operator');

@@ -1,6 +1,6 @@
 /**
- * Sets up an installation without a keyring, then restores its profile and network in an empty installation. The profile is restored
- * from the recovery phrase and from a backup. All secrets are typed into the real secret window.
+ * Sets up an installation without a keyring, then restores its profile and network in an empty installation. The profile is restored from
+ * the recovery phrase and from a backup. All passphrases and recovery phrases are typed into the app's real window for secrets.
  */
 
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
@@ -42,7 +42,7 @@ describe('backup and restore', () => {
     await first.close();
   });
 
-  test('without a keyring the first start says so, and asks for a passphrase', async () => {
+  test('the first start reports a missing keyring, and asks for a passphrase', async () => {
     const { app, window } = first;
     await window.getByRole('button', { name: /^Run a network here/ }).click();
     await window.getByText('This system has no keychain').waitFor();
@@ -57,7 +57,7 @@ describe('backup and restore', () => {
     expect(await choosePassphrase(app, passphrase)).toContain('This system has no secure keychain');
     await window.getByLabel('Name of the network').waitFor();
     expect((await ask(window, 'app.get', {})).keychain).toMatchObject({ mode: 'passphrase', available: false });
-    // The header must specify lock type 1 (passphrase), and Argon2id with 64 MiB, three passes and one lane.
+    // The header of the sealed key must specify lock type 1 (passphrase), and Argon2id with 64 MiB, three passes and one lane.
     const { state } = JSON.parse(readFileSync(join(first.userData, 'installation.json'), 'utf8'));
     const sealed = Buffer.from(state.keychain.sealed, 'base64');
     expect(sealed.subarray(0, 8).toString()).toBe('vouchdoc');

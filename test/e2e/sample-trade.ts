@@ -22,7 +22,7 @@ export async function publishRequirement(window: Page, { consumer }: Sample, min
   return requireValues(window, minRows);
 }
 
-/** Publishes a request for at least `minRows` rows of the sample's values, as the active profile. */
+/** Uses the active profile to publish a request for at least `minRows` rows of the sample's values. */
 export async function requireValues(window: Page, minRows: number): Promise<string> {
   const claims = [
     { fact: 'least', atLeast: '0' },
@@ -67,7 +67,7 @@ export async function tradeSample(
   return { requestId, datasetId, offerId };
 }
 
-/** Waits until the buyer has received and checked the data, which pays the owner. The buyer's profile must be active. */
+/** Waits until the buyer has received and checked the data, and the owner is paid. The buyer's profile must be active. */
 export async function paid(window: Page, offerId: string): Promise<void> {
   await until(
     'the payment',

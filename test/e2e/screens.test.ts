@@ -17,7 +17,7 @@ const names = { owner: 'Ada', consumer: 'Carl', operator: 'Operator' } as const;
 
 interface Screen {
   readonly name: string;
-  /** Parameters that start with a colon are replaced with the trade's ids. */
+  /** A route parameter starts with a colon. The test replaces it with the matching id from the trade. */
   readonly route: string;
   readonly as: keyof Sample | 'operator';
 }

@@ -1,4 +1,4 @@
-/** Reads and answers the secret window's questions. */
+/** Reads and answers the questions of the secret window, the separate window for passphrases and recovery phrases. */
 import { type ElectronApplication, expect, type Page } from '@playwright/test';
 import { until } from './bridge.ts';
 
@@ -16,7 +16,7 @@ export async function secretPage(app: ElectronApplication): Promise<Page> {
   return page;
 }
 
-/** Enters a new passphrase. Returns the window's explanation of why it is needed. */
+/** Enters a new passphrase. Returns the window's explanation of why the passphrase is needed. */
 export async function choosePassphrase(app: ElectronApplication, passphrase: string): Promise<string> {
   const page = await secretPage(app);
   const text = (await page.getByRole('main').textContent()) ?? '';

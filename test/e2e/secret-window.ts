@@ -1,4 +1,4 @@
-/** Enters a passphrase in the secret window. */
+/** Enters a passphrase in the secret window, the separate window for passphrases and recovery phrases. */
 import type { ElectronApplication, Page } from '@playwright/test';
 
 /** Waits for the secret window. */
@@ -12,7 +12,7 @@ async function secretWindow(app: ElectronApplication): Promise<Page> {
   }
 }
 
-/** Types a passphrase into every field of the secret window and presses its last button. */
+/** Types a passphrase into every field of the secret window, and presses the window's last button. */
 export async function givePassphrase(app: ElectronApplication, passphrase: string): Promise<void> {
   const page = await secretWindow(app);
   const fields = page.locator('input');

@@ -1,6 +1,7 @@
 /**
- * Tests the running app against Electron's security checklist (electronjs.org, "Security"). Test names start with the item's number.
- * Item 19, the fuses, applies only to a packaged app, so `npm run package` checks it.
+ * Tests the running app against Electron's security checklist (electronjs.org, "Security"). Each test name starts with the number of the
+ * checklist item.
+ * Item 19 (Electron's fuses) applies only to a packaged app, so `npm run package` checks that item.
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -28,7 +29,9 @@ describe("Electron's security checklist", () => {
       };
       return contents.getLastWebPreferences();
     });
-  /** Loads `url` in a new window that has the app's bridge, to simulate a foreign page. Returns the result of `script` in that page. */
+  /**
+   * Simulates a foreign page by loading `url` in a new window that has the app's IPC bridge. Returns the result of `script` in that page.
+   */
   const inForeignPage = (url: string, script: string) =>
     running.app.evaluate(
       async ({ BrowserWindow }, { address, preload, code }) => {
@@ -61,7 +64,7 @@ describe("Electron's security checklist", () => {
         ),
       address,
     );
-    // The page's content policy blocks the request. The session must block it too, in case a page has no policy.
+    // The page's content security policy blocks the request. Electron's session must block it too, in case a page has no policy.
     const bySession = await running.app.evaluate(
       ({ session }, url) => session.defaultSession.fetch(url).then(String, () => 'refused'),
       address,
@@ -174,7 +177,7 @@ describe("Electron's security checklist", () => {
     expect(await running.app.evaluate(() => Reflect.get(globalThis, 'opened') as string[])).toEqual(['https://github.com/']);
   });
 
-  // The pinned copy is the fallback Electron build in scripts/setup/electron-runtime.mjs.
+  // The pinned copy is an unofficial Electron build with a fixed version. scripts/setup/electron-runtime.mjs uses it as a fallback.
   // A release never uses that build (test/unit/scripts/release-runtime.test.ts).
   test('16 Electron has the version in package.json, or is the pinned copy', async () => {
     const { devDependencies } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));

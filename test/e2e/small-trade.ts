@@ -34,12 +34,12 @@ export async function importFewRows({ app, window }: RunningApp, name: string, r
   return datasetId;
 }
 
-/** Publishes a request that the tiny dataset meets, as the active profile. */
+/** Uses the active profile to publish a request that the tiny dataset meets. */
 export function requireFewRows(window: Page): Promise<string> {
   return requireValues(window, 10);
 }
 
-/** Publishes a dataset of the active profile, so it can be offered. */
+/** Publishes a dataset of the active profile. The dataset can then be offered. */
 export async function record(window: Page, datasetId: string): Promise<void> {
   await ask(window, 'dataset.publish', { datasetId });
   await recorded(window, datasetId);

@@ -49,7 +49,7 @@ test('the operator makes a network for people on other computers', async () => {
   await setUpProfile(operator, 'Ada', 'Ada Pumps Ltd');
 });
 
-test('the invitation has a message, a code, and the network file with its certificate authority', async () => {
+test('the invitation has a message, a fingerprint to compare, and the network file with its certificate authority', async () => {
   const { app, window } = operator;
   const { become, press } = handsAt(window);
   await become('Operator');
@@ -69,7 +69,7 @@ test('the invitation has a message, a code, and the network file with its certif
   await window.keyboard.press('Escape');
 });
 
-test('the buyer compares the code and applies, which notifies the operator', async () => {
+test('the buyer compares the fingerprint and applies for membership, and the operator is notified', async () => {
   const shell = await hearShell(operator.app);
   const { app, window } = buyer;
   const { press } = handsAt(window);

@@ -1,4 +1,4 @@
-/** Tests a read-only data folder. The app must report it, keep its data, and still be able to quit. */
+/** Tests a read-only data folder. The app must report the problem, keep the saved data, and still be able to quit. */
 import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * Tests the app's services without windows. The test connects the services as the main process does. Two profiles trade a file on a
- * real network, using only the IPC channels. The tests include cancellation, restarts and refused calls.
+ * Tests the app's services without windows. The test connects the services in the same way as the main process does. Two profiles trade a
+ * file on a real network, using only the IPC channels. The tests include cancellation, restarts and refused calls.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

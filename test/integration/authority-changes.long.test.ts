@@ -38,7 +38,10 @@ async function openProposals({ home }: Company) {
   return (await (await openOwnAuthority(home, net.lock)).approvals()).filter(({ state }) => state === 'waiting' || state === 'approved');
 }
 
-/** Lists each company's stored shares. A share is identified by the number of the change of authorities that created it. */
+/**
+ * Lists the shares that each company stores. Changes of the authorities are numbered, and each share is listed as the number of the change
+ * that created it.
+ */
 async function stored(...companies: Company[]): Promise<number[][]> {
   const held = await Promise.all(companies.map(({ pkg }) => sharesIn(pkg, net.lock)));
   for (const { share } of held.flat()) seenShares.add(share);
@@ -107,7 +110,7 @@ test('of two competing proposals, one takes effect and the other is dropped', as
   await expectKey();
 });
 
-test('an authority restored from an old backup deletes its outdated share, and a renewal gives it a new one', async () => {
+test('an authority that is restored from an old backup deletes its outdated share, and gets a new share in a renewal', async () => {
   await net.stop(b.pkg);
   rmSync(b.pkg, { recursive: true });
   cpSync(join(net.folder, 'backup'), b.pkg, { recursive: true });
@@ -144,7 +147,7 @@ test('a company that lost its disk is replaced under the same name', async () =>
   expect(await stored(a, b, c, d)).toEqual([[5], [5], [5], [5]]);
 });
 
-test('no log and no file of an authority shows a share', async () => {
+test('no log and no file of an authority contains a share in plaintext', async () => {
   const search = new Search(
     [...seenShares].flatMap((share) => patternsOf({ name: 'a share', bytes: fromHex(share).subarray(48), form: 'number' })),
   );

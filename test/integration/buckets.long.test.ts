@@ -60,7 +60,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     expect((await scene.ask('DELETE')).status).toBe(204);
   });
 
-  test('keeps its files when the bucket gets another endpoint and the old one is gone', async () => {
+  test('keeps its files when the bucket gets another endpoint and the old endpoint is gone', async () => {
     const { failing, relayed } = await relayTo(bucket);
     const scene = await storageScene(relayed);
     await scene.upload();

@@ -1,4 +1,7 @@
-/** Runs a rehearsal and a ceremony for the real circuits on the command line. Then sells a dataset from before the ceremony. */
+/**
+ * Uses the command line to run a rehearsal (a practice ceremony), and then a ceremony for the real circuits. Then sells a dataset that was
+ * recorded before the ceremony.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -110,7 +113,7 @@ test('real circuits: the earlier dataset is proved again and sold, but only with
   expect(readFileSync(at('bought.csv'))).toEqual(readFileSync(at('data.csv')));
 });
 
-test('real circuits: an earlier request is traded with its old keys', async () => {
+test('real circuits: a request from before the ceremony is traded with the old proving keys', async () => {
   await publishRequest(buyer, earlierRequest);
   const { offerId } = await draftSale(owner, earlierRequest, datasetId);
   await advanceSale(owner, offerId);

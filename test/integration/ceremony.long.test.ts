@@ -48,7 +48,7 @@ async function hostFor(member: Participant, pseudonym = 0) {
   return present(await findCeremony(member.network, pseudonymSigner(member.keysOf(pseudonym))));
 }
 
-/** Submits a contribution by Carl to the keys `latest`. `change` may alter each new key. */
+/** Submits Carl's contribution, which builds on the proving keys in `latest`. `change` may alter each new key. */
 async function submit(latest: readonly CeremonyFile[], change?: (path: string) => void): Promise<void> {
   const { client } = await hostFor(carl);
   const files = [];
@@ -120,7 +120,7 @@ test('warns a member whose contribution the host has dropped', async () => {
   expect(await ceremonyState(dora)).toMatchObject({ dropped: true });
 });
 
-test('refuses non-members, uploads out of turn, and calls by members to operator routes', async () => {
+test('refuses non-members, uploads out of turn, and members who call the routes for operators', async () => {
   await fails((await hostFor(ada, 9)).client.post('turn', turnSchema), 'REQUEST_KEY_UNKNOWN');
   const [{ client }, files] = [await hostFor(ada), [await fileAt(at('whole.ptau'))]];
   await fails(client.upload('0x00', files, {}), 'CEREMONY_TURN_ENDED');
@@ -129,7 +129,7 @@ test('refuses non-members, uploads out of turn, and calls by members to operator
   for (const name of [' ', 'Ada\nCarl', 'Ada" (yours)', 'a'.repeat(61)]) await fails(contribute(ada, name), 'CEREMONY_NAME_INVALID');
 });
 
-test('members contribute to phase 1 one at a time, and once each', async () => {
+test('members contribute to phase 1 one at a time, and each member only once', async () => {
   const results = await Promise.allSettled([contribute(ada, 'Ada'), contribute(carl, 'Carl')]);
   expect(results.filter(({ status }) => status === 'rejected')).toMatchObject([{ reason: { code: 'CEREMONY_BUSY' } }]);
   const own = [await contribute(ada, 'Ada'), await contribute(carl, 'Carl')];

@@ -1,7 +1,7 @@
 /**
- * Tests commands with bad input and stopped services. A command must print an error code, exit with 1, lose no data, and succeed once the
- * cause is fixed.
- * The tests share one network. Each has its own homes and must leave the services running.
+ * Tests commands with bad input and stopped services. A command must print an error code, exit with 1 and lose no data. It must succeed
+ * once the cause is fixed.
+ * The tests share one network. Each test has its own homes and must leave the services running.
  */
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -114,7 +114,7 @@ describe('the command line', () => {
     expect(await succeeds(`identity apply --name Somebody --home ${newcomer}`)).toContain('is pending');
   });
 
-  test('accepts a phrase on numbered lines, and suggests the restore command', async () => {
+  test('accepts a recovery phrase on numbered lines, and suggests the restore command', async () => {
     const words = (await succeeds(`identity phrase --home ${person()}`)).trim().split(' ');
     const lines = [0, 6, 12, 18].map((start) =>
       words
@@ -144,11 +144,11 @@ describe('the command line', () => {
     expect(output.startsWith('uploaded\nrecorded\nready\n')).toBe(true);
   });
 
-  test('reports an offline chain at each step, and resumes when it is back', async () => {
+  test('reports an offline chain at each step, and resumes when the chain is back', async () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await succeeds(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('validators', async () => {
       await isRefused(`requirement open --home ${home()}`, 'CHAIN_UNREACHABLE');
-      // The proxies look up the signer on the chain, so they fail first.
+      // The proxies look up the signer of an upload on the chain. So the upload is the first step that fails.
       await isRefused(`dataset publish ${dataset} --home ${home()}`, 'CHAIN_UNREACHABLE');
     });
     expect(await succeeds(`dataset publish ${dataset} --home ${home()}`)).toContain('ready');

@@ -1,4 +1,4 @@
-/** Runs a network and a trade like a script, using only `--json`. Every id comes from the JSON of an earlier command. */
+/** Runs a network and a trade as a script would, using only `--json`. Every id comes from the JSON output of an earlier command. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

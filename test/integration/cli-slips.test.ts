@@ -1,4 +1,6 @@
-/** Tests common user mistakes. No single mistake may lock a user out. The tests share one stopped network, and each has its own home. */
+/**
+ * Tests common user mistakes. No single mistake may lock a user out. The tests share one stopped network, and each test has its own home.
+ */
 import { spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -119,7 +121,7 @@ describe("a network's folder", () => {
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
   });
 
-  test('can still run its services without proving keys, and the proxy logs that they are missing', async () => {
+  test('can still run its services without proving keys, and the proxy logs that the keys are missing', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     rmSync(join(moved, 'artifacts'), { recursive: true });
@@ -174,7 +176,7 @@ describe('joining', () => {
 
 describe('a backup', () => {
   const secrets = (words: readonly string[], second = 'the passphrase of the backup') =>
-    // One file descriptor supplies the passphrases of the home and of the backup, one per line.
+    // One file descriptor supplies the home's passphrase and the backup's passphrase, one per line.
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
   test('replaces an earlier backup of the same home, and no other file', async () => {
@@ -185,7 +187,7 @@ describe('a backup', () => {
     expect(errors).toContain('BACKUP_PLACE_OCCUPIED');
     expect(code).toBe(1);
     expect(readFileSync(csv, 'utf8')).toBe(rows);
-    // Another home must not overwrite this backup, which may be its owner's only copy.
+    // A backup of another home must not overwrite this backup, which may be the only copy of the first home.
     const other = join(home, '..', 'other');
     await run(['join', '--home', other, '--network', join(folder, 'network', 'network.json'), '--name', 'Bea']);
     expect((await secrets(['backup', 'save', file, '--home', other])).errors).toContain('BACKUP_PLACE_OCCUPIED');

@@ -1,6 +1,6 @@
 /**
- * Kills the command `ceremony contribute` and the host at each step of a contribution, then repeats the command.
- * The ceremony is a rehearsal, which has the smallest circuit. The tests run in order.
+ * Kills the command `ceremony contribute` and the ceremony's host at each step of a contribution, then repeats the command.
+ * The ceremony is a rehearsal (a practice ceremony), which uses the smallest circuit. The tests run in order.
  */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { begin, vouchsafe } from '../kit/command-line.ts';
 import { startTradeNetwork, type TradeNetwork } from '../kit/trade-network.ts';
 
 const patiently = { timeout: 300_000, interval: 500 };
-/** The command prints these words as it works. During the last step, the host checks the upload. */
+/** The command prints these texts as it works. During the last step, the host checks the upload. */
 const steps = ['Downloading', 'Contributing', 'Uploading', 'Waiting for the host'];
 const accepted: string[] = [];
 let net: TradeNetwork;

@@ -57,7 +57,7 @@ test('founds a network although the command is killed twice', async () => {
   expect(messages).toContain('vouchsafe authorities node');
 });
 
-test("enrols a member with an invited company's network file, without the first founder's approval", async () => {
+test("enrols a member who has an invited company's network file, without the first founder's approval", async () => {
   const { applicationId } = await json(`join --network ${at('Cedar/network.json')} --name Ada`, 'Ada');
   for (const company of ['Birch', 'Cedar']) await json(`pkg approve ${applicationId}`, company);
   expect((await json('identity enrol --count 1', 'Ada')).pseudonyms).toHaveLength(1);

@@ -8,7 +8,10 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { projectRoot } from '../tidy/project.ts';
 
-/** Returns a function that runs shell commands in an empty folder. They inherit only PATH and the settings for reaching the registry. */
+/**
+ * Returns a function that runs shell commands in an empty folder. The commands inherit only PATH and the settings for reaching the
+ * registry.
+ */
 function newUser() {
   const folder = mkdtempSync(join(tmpdir(), 'global install-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));

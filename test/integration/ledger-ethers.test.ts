@@ -1,4 +1,4 @@
-/** Tests unmodified ethers against the ledger, over HTTP and WebSocket and across a restart. */
+/** Tests the unmodified ethers library against the ledger, over HTTP and WebSocket and across a restart. */
 import { Contract, ContractFactory, isError, JsonRpcProvider, type Log, Wallet, WebSocketProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -28,7 +28,7 @@ const counter = compileContract(
 interface Network {
   readonly validator: Validator;
   readonly provider: JsonRpcProvider;
-  /** The counter, deployed by and connected to the first test wallet. */
+  /** The counter contract. The first test wallet deployed it, and signs the calls to it. */
   readonly contract: Contract;
   readonly address: string;
 }
@@ -145,7 +145,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('sends from an account without coins, and pays no fee even if it offers one', async () => {
+  it('sends from an account without coins, and pays no fee even if the transaction offers one', async () => {
     await withCounter(async ({ validator, provider, contract }) => {
       const pauper = testWallet(12).connect(provider);
       const receipt = await (
@@ -204,7 +204,7 @@ describe('ethers over WebSocket', () => {
       await contract
         .getFunction('count')(2)
         .then((sent) => sent.wait());
-      // Notifications and answers arrive in order, so both block notifications precede this answer.
+      // Notifications and answers arrive in order. So both block notifications have arrived when the answer to the next call does.
       expect(await socket.send('eth_blockNumber', [])).toBe('0x3');
       expect(heads).toEqual([2, 3]);
       expect(logs.map(({ blockNumber, index }) => [blockNumber, index])).toEqual([

@@ -1,4 +1,4 @@
-/** Tests the JSON-RPC server: its methods, its limits, bad input, and unmodified `cast` as a client. */
+/** Tests the JSON-RPC server: its methods, its limits and bad input. Foundry's unmodified `cast` serves as one of the clients. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
@@ -273,7 +273,7 @@ describe('bad input', () => {
 
 describe('calls', () => {
   it('have a gas cap, even if the caller asks for more or sets no limit', async () => {
-    // JUMPDEST PUSH0 JUMP runs until its gas is used up.
+    // The bytecode JUMPDEST PUSH0 JUMP loops until its gas is used up.
     for (const gas of [undefined, '0xffffffffffff', '0x5208', '0x0']) {
       const answer = await rpc('eth_call', { data: '0x5b5f56', ...(gas === undefined ? {} : { gas }) });
       expect(answer).toMatchObject({ error: { code: -32_000, message: expect.stringMatching(/out of gas|intrinsic gas too low/) } });

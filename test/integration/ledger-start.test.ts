@@ -1,6 +1,6 @@
 /**
- * A validator must not start if its port is in use. The same applies if its ledger is damaged, has a newer format or belongs to another
- * network. The validator must leave the ledger's folder unchanged.
+ * A validator must not start if its port is in use. It must not start either if its ledger is damaged, has a newer format or belongs to
+ * another network. The validator must leave the ledger's folder unchanged.
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -68,7 +68,7 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on a folder in use, or one that is a file', async () => {
+  it('on a folder that is in use, or on a path that is a file', async () => {
     await withFolder(async (folder) => {
       const config = { folder, genesis: testGenesis(), port: 0, order: alone };
       const first = await start(config);

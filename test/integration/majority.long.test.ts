@@ -1,4 +1,7 @@
-/** Tests three authorities on our own chain. Their majority controls the treasury, revocations, network file and validators. */
+/**
+ * Tests three authorities on the network's own chain. Their majority controls the treasury, revocations, the network file and the list of
+ * validators.
+ */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -58,7 +61,7 @@ let network: Network;
 let provider: ChainProvider;
 let contract: Hex;
 let firstFile: string;
-/** Signs as Alder's authority, to propose calls that an honest authority would not send. */
+/** Signs as the authority of the company Alder. Tests use it to propose calls that an honest authority would not send. */
 let liar: RequestSigner;
 
 async function start(home: string): Promise<void> {
@@ -200,7 +203,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
   });
 
-  test('pay starting coins once if all promise the same amount, and revoke all pseudonyms of a member with one approval', async () => {
+  test('pay starting coins once if they promise the same amount, and revoke all pseudonyms of a member with one approval', async () => {
     const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
@@ -310,7 +313,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       await stop(join(home, 'pkg'));
       await start(join(home, 'pkg'));
     }
-    // Alder's validators keep voting, but leave their listed addresses.
+    // Alder's validators keep voting, but stop answering clients at the addresses in the network file.
     for (const home of networkFolders(alder, { proxies: 4, groups: smallestGroups }).validators.flat())
       await restartAt(home, { host: '127.0.0.1', port: 0 });
 
@@ -320,7 +323,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => listNodes(cedar), patient).toEqual([url]);
     const { network: next, isNew } = await move();
     expect([isNew, await servicesBehind(next), await listNodes(alder)]).toEqual([false, [], [url]]);
-    // Alder's authority was not restarted, and it needs the chain to sign.
+    // Alder's authority needs the chain in order to sign. It was not restarted, so it can sign only if it has switched to the new node.
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });
 

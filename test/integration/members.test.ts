@@ -1,6 +1,6 @@
 /**
- * Tests changes to the validator list, over real sockets in a running network of twelve validators and one newcomer. A membership order is
- * the transaction that makes such a change.
+ * Tests changes to the list of validators, over real sockets. The running network has twelve validators and one newcomer. The transaction
+ * that makes such a change is called a membership order.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -109,7 +109,7 @@ async function makeValidator(name: string): Promise<{ home: string; listed: List
 }
 
 beforeAll(async () => {
-  // Avoids ephemeral ports, which the system could reuse while a validator is stopped.
+  // Avoid ephemeral ports, which the system could reuse while a validator is stopped.
   nextPort = (await freePortsInARow(networkPorts + 3)) + networkPorts;
   network = await createNetwork({
     home: folder,
@@ -254,7 +254,8 @@ describe('a validator that is replaced', () => {
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
-    // Replacing a needed validator with a stopped one would halt the chain. No later membership order could undo that.
+    // If a stopped validator replaced one that the quorum needs, the chain would halt. No later membership order could undo that, because
+    // an order needs a new block.
     const { validators } = await operator.validators();
     const { listed } = await makeValidator('not started');
     await expect(operator.changeValidators({ kind: 'replace', key: validators[1]?.[2]?.key as Hex, by: listed })).rejects.toMatchObject({

@@ -1,5 +1,5 @@
 /**
- * Replaces most of the operator's proxies with other companies' proxies while trades at every stage are under way. Nobody may lose
+ * Replaces most of the operator's proxies with proxies of other companies. Meanwhile, trades are under way at every stage. Nobody may lose
  * money or data.
  */
 import { readdirSync, readFileSync } from 'node:fs';
@@ -138,14 +138,14 @@ test('old data is sold on the new market without the retired proxies, and its re
   for (const proxy of net.services.proxies) await net.start(proxy);
 });
 
-test('an exclusive offer on the old market blocks offers on the new one until it is taken back', async () => {
+test('an exclusive offer on the old market blocks offers on the new market until the exclusive offer is taken back', async () => {
   await expect(offered(newRequest, reserved)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
   await expect(offered(newRequest, reserved, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));
   await takeBack(owner, String(await offered(newRequest, reserved)));
 });
 
-test('an offer that is replaced after the buyer saw it in the list of offers is not bought', async () => {
+test('an offer is not bought if it was replaced after the buyer saw it in the list of offers', async () => {
   const offerId = await offered(newRequest, reserved);
   await buyer.close();
   expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
@@ -158,7 +158,7 @@ test('an offer that is replaced after the buyer saw it in the list of offers is 
 });
 
 test('an owner makes no offer if a requested text has the same hash as a different text in the data', async () => {
-  // The collision is mocked, because finding a real one takes 2^63 hashes.
+  // The hash collision is mocked, because finding a real collision takes 2^63 hashes.
   const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
   await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot distinguish the two texts');
   expect(checked).toHaveBeenCalledWith(reserved, warm, [1]);
@@ -194,7 +194,7 @@ test('a recovery phrase and the first network file restore the trades of both ma
 test('the balances of both markets are paid out', async () => {
   const { account } = owner.keysOf(0);
   const receiver: Hex = `0x${'77'.repeat(20)}`;
-  // Only four deposits count, because the owner paid the later ones from this same balance.
+  // Only four deposits add to the balance. The owner paid the later deposits from this same balance, so getting them back adds nothing.
   const earned = 3n * PRICE + 4n * DEPOSIT;
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);

@@ -1,4 +1,7 @@
-/** Tests that the app's command follows a proxy script (PAC) on Linux. Chromium runs the script; the proxy is on loopback. */
+/**
+ * Tests that the app's command follows a proxy auto-config (PAC) script on Linux. Chromium runs the script. The web proxy that the script
+ * selects listens on loopback.
+ */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -10,7 +13,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { testGenesis, withFolder } from '../kit/ledger-network.ts';
 import { projectRoot } from '../tidy/project.ts';
 
-test('connects to the proxy that the script returns', () =>
+test('connects to the web proxy that the script returns', () =>
   withFolder(async (folder) => {
     const server = createServer().listen(0, '127.0.0.1');
     onTestFinished(() => void server.close());

@@ -117,8 +117,8 @@ describe('restoring a lost home', () => {
       const lost = await openParticipant({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
       await lost.close();
-      // Some fields are not compared. A reissued identity key differs but opens the same data, and the name was stored only in the lost
-      // home.
+      // Some fields are not compared. A reissued identity key differs from the original key, although both open the same data. The
+      // dataset's name was stored only in the lost home.
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
@@ -134,7 +134,7 @@ describe('restoring a lost home', () => {
     } finally {
       await participant.close();
     }
-    // Simulates a crash before the dataset's document was saved and its folder was renamed.
+    // Simulates a crash before the restore saved the dataset's document and renamed the dataset's folder.
     const opened = await openParticipant({ home: at('ada-again'), lock });
     await opened.removeDocument(`dataset-${datasetId.slice(2)}`);
     await opened.close();
@@ -209,7 +209,7 @@ describe('restoring a lost home', () => {
     );
   });
 
-  /** Runs a command with the passphrases of the home and of the backup on descriptors 3 and 4. */
+  /** Runs a command with the home's passphrase on file descriptor 3 and the backup's passphrase on file descriptor 4. */
   async function command(args: readonly string[], home: string | undefined, backup: string) {
     const secrets = [...(home === undefined ? [] : ['--passphrase-fd', '3']), '--backup-passphrase-fd', '4'];
     const child = spawn(process.execPath, [main, ...args, ...secrets], {

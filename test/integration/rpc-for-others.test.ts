@@ -1,4 +1,4 @@
-/** Tests public JSON-RPC over HTTPS: the host name check, and the limits per client network (a range of IP addresses). */
+/** Tests public JSON-RPC over HTTPS: the check of the host name, and the limits per client network (a range of IP addresses). */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Tests, over real sockets, how a node that is far behind catches up: it copies the ledger, verifies the copy and joins consensus. */
+/** Tests how a node that is far behind catches up over real sockets. The node copies the ledger, verifies the copy and joins consensus. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -85,7 +85,7 @@ const transfer = (home: string): Promise<number> =>
     return (await sendAndWait(provider, wallet, { to: testWallet(1).address, value: 1n }, 0)).blockNumber;
   });
 
-/** Extends the chain until a lagging node would copy the ledger instead of fetching each block. */
+/** Extends the chain until it is so long that a lagging node copies the ledger instead of fetching each block. */
 const makeBlocks = (home: string, length: number): Promise<void> =>
   asking(home, async (provider) => {
     const wallet = testWallet(0);

@@ -1,4 +1,4 @@
-/** A short soak run. Twelve validators under load get each kind of disturbance once. */
+/** A short soak test. It runs twelve validators under load and injects each kind of fault once. */
 import { expect, it } from 'vitest';
 import { soak } from '../soak/soak-run.ts';
 

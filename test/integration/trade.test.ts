@@ -106,7 +106,7 @@ async function offered(requestId: Hex, dataset = datasetId): Promise<bigint> {
   return BigInt(offerId);
 }
 
-/** Returns how much the market balances of owner and buyer grow during `work`. */
+/** Returns how much the owner's and the buyer's balances in the market grow during `work`. */
 async function gains(work: () => Promise<unknown>): Promise<{ owner: bigint; buyer: bigint }> {
   const held = async (person: Participant) => person.trade.balanceOf(person.keysOf(0).account.address);
   const before = { owner: await held(owner), buyer: await held(buyer) };
@@ -245,7 +245,7 @@ describe('a sale', () => {
     expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
     const gained = await gains(async () => {
       await net.wait(DAY + 3600);
-      // Restart the PKG to trigger the judge, which scans only at start-up and every ten minutes.
+      // Restart the PKG to trigger the judge, which looks for sales to check only at start-up and every ten minutes.
       await net.stop(net.services.pkg);
       await net.start(net.services.pkg);
       const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
@@ -278,7 +278,8 @@ describe('a sale', () => {
     events.length = 0;
     expect((await advanceBuying(buyer, second, all)).state).toBe('ended');
     expect(events).toContain('sold-key-issued');
-    // One proxy of four cannot supply enough receipts. New offers fail, but nobody loses money.
+    // Only one of the four proxies is running, so an offer cannot get enough signed storage receipts. New offers fail, but nobody loses
+    // money.
     const requestId = await asked();
     const { offerId } = await draftSale(owner, requestId, datasetId);
     const gained = await gains(async () => expect(await codeOf(advanceSale(owner, offerId))).toBe('SERVICE_UNREACHABLE'));
@@ -335,7 +336,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('counts only once its block is final; the judge reads the data once and warns if its own balance is low', async () => {
+  test('counts only once its block is final, and the judge reads the data only once and warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -387,7 +388,7 @@ test('a market contract with the right bytecode but a different constructor is n
   const market = net.network.contracts.tradeMarket as Hex;
   const code = await provider.getCode(market);
   const size = (code.length / 2 - 1).toString(16).padStart(4, '0');
-  // This constructor emits `Deployed`, then copies and returns the market's code.
+  // This constructor emits `Deployed`, then copies and returns the market's bytecode.
   const data = `0x7f${keccak256(toUtf8Bytes('Deployed()')).slice(2)}5f5fa161${size}805f5f73${market.slice(2)}3c5ff3`;
   const { contractAddress } = await sendAndWait(provider, new Wallet(toHex(owner.keysOf(0).account.privateKey), provider), { data }, 0);
   const copy = String(contractAddress).toLowerCase() as Hex;
@@ -415,7 +416,7 @@ describe('terms of use', () => {
     expect(await codeOf(agreeToTerms(buyer, String(offerId), termsHash('Never stored.')))).toBe('TERMS_OF_USE_MISSING');
 
     await agreeToTerms(buyer, String(offerId), termsHash('Use for a year.'));
-    // The owner also overstates the rows.
+    // The owner also overstates the number of rows.
     vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 999, period: null });
     const perform = buyer.outbox.perform.bind(buyer.outbox);
     vi.spyOn(buyer.outbox, 'perform').mockImplementationOnce(async (...given) => {

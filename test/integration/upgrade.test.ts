@@ -62,10 +62,10 @@ test('running trades finish, and the old market pays out', async () => {
   await end(verified);
   buyer = await renewed('buyer', buyer);
   for (const offerId of [accepted, granted]) await end(offerId);
-  // The program cannot make version 1 proofs, so it takes these unproved offers back and the deposit (`BOND`) is returned.
+  // The program cannot make version 1 proofs, so it takes these unproved offers back. The market then returns the deposit (`BOND`).
   for (const offerId of [none, proving]) expect(await advanceOffer(owner, offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
-  // The three sales above, one earlier sale, and the deposit of the unproved offer.
+  // The balance consists of the three sales above, one earlier sale, and the deposit of the unproved offer.
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);

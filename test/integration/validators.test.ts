@@ -1,4 +1,4 @@
-/** Tests finality, restarts and certificates with twelve validators in one process. Each has its own sockets and files. */
+/** Tests finality, restarts and certificates with twelve validators in one process. Each validator has its own sockets and files. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -60,7 +60,7 @@ async function transfer(...positions: number[]): Promise<number> {
   }
 }
 
-/** Waits until every running validator has the block, and returns each one's copy. */
+/** Waits until every running validator has the block, and returns each validator's copy of the block. */
 function blocksAt(height: number): Promise<{ hash: Hex; stateRoot: Hex; receiptsRoot: Hex }[]> {
   const homes = network.homes.flat();
   return Promise.all(
@@ -148,7 +148,7 @@ describe('twelve validators', () => {
     metrics.close();
   });
 
-  test('keep all data when all of them restart', async () => {
+  test('keep all data when all twelve restart', async () => {
     const height = await transfer(0);
     const before = await blocksAt(height);
     for (const home of network.homes.flat()) await stop(home);

@@ -40,7 +40,7 @@ describe('two people with two homes', () => {
         expect(code, words).toBe(0);
         return output;
       },
-      /** Runs a command that must be refused with this code. */
+      /** Runs a command that must be refused with the error code `error`. */
       async isRefused(words: string, error: string): Promise<string> {
         const { code, errors } = await run(words);
         expect(errors, words).toContain(`\n${error}\n`);
@@ -120,7 +120,7 @@ describe('two people with two homes', () => {
     await ada.isRefused(`offer expire ${offer}`, 'OFFER_TOO_EARLY');
     expect(await ada.does(`offer revoke ${offer}`)).toMatch(/^revoke: final in block \d+\n$/);
     expect(await ada.does(`offer make ${requirement} ${dataset}`)).toContain(`offer ${offer}\n`);
-    // Neither person shares the operator's cache, so these proving keys came from the proxies.
+    // Neither person has access to the operator's cache, so these proving keys came from the proxies.
     for (const name of ['ada', 'carl']) expect(readdirSync(at(`${name}-cache`, 'vouchsafe', 'artifacts')).length).toBeGreaterThan(0);
 
     await services.stop();
@@ -159,7 +159,7 @@ describe('two people with two homes', () => {
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];
     expect(await network(`${settlement} --month ${month} --paid ${debtor} --note R17`)).toMatch(/-5 +-5 +0 +Carl \(R17\)/);
 
-    // The phrase alone restores the pseudonym on another computer; enrolling it again changes nothing.
+    // The recovery phrase alone restores the pseudonym on another computer. Enrolling the pseudonym again changes nothing.
     const words = (await ada.does('identity phrase')).trim();
     const again = person('ada-again', 'another passphrase of Ada');
     expect((await again.run(`join ${file} --name Ada --roles owner`, words)).output).toContain('is approved');

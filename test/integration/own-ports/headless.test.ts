@@ -12,10 +12,10 @@ describe('the app without windows', () => {
   const folder = mkdtempSync(join(tmpdir(), 'headless-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** Starts `vouchsafe --headless ...`; `secret` comes through file descriptor 3. */
+  /** Starts `vouchsafe --headless ...`, and passes `secret` through file descriptor 3. */
   function start(args: readonly string[], secret = '') {
     const { DISPLAY: _, WAYLAND_DISPLAY: __, ELECTRON_RUN_AS_NODE: ___, ...inherited } = process.env;
-    // Chromium has no sandbox for root, and refuses to start as root without this flag.
+    // Chromium's sandbox does not work for root, and Chromium refuses to start as root without this flag.
     const sandbox = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
     const child: ChildProcess = spawn(process.execPath, [...sandbox, project, '--headless', ...args], {
       env: { ...inherited, XDG_CONFIG_HOME: join(folder, 'config') },

@@ -51,7 +51,7 @@ const withMarket = (network: Network, change: (market: TradeMarket) => Partial<T
   markets: network.markets.map((market) => ({ ...market, ...change(market) })),
 });
 
-/** Returns the circuits with a wrong verifying key for `requirement`. The key's points are reordered. */
+/** Returns the circuits with a wrong verifying key for the `requirement` circuit. The wrong key has the same points in another order. */
 function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   const { requirement, ...rest } = circuits;
   if (requirement === undefined) throw new TypeError('the network must have the requirement circuit');

@@ -1,4 +1,4 @@
-/** Tests a network with a host name and a certificate, so members and validators on other machines can reach it. */
+/** Tests a network that has a host name and a certificate. Members and validators on other machines need both to reach the network. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -54,7 +54,7 @@ class Supervised {
     return this;
   }
 
-  /** Calls a channel like a window does, and validates the answer against its schema in ipc-contract.ts. */
+  /** Calls an IPC channel as a window does, and validates the answer against the channel's schema in ipc-contract.ts. */
   async ask<Name extends ChannelName>(name: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
     return contract[name].response.parse(await this.link.call(name, request)) as ResponseOf<Name>;
   }
@@ -229,7 +229,7 @@ describe('a network hosted in the app', () => {
     const pace = await operator.ask('ownNetwork.pace', { networkId, minutes: 60 });
     // Two transfers, an enrolment and a revocation were submitted to the validators that report these numbers.
     expect(pace).toMatchObject({ blocks: expect.any(Number), at: expect.any(Array), waits: { count: 4 } });
-    // The count can be higher if a validator received the last set-up block after it started.
+    // The count can be higher than four. A validator that receives the last block of the set-up only after starting also counts that block.
     expect(pace!.transactions).toBeGreaterThanOrEqual(4);
     expect(pace!.perSecond.some((rate) => rate !== null && rate > 0)).toBe(true);
     expect(pace!.perSecond[0]).toBeNull();

@@ -18,7 +18,7 @@ import { smallDisk } from '../../soak/small-disk.ts';
 
 const passphrase = 'the passphrase of a person';
 let folder: string;
-/** A member's home. The set-up writes documents for a membership application and for trades directly into it. */
+/** A member's home. The set-up writes a membership application and trade documents directly into this home. */
 let home: string;
 
 const hex = (digits: string, bytes: number): Hex => `0x${digits.repeat(bytes)}`;
@@ -56,7 +56,7 @@ describe('while the chain is down', () => {
     expect(code).toBe(1);
   });
 
-  test('identity show shows application and pseudonyms', async () => {
+  test('`identity show` prints the application and the pseudonyms', async () => {
     const { code, output, errors } = await run(['identity', 'show', '--home', home]);
     expect(output).toMatch(/state +not known. The PKG/);
     expect(output).toMatch(/^pseudonym 0 {2}0x(33){20} {2}coins not known. The chain/m);
@@ -75,7 +75,7 @@ test('a home can be read when its disk is full or read-only', async () => {
   cpSync(join(folder, 'net', 'pkg'), pkg, { recursive: true });
   openServiceDatabase(pkg, 'pkg.sqlite', ['CREATE TABLE a (b)']).close();
   try {
-    // If no disk can be filled, a read-only folder simulates a full one.
+    // If the test cannot fill a disk, a read-only folder simulates a full disk.
     if (disk?.kind === 'full') await disk.fill(process.pid);
     else for (const full of [copy, pkg]) chmodSync(full, 0o500);
     for (const args of [
@@ -110,7 +110,7 @@ describe('a backup', () => {
     expect(code).toBe(0);
     return output;
   }
-  /** One file descriptor supplies the passphrases of the home and of the backup, one per line, in the order of the prompts. */
+  /** One file descriptor supplies the home's passphrase and the backup's passphrase, one per line, in the order of the prompts. */
   const withBackup = (args: readonly string[], secrets: readonly string[]) =>
     vouchsafe([...args, '--backup-passphrase-fd', '3'], { passphrase: secrets.join('\n') });
   const ofBackup = 'the passphrase of the backup';
@@ -137,7 +137,7 @@ describe('a backup', () => {
     for (const service of running.values()) await service.stop();
   });
 
-  test('restores the PKG, operator and proxy on an empty machine, even if it was saved while they ran', async () => {
+  test('restores the PKG, operator and proxy on an empty machine, even if it was saved while they were running', async () => {
     const bea = join(folder, 'bea');
     const joined = await does(['join', '--home', bea, '--network', join(net(), 'network.json'), '--name', 'Bea']);
     const application = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -160,7 +160,8 @@ describe('a backup', () => {
     expect(await does(['pkg', 'list', '--network-home', other()])).toContain(`${application}  approved`);
     await does(['network', 'fund', address, '2', '--home', other()]);
     expect(await does(['identity', 'show', '--home', bea])).toMatch(/pseudonym 0 .* 7 coins/);
-    // Publishing checks the restored PKG's key against the network's parameters. It also needs the restored proxy's files.
+    // Publishing tests both restored services. It checks a key from the PKG against the network's parameters, and it needs the proxy's
+    // files.
     expect(await publishes(bea)).toContain('ready');
     expect(readdirSync(join(other(), 'proxy-1', 'ciphertexts'))).toHaveLength(2);
     expect(readdirSync(join(other(), 'proxy-1', 'artifacts')).length).toBeGreaterThan(0);

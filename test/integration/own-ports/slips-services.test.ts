@@ -33,7 +33,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe('a clock that was an hour ahead', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('is reported, and does not stop the chain after it is corrected', async () => {
+  test('is reported, and does not stop the chain after the clock is corrected', async () => {
     const lock = { key: new Uint8Array(32).fill(7) };
     const network = await makeValidators({ folder, groups: [3, 3, 3, 3], lock, wallets: [testWallet(0)] });
     const running: Running[] = [];
@@ -98,7 +98,7 @@ describe('a service started from the command line', () => {
       { timeout: 60_000, interval: 100 },
     );
 
-  test('keeps running if its log disk is full, and stops cleanly when its terminal closes', async () => {
+  test('keeps running if the disk that holds its log is full, and stops cleanly when its terminal closes', async () => {
     const validator = start(process.execPath, ['core/cli/main.ts', 'validator', '--home', home], openSync('/dev/full', 'w'));
     await answers();
     // The service writes the line "ready: ..." after it starts answering, so wait for that write.
@@ -109,7 +109,7 @@ describe('a service started from the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('refuses a second start and reports the running process id, and stops when npm is stopped', async () => {
+  test('refuses a second start and reports the id of the running process, and stops when npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });
