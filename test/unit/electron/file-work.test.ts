@@ -1,4 +1,7 @@
-/** Tests the file work that the vault delegates to the data process, and which secrets stay in the vault. */
+/**
+ * The vault is the process that holds a profile's keys. These tests cover the file work that it delegates to the data process, and check
+ * which secrets stay in the vault.
+ */
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

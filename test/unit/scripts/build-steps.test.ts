@@ -1,4 +1,6 @@
-/** Tests that a build step runs only when its own inputs change. A real step runs in a small project with a copy of scripts/. */
+/**
+ * Tests that a build step runs only when its own inputs change. The tests run a real step in a small project that has a copy of scripts/.
+ */
 import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

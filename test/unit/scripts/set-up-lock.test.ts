@@ -1,6 +1,6 @@
 /**
- * Tests that the set-up lock has one owner at a time, also after a kill. The processes run in a copy of scripts/. The copy has its
- * own lock, so the tests never take the lock of the real checkout.
+ * Tests that only one process at a time holds the set-up lock, even after a process is killed. The processes run in a copy of scripts/. The
+ * copy has its own lock, so the tests never take the lock of the real checkout.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,9 @@ await whileAlone(async () => {
 });
 `;
 
-/** A script that takes the lock, notifies the test and keeps running. With the argument `lend`, it shares the lock with a child process. */
+/**
+ * A script that takes the lock, notifies the test and keeps running. With the argument `lend`, it also lets a child process hold the lock.
+ */
 const squatter = `
 import { spawn } from 'node:child_process';
 import { whileAlone } from './scripts/setup/set-up-lock.mjs';

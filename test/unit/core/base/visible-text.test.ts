@@ -37,7 +37,7 @@ describe('text', () => {
   });
 });
 
-test('an out-of-range time is capped, so the rest of the trade is still shown', () => {
+test('an out-of-range time is capped, and the other details of the trade are still shown', () => {
   // The market contract accepts any time below 2^64 seconds.
   const liveUntil = secondsView(2n ** 64n - 1n);
   expect(offerView.shape.dueAt.parse(liveUntil)).toBe(liveUntil);

@@ -12,7 +12,7 @@ function commandsBelow(parent: Command, before = ''): { name: string; command: C
   });
 }
 
-test('every command takes --json, and the manual says what it prints', () => {
+test('every command accepts --json, and the manual says what each command prints', () => {
   const manual = readFileSync(new URL('../../../../docs/scripting.md', import.meta.url), 'utf8');
   for (const { name, command } of commandsBelow(commandLine())) {
     expect(command.helpInformation(), name).toContain('--json');

@@ -6,7 +6,7 @@ import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** Parses the options as the command does. Returns the requirement and the text on standard error. */
+/** Parses the options in the same way as the command does. Returns the requirement and the text that was written to standard error. */
 async function asked(options: string) {
   const publish = consumerCommands()[0]?.commands.find((command) => command.name() === 'publish');
   assert(publish !== undefined);

@@ -1,9 +1,9 @@
-/** Waiting for services that print log lines while they start. */
+/** Tests waiting for services that print log lines while they start. */
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { ready, stopService } from '../../../../core/cli/service-processes.ts';
 
-test('counts ready lines that are far apart in the output', async () => {
+test('counts "ready" lines that are far apart in the output', async () => {
   const program = "console.log('ready: a\\n' + 'log line\\n'.repeat(2000) + 'ready: b'); setTimeout(() => {}, 60_000)";
   const child = spawn(process.execPath, ['-e', program]);
   onTestFinished(() => stopService(child));

@@ -1,4 +1,4 @@
-/** Tests how the command line names judges and contributors. */
+/** Tests how the command line describes a network's judges and the contributors to its ceremony. */
 import { expect, test, vi } from 'vitest';
 import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trust-words.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';
@@ -21,7 +21,7 @@ test.each([
   expect(checkClause(networkOf(names), market)).toBe(clause);
 });
 
-test('describes the keys unless the network has one authority and no ceremony', () => {
+test('describes the proving keys, unless the network has a single authority and has held no ceremony', () => {
   expect(trustLines(networkOf('A'))).toEqual([]);
   expect(trustLines(networkOf('ABC')).at(-1)).toContain('development keys');
   expect(trustLines(networkOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');

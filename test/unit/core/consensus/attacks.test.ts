@@ -29,7 +29,7 @@ import {
 
 const committee = committeeOf(4, 3);
 const epochStart = { height: 0, blockHash: genesisHash };
-/** The member under attack is a follower in group 3. That group is not the primary in views 0 to 2. */
+/** The member under attack is a follower in group 3. That group is not the primary (the group that proposes blocks) in views 0 to 2. */
 const self = 11;
 const trust = { committee, verify, epochStart, isWellFormed: () => true };
 
@@ -212,7 +212,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test("prepares in a view above 0 only after seeing that view's NEW-VIEW or a block finalized in it", () => {
+  test("prepares in a view above 0 only after seeing that view's NEW-VIEW or a block finalized in that view", () => {
     const next = blockOf(5, 2, 1, b.hash);
     expect(new Victim().prePrepare(b, 1).vote('prepare', 1, 1)).toBeUndefined();
     const victim = new Victim().hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
@@ -238,7 +238,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test("finalizes on a certificate from any view, and clears only that height's lock", () => {
+  test('finalizes a block with a certificate from any view, and clears only the lock at that height', () => {
     const next = blockOf(5, 2, 0, a.hash);
     const victim = new Victim().prePrepare(a, 0).certify('commit', a, 0).prePrepare(next, 0).certify('prepare', next, 0);
     expect(victim.machine.status.final.height).toBe(1);
@@ -309,7 +309,7 @@ describe('V3: joining a view change', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
-  test('joins if F + 1 groups ask for it, but not if only F groups do', () => {
+  test('joins if F + 1 groups ask for the view change, but not if only F groups do', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([3], 7));

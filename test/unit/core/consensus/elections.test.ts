@@ -20,7 +20,7 @@ class Group {
   readonly members = new Map<number, Raft<number>>();
   readonly #random: Seeded;
   readonly #states = new Map<number, RaftState>();
-  /** Members that suspect their leader because it sent only heartbeats. */
+  /** Members that suspect their leader because the leader sent only heartbeats. */
   readonly #suspecting = new Set<number>();
   #sent: { readonly from: number; readonly to: number; readonly message: Said; readonly at: number }[] = [];
   #now = 0;
@@ -46,7 +46,7 @@ class Group {
     return Math.max(...[...this.members.values()].map(({ term }) => term));
   }
 
-  /** The honest leader that has a majority. */
+  /** The honest leader that a majority of the group follows. */
   get leader(): number | undefined {
     return [...this.members].find(([, { isLeader, hasMajority }]) => isLeader && hasMajority)?.[0];
   }
@@ -72,8 +72,8 @@ class Group {
   }
 
   /**
-   * Returns the latest term for which the Byzantine member has signatures from a majority, and those signatures. Ignores terms below
-   * `minTerm`.
+   * Finds the latest term for which the Byzantine member has signatures from a majority. Returns that term and those signatures. Ignores
+   * terms below `minTerm`.
    */
   held(
     signatures: ReadonlyMap<number, readonly MemberSignature[]>,
@@ -206,7 +206,7 @@ test.each([
       group.lateLeader = dead;
       let taken = 0;
       for (; group.leader === undefined; taken++) group.turn();
-      // The maximum timeout, plus ticks for a request, a competing candidate and a retry.
+      // The limit is the longest election timeout, plus ticks for a request, a competing candidate and a retry.
       expect(taken, `seed ${seed}, kill ${kill}`).toBeLessThanOrEqual((2 * electionMs + 2 * heartbeatMs) / tickMs + 8);
       group.lateLeader = undefined;
       group.start(dead);
@@ -229,7 +229,7 @@ test.each([3, 5])('a group of %i avoids split votes with a delay of 100 ms', (si
       group.members.delete(dead);
       let taken = 0;
       for (; group.leader === undefined; taken++) group.turn();
-      // The maximum timeout, plus round trips for pre-votes, votes, the first append and one competing candidate.
+      // The limit is the longest election timeout, plus round trips for pre-votes, votes, the first append and one competing candidate.
       expect(taken, `seed ${seed}, kill ${kill}`).toBeLessThanOrEqual((2 * electionMs) / tickMs + 8 * delayTicks);
       group.start(dead);
     }

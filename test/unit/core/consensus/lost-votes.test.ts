@@ -137,13 +137,13 @@ describe('a member with a truncated log', () => {
     expect(member.machine.status.isMute).toBe(true);
   });
 
-  test('waits until majorities in a quorum of groups have replied with its nonce', () => {
+  test('waits until majorities in a quorum of groups have replied with the nonce of its request', () => {
     const member = new Forgetful().answered(quorum.slice(1)).answered([0], { nonce: 8 });
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2]).machine.status.isMute).toBe(false);
   });
 
-  test('resumes in a view higher than any in which it may have voted', () => {
+  test('resumes in a view that is higher than every view in which it may have voted', () => {
     const member = new Forgetful().answered(quorum, { view: 4 });
     expect(member.machine.status).toMatchObject({ isMute: false, view: 5, isEntered: false });
     expect(member.records.at(-1)).not.toMatchObject({ kind: 'view-change' });
@@ -241,7 +241,7 @@ describe('a signature that a peer reports', () => {
     expect(neededRecords(member.records, 10).filter(({ kind }) => kind === 'lost')).toHaveLength(1);
   });
 
-  test('does not stop the member if the log has it', () => {
+  test("does not stop the member if the member's log has that signature", () => {
     const log: DurableRecord[] = [
       { kind: 'vote', vote },
       { kind: 'view-change', proven: left },

@@ -1,4 +1,7 @@
-/** Checks for many sizes that quorums intersect, survive the tolerated failures and are minimal. */
+/**
+ * Checks quorums for many network sizes. Any two quorums must intersect, and a quorum must remain after the tolerated failures. No smaller
+ * quorum may be safe.
+ */
 import { describe, expect, test } from 'vitest';
 import { english, type Sentence } from '../../../../core/base/sentence.ts';
 import { Committee } from '../../../../core/consensus/committee.ts';
@@ -26,7 +29,7 @@ describe('groups', () => {
   test.each(sizes)('the quorum of %i groups is safe, reachable and minimal', (k) => {
     const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
     expect(3 * unsafeGroupsMax).toBeLessThan(k);
-    // Two quorums share a group that is safe.
+    // Any two quorums have at least one safe group in common.
     expect(2 * quorum - k).toBeGreaterThan(unsafeGroupsMax);
     // The safe groups alone form a quorum.
     expect(quorum).toBeLessThanOrEqual(k - unsafeGroupsMax);

@@ -41,7 +41,8 @@ describe('four groups of three', () => {
 
 test('larger committees tolerate more crashes and more Byzantine members', () => {
   const seven = Array.from({ length: 7 }, () => ({ members: 5, able: 5 }));
-  // F = 2, Q = 5, q = 3. A halt needs three crashes in each of three groups. A fork needs one Byzantine member in each of three groups.
+  // The network tolerates F = 2 faulty groups. A quorum is Q = 5 groups, and a group's majority is q = 3 members.
+  // A halt needs three crashes in each of three groups. A fork needs one Byzantine member in each of three groups.
   expect(resilienceOf(seven)).toMatchObject({ quorum: 5, groupsToSpare: 2, membersToSpare: 8, lyingGroupsMax: 2, liarsThatFork: 3 });
   expect(resilienceOf([...groups(3, 3, 3), { members: 4, able: 4 }])).toMatchObject({ liarsThatFork: 2, membersToSpare: 3 });
 });
@@ -55,7 +56,7 @@ test('membersToSpare matches an exhaustive search', () => {
       ? [[]]
       : each(group + 1).flatMap((rest) => Array.from({ length: (sizes[group] as number) + 1 }, (_, able) => [able, ...rest]));
   for (const able of each(0)) {
-    // For each state in which the chain halts, counts the additional crashes that lead to that state.
+    // For each state in which the chain halts, count how many additional crashes lead to that state.
     const crashesToHalt = each(0)
       .filter((later) => later.every((count, group) => count <= (able[group] as number)) && !makesBlocks(later, sizes))
       .map((later) => later.reduce((sum, count, group) => sum + (able[group] as number) - count, 0));

@@ -241,7 +241,7 @@ describe('an observer', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test("and all other observers together get at most half of the ledger's time", () => {
+  test("gets, together with all other observers, at most half of the ledger's time", () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     let asked = 0;
     const askFor = (ticks: number) => {
@@ -272,7 +272,8 @@ describe('an observer', () => {
     const certified: Message = { kind: 'certificate', certificate: certificate(committee, 'prepare', place) };
     node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'pre-prepare', prePrepare: offered }, certified] });
     expect(node.log).toEqual([]);
-    // A block far ahead is ignored without verification. The next block is verified, and its sender is reported if the block is invalid.
+    // A block that is far ahead is ignored without verification. The block at the next height is verified, and its sender is reported if
+    // the block is invalid.
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 9))] });
     expect(node.refused).toEqual([]);
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 1))] });

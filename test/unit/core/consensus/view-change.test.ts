@@ -90,14 +90,14 @@ describe('a VIEW-CHANGE is valid only if every field is proven', () => {
     expect(isProven(proven)).toBe(expected);
   });
 
-  test('it is bound to its member, view, network and epoch', () => {
+  test('a VIEW-CHANGE is bound to its member, view, network and epoch', () => {
     const { viewChange: said, ...proofs } = viewChange(committee, 0, 2, null, lockB);
     for (const changed of [{ member: 1 }, { newView: 3 }, { lock: null }, { finalHeight: 1 }])
       expect(isProven({ viewChange: { ...said, ...changed }, ...proofs })).toBe(false);
     expect(isProvenViewChange(committeeOf(4, 3, 1), verify, start, viewChange(committee, 0, 2, null, null))).toBe(false);
   });
 
-  test('it cannot claim a height below the start of the epoch', () => {
+  test('a VIEW-CHANGE cannot claim a height below the start of the epoch', () => {
     expect(isProvenViewChange(committee, verify, { height: 1, blockHash: hashOf(1) }, viewChange(committee, 0, 2, null, null))).toBe(false);
   });
 });

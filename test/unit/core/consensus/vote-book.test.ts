@@ -118,7 +118,7 @@ describe('vote book', () => {
     );
   });
 
-  test('does not add the lock to a VIEW-CHANGE, because the replica does that', () => {
+  test('does not add the lock to a VIEW-CHANGE by itself, because the caller (the replica) supplies the lock', () => {
     const votes = book();
     const commit = votes.vote({ phase: 'commit', height: 1, view: 0, blockHash: hashOf(1) });
     const bare = votes.signViewChange(1, 0, genesisHash, null);

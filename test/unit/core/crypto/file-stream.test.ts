@@ -31,7 +31,7 @@ const header = { chunkBytes };
 const freshKey = () => fromHex(answers.encapsulatedKey);
 const plaintextOf = (length: number) => Uint8Array.from({ length }, (_, index) => index % 251);
 
-/** Encrypts a plaintext with the code under test and returns the chunks. */
+/** Encrypts a plaintext with the product's implementation and returns the chunks. */
 function sealAll(plaintext: Uint8Array): Uint8Array[] {
   const sealer = new FileSealer(nodeAead, freshKey(), context, header);
   const chunks = chunkCount(plaintext.length, chunkBytes);
@@ -61,7 +61,7 @@ function encryptPlainly(plaintext: Uint8Array): Uint8Array {
 }
 
 describe('the encrypted file', () => {
-  test('the code and the reference both give the known answers', () => {
+  test('the product and the reference implementation both give the known answers', () => {
     for (const answer of answers.files) {
       const plaintext = plaintextOf(answer.plaintextBytes);
       const ciphertext = concatBytes(encodeFileHeader(header), ...sealAll(plaintext));
@@ -144,7 +144,7 @@ describe('the encrypted file', () => {
     ]);
   });
 
-  test('a reused key, a chunk after the last and a short middle chunk fail an assertion', () => {
+  test('a reused key, a chunk after the last chunk, and a short middle chunk each fail an assertion', () => {
     const key = freshKey();
     const sealer = new FileSealer(nodeAead, key, context, header);
     expect(() => new FileSealer(nodeAead, key, context, header)).toThrow('fresh key');

@@ -1,4 +1,7 @@
-/** Each identity and context has one encoding. A context must refer to the same dataset and offer as its identities. */
+/**
+ * A context describes the dataset or the offer to which encrypted data is bound. Each identity and each context has exactly one encoding. A
+ * context must refer to the same dataset and offer as the identities in it.
+ */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../../../core/base/bytes.ts';
 import { DecodeError } from '../../../../core/base/codec.ts';
@@ -96,8 +99,8 @@ describe('contexts', () => {
   ] as const)('a %s context that was truncated, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
     for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.slice(0, length))).toThrow(DecodeError);
     expect(() => decode(concatBytes(bytes, Uint8Array.of(0)))).toThrow(DecodeError);
-    // The first 54 bytes hold the tag, chain id and contract address. Any change to them is detected, because the tag is constant and
-    // the identities repeat the other two fields.
+    // The first 54 bytes hold the tag, the chain id and the contract address. Any change to these bytes is detected. The tag is constant,
+    // and the identities in the context repeat the chain id and the contract address.
     for (let position = 0; position < 54; position++) {
       const changed = bytes.map((byte, at) => (at === position ? byte ^ 1 : byte));
       expect(() => decode(changed), toHex(changed)).toThrow(DecodeError);

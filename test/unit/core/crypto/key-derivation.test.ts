@@ -1,4 +1,7 @@
-/** Derives every key from the standard test phrase, and compares it with ethers or node:crypto's HKDF. Also tests invalid phrases. */
+/**
+ * Derives every key from the standard test recovery phrase, and compares each key with the result of ethers or of node:crypto's HKDF. Also
+ * tests invalid phrases.
+ */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { HDNodeWallet } from 'ethers';
@@ -46,7 +49,7 @@ describe('keys of the standard test phrase', async () => {
     }
   });
 
-  test('request and message keys equal the known answers and HKDF of node:crypto', () => {
+  test('the request keys and message keys equal the known answers and the HKDF of node:crypto', () => {
     for (const answer of answers.pseudonyms) {
       const keys = pseudonymKeys(seed, answer.index);
       expect(toHex(keys.requestKey.privateKey)).toBe(answer.requestPrivateKey);
@@ -85,7 +88,7 @@ describe('phrases', () => {
     expect(codeOf(answers.phrase.split(' ').slice(1).join(' '))).toMatchObject({ code: 'PHRASE_WORD_COUNT', data: { wordCount: 23 } });
   });
 
-  test('an unknown word is reported by position, without quoting it', () => {
+  test('an unknown word is reported by its position, and is not quoted', () => {
     const words = answers.phrase.split(' ');
     words[16] = 'abandonn';
     const { code, data, message } = codeOf(words.join(' '));

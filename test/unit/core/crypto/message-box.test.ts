@@ -1,4 +1,7 @@
-/** Tests message boxes: the known answer, a reference implementation of RFC 9180, and boxes that must not open. */
+/**
+ * Tests message boxes, which are messages encrypted to a recipient's public key. Covers the known answer, a reference implementation of RFC
+ * 9180, and boxes that must not open.
+ */
 import { createCipheriv, createHmac, createPrivateKey, createPublicKey, diffieHellman } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

@@ -31,7 +31,7 @@ describe('request signatures', () => {
     expect(verifyRequestSignature(key.publicKey.subarray(1), utf8('m'), signature)).toBe(false);
     expect(verifyRequestSignature(key.publicKey, utf8('m'), signature.subarray(1))).toBe(false);
     expect(verifyRequestSignature(new Uint8Array(32).fill(0xff), utf8('m'), signature)).toBe(false);
-    // With the neutral element as key and nonce, s = 0 satisfies the equation for every message.
+    // If both the public key and the nonce are the neutral element, s = 0 satisfies the verification equation for every message.
     const neutral = new Uint8Array(32);
     neutral[0] = 1;
     const forged = new Uint8Array(64);

@@ -81,7 +81,7 @@ describe('sealed documents', () => {
     expect(await openDocument(systemSealing, name, { passphrase: 'cafe\u0301 cafe\u0301' }, sealed)).toEqual(value);
   });
 
-  test('a changed byte is reported as damage, except in the version and the passphrase check value', async () => {
+  test('a changed byte is reported as damage, unless it is in the version or in the value that checks the passphrase', async () => {
     for (let index = 0; index < sealedByPassphrase.length; index++) {
       const changed = sealedByPassphrase.slice();
       changed[index] = (changed[index] ?? 0) ^ 0x10;

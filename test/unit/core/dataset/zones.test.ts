@@ -9,7 +9,9 @@ import { textSource } from '../../../kit/text-source.ts';
 
 const berlin = { zone: 'Europe/Berlin' };
 
-/** Imports the times. Returns them as UTC clock times, with the import's decisions and its questions for the user. */
+/**
+ * Imports the times. Returns them as clock times in UTC, together with the decisions that the import made and the questions that it asks.
+ */
 async function read(times: readonly string[], answers: ReadingAnswers = berlin) {
   const reading = await readTable(textSource(`time,x\n${times.map((time, row) => `${time},${row}`).join('\n')}\n`), answers);
   const table = await tableOf(reading);

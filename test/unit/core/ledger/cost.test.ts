@@ -1,4 +1,4 @@
-/** Tests the limits on the EVM time, memory and priority that one client or contract gets from a validator. */
+/** Tests how a validator limits the EVM time, the memory and the priority that one client or contract gets. */
 import { describe, expect, it } from 'vitest';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
@@ -120,7 +120,7 @@ describe('calls', () => {
 
   it('are refused with a reason if the sender is a contract', async () => {
     const ledger = await openLedger(memoryStore());
-    // Creates a contract whose code is one STOP.
+    // Creates a contract whose bytecode is a single STOP.
     await addBlock(ledger, 0, { data: '0x6001600c60003960016000f300', gasLimit: 100_000n });
     const from = ledger.blocks.at(1)?.receipts[0]?.contractAddress as Hex;
     const request = { from, to: zero, value: 0n, data: new Uint8Array(0), gasLimit: 100_000n, accessList: [] };

@@ -12,7 +12,7 @@ import { Seeded } from '../../../simulator/seeded.ts';
 
 let original: LedgerStore;
 let blocks: readonly PastBlock[];
-/** The ledger state, split as a server sends it. Each part holds one kind of entry. */
+/** The ledger state, divided into parts in the same way as a server sends it. Each part holds one kind of entry. */
 const parts: (readonly StateEntry[])[] = [];
 
 const all = { from: Uint8Array.of(0), to: Uint8Array.of(255), limit: 100_000 };

@@ -49,7 +49,7 @@ const reasonOf = (mempool: Mempool, of: SignedTransaction): string => {
 };
 
 describe('the mempool', () => {
-  it('serves accounts in turn by arrival, and sorts the transactions of each account by nonce', () => {
+  it('serves accounts in turn, in order of arrival, and sorts the transactions of each account by nonce', () => {
     const mempool = pool();
     for (const [sender, nonce] of [
       [1, 1],
@@ -105,7 +105,7 @@ describe('the mempool', () => {
     expect(reason(transaction(1, 6, 4n))).toBe('added');
   });
 
-  it('allows replacing a transaction behind a nonce gap', () => {
+  it('allows replacing a transaction that waits for a missing earlier nonce', () => {
     const mempool = pool();
     const early = transaction(1, 3, fundedWeiMin);
     mempool.add(early);
@@ -172,20 +172,20 @@ describe('the mempool', () => {
     for (const waiting of [early, behindGap, poor]) mempool.add(waiting);
     const together = transaction(3, 0);
     mempool.add(together);
-    // Transactions that arrive between the same two blocks may reach other validators in a different order.
+    // Transactions that arrive between the same two blocks may reach other validators in a different order. So neither counts as skipped.
     expect(mempool.passedOver([together])).toEqual([]);
     mempool.remove(together.hash);
     const later = transaction(5, 0);
     mempool.add(later);
     expect(mempool.passedOver([])).toEqual([]);
-    // This pool never saw the block's transaction, so it cannot tell whether that transaction arrived later.
+    // This pool never saw the block's transaction, so it cannot tell whether that transaction arrived after the pending ones.
     expect(mempool.passedOver([transaction(6, 0)])).toEqual([]);
     expect(mempool.passedOver([later])).toEqual([early.hash]);
     // An account was not skipped if the block includes any of its transactions.
     expect(mempool.passedOver([later, transaction(1, 0)])).toEqual([]);
   });
 
-  it('limits each account to its share of a block until the others are served', () => {
+  it('limits each account to its quota of a block until the other accounts are served', () => {
     const mempool = pool({}, { [address(3)]: 0n });
     for (const nonce of [0, 1, 2]) mempool.add(transaction(1, nonce, 0n, accountBlockGasMax / 2n));
     mempool.restore(transaction(3, 0, 0n, accountBlockGasMax));
@@ -242,7 +242,7 @@ describe('the mempool', () => {
     expect(mempool.add(transaction(newcomer++, 0))).toMatchObject({ kind: 'refused', quota: true });
   });
 
-  it('evicts transactions behind a nonce gap when full, and keeps executable ones', () => {
+  it('when full, evicts transactions that wait for a missing earlier nonce, and keeps executable ones', () => {
     const mempool = pool();
     const behindGap = transaction(1, 1);
     mempool.add(behindGap);

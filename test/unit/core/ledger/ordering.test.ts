@@ -244,7 +244,7 @@ describe('quotas', () => {
     expect(senders(await ledger.propose(place))).toEqual([21]);
   });
 
-  it('give all unfunded accounts one common share of a block', async () => {
+  it('give all unfunded accounts together one portion of a block', async () => {
     const ledger = await openLedger();
     for (const index of poor) await ledger.submit(await burn(index, 0, unfundedTransactionGasMax));
     await ledger.submit(await transfer(0, 0));
@@ -290,7 +290,7 @@ describe('quotas', () => {
     expect([balance(ledger, 0), ledger.head().header.gasUsed]).toEqual([0n, 21_000n]);
     const dropped: string[] = [];
     const reopened = await openLedger({ store, dropped, nowMs: slowClock() });
-    // Account 0 is now unfunded, and its restored transactions exceed the gas limit of such accounts. So account 20 comes first.
+    // Account 0 is now unfunded, and its restored transactions exceed the gas limit for unfunded accounts. So account 20 comes first.
     await reopened.submit(await burn(20, 0, unfundedTransactionGasMax));
     for (const expected of [20, 0, 0]) {
       const block = await reopened.propose(place);

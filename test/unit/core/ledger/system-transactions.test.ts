@@ -305,7 +305,7 @@ describe('the validator list under the control of the authorities', () => {
     return signed(1, { to: authorities, data: fromHex(abi.encodeFunctionData('make', [call, [signature]])), nonce: 1 });
   }
 
-  test('is handed over only if the operator sends the unchanged list and names a contract', async () => {
+  test('is handed over only if the operator sends the unchanged list and the address of a contract', async () => {
     const ledger = await deployed();
     const refused = async (wallet: number, fields: Partial<MembershipOrder>) =>
       refusal(ledger, await signed(wallet, order(ledger, { epoch: 0, validators, authorities, ...fields })));
@@ -314,7 +314,7 @@ describe('the validator list under the control of the authorities', () => {
     expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
   });
 
-  test('changes once for each approval in an earlier block, and any account may send the change, also after a restart', async () => {
+  test('changes once per approval recorded in an earlier block, and any account may send the change, even after a restart', async () => {
     const store = memoryStore();
     await handedOver(store);
     const ledger = await openLedger({ store });
@@ -496,7 +496,7 @@ describe('misbehaviour', () => {
     await ledger.submit(await signed(0, { to: address, data: forward, nonce: 1, gasLimit: 5_000_000n }));
     const again = await next(ledger);
     const said = [receipts[0]?.logs.at(-1), again.receipts[0]?.logs.at(-1)].map((log) => toHex(log?.data ?? new Uint8Array(0)));
-    // A delegate call runs in the calling contract's state, so it records nothing.
+    // A delegate call runs in the state of the calling contract, so it records no misbehaviour.
     expect(said.map((text) => text.slice(0, 66))).toEqual([`0x${'00'.repeat(32)}`, `0x${'00'.repeat(32)}`]);
     expect(await recordsOf(ledger)).toEqual([]);
   });

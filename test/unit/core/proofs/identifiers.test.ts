@@ -12,7 +12,7 @@ const hashOf = (types: string[], values: unknown[]): bigint => BigInt(keccak256(
 const owner = bytes('b', 20);
 const salt = bytes('1', 32);
 
-it("identifiers equal the contracts' abi.encode", () => {
+it('identifiers match what the contracts compute with abi.encode', () => {
   expect(BigInt(datasetIdOf(owner, salt))).toBe(hashOf(['address', 'bytes32'], [owner, salt]) >> 8n);
   expect(datasetIdOf(owner, salt)).toMatch(/^0x00[0-9a-f]{62}$/);
   expect(circuitId('requirement')).toBe(id('requirement'));

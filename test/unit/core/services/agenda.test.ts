@@ -213,7 +213,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('passes a user decision that arrives during a run to the next run, and keeps earlier decisions', async () => {
+  it('passes a decision that the user makes during a run to the next run, and keeps earlier decisions', async () => {
     const agenda = await open();
     const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];

@@ -260,7 +260,8 @@ describe('a backup', () => {
       expect(await codeOf(restore()), name).toBe(code);
       expectNothing();
     }
-    // Truncation and damage have different remedies: get the rest of the file, or use another copy.
+    // Truncation and damage need different errors. After truncation, the user should get the rest of the file. After damage, the user
+    // should try another copy.
     writeFileSync(at('backup'), whole.subarray(0, start + 2 * SEALED));
     expect(await messageOf(rehearseBackup(at('backup'), passphrase))).toContain('ends early');
     writeFileSync(at('backup'), whole);

@@ -1,4 +1,6 @@
-/** Tests the catalogue and terms of use on real proxies, including readers whose proxies lag, fail or lie. */
+/**
+ * Tests the catalogue of datasets and the terms of use on real proxies. Some readers of the catalogue have proxies that lag, fail or lie.
+ */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { ProxyClient } from '../../../../core/adapters/http/proxy-client.ts';
@@ -128,7 +130,7 @@ describe('a reader', () => {
     expect((await read([others, ...liars])).filter((each) => each.words !== '')).toEqual([entry(1)]);
   });
 
-  test('fails if too few proxies answer, because they may all have missed a change', async () => {
+  test('fails if too few proxies answer, because those that answer may all have missed a change', async () => {
     const [first, second] = [await start('one'), await start('two')];
     await second.service.stop();
     expect(await codeOf(read([first.others, second.others], 1))).toBe('CATALOGUE_UNREACHABLE');

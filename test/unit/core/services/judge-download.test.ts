@@ -89,7 +89,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     log: () => undefined,
     ...(manner === 'sends slowly' ? { patienceMs: () => 5000 } : {}),
   } as unknown as JudgeOptions);
-  // The file is random and does not decrypt. The judge needs both header and file to reach that verdict.
+  // The file is random and does not decrypt. The judge can reach that verdict only after it has downloaded both the header and the file.
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
   expect(await judge.judge(offerId)).toMatchObject({ ok: false, step: 2 });
   await judge.stop();

@@ -1,4 +1,6 @@
-/** The judge's thread must reach a verdict on datasets designed to stall or crash the thread. */
+/**
+ * The judge checks datasets in a worker thread. It must reach a verdict even on datasets that are designed to stall or crash that thread.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

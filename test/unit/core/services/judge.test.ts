@@ -67,7 +67,7 @@ test('a slow sale delays only other sales of the same person', async () => {
   expect(judge.begun).toEqual([1n, 3n, 2n]);
 });
 
-test('the least recently served person comes first', async () => {
+test('the person who was served least recently comes first', async () => {
   for (const [index, owner] of (['0xb', '0xc', '0xd', '0xe'] as const).entries())
     for (const part of [0n, 10n]) sale(BigInt(index) + part, owner);
   await judge.start();

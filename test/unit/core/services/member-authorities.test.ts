@@ -71,7 +71,7 @@ describe('a key', () => {
     ['belongs to another identity', () => opened(a, recordDataset(world, world.publicParameters))],
     ['has a point at infinity', () => withPoint(0xc0, 0)],
     ['has a point outside the group', () => withPoint(0x80, 2)],
-  ])('arrives although a key part %s, and a warning names the senders', async (_, part) => {
+  ])('arrives although a key part %s, and a warning says who sent the invalid parts', async (_, part) => {
     const box = toHex(await sealBox(systemRandom, dataset.owner.messageKey.publicKey, keyPartLabel(identity), await part()));
     const member = scene.member({ network: await answering([a, b], { version: 3, changes: 1, box }) });
     await expectKey(member);
@@ -97,7 +97,7 @@ describe('a key', () => {
     await expectKey(scene.member({ network: await answering([b], { error }, 403) }));
   });
 
-  test('arrives although one authority switches the protocol', async () => {
+  test('arrives although one authority answers with HTTP 101 (Switching Protocols)', async () => {
     await expectKey(scene.member({ network: await answering([b], {}, 101, { connection: 'upgrade', upgrade: 'other' }) }));
   });
 
@@ -111,14 +111,14 @@ describe('a key', () => {
     expect(member.warnings).toEqual([expect.stringMatching(/^A sent a false/), expect.stringMatching(/^B sent a false/)]);
   });
 
-  test('fails if three companies are down, with a temporary error that names them', async () => {
+  test('fails if three companies are down, with a temporary error that lists those companies', async () => {
     const { client } = scene.member({ network: await answering([a, c, d], {}, 502) });
     const error = { code: 'SERVICE_UNREACHABLE', message: expect.stringContaining('from: A, C, D.') };
     await expect(client.identityKey(dataset.owner, identity)).rejects.toMatchObject(error);
     expect(await client.isReachable()).toBe(false);
   });
 
-  test("is refused to a stranger, with the majority's reason", async () => {
+  test('is refused to a stranger, with the reason that the majority of authorities gives', async () => {
     const { client, warnings } = scene.member();
     expect(await codeOf(client.identityKey(askOnChain(world, scene.trade).buyer, identity))).toBe('PKG_IDENTITY_NOT_YOURS');
     expect(warnings).toEqual([]);
@@ -135,7 +135,7 @@ describe('a key', () => {
       await expectKey(scene.member({ network: known, newerNetwork: async () => scene.network }));
   });
 
-  test('is issued only if its identity names the contract that holds the data record', async () => {
+  test('is issued only if its identity contains the address of the contract that holds the data record', async () => {
     const { owner, record, context } = recordDataset(world, world.publicParameters);
     const earlier = context.ownerIdentity.replace(network.dataRecords, scene.earlier.dataRecords);
     const outcomes = () => Promise.all([context.ownerIdentity, earlier].map((text) => codeOf(partFrom(a, owner, { offerId: null }, text))));
@@ -146,7 +146,7 @@ describe('a key', () => {
 });
 
 describe('an authority', () => {
-  test('gives key parts to three judges after 3 days, to one more every 6 hours, and to none once the sale has ended', async () => {
+  test('gives key parts to three judges after 3 days, to one more judge every 6 hours, and to none once the sale has ended', async () => {
     const asked = askOnChain(world, scene.trade);
     const judgesAfter = async (seconds: bigint, state: 'sold' | 'paid' = 'sold') => {
       const offerId = String(setOffer(scene.trade, dataset, asked, state, scene.trade.now + 7n * DAY - seconds));
@@ -237,7 +237,7 @@ describe('an enrolment', () => {
     expect(await knowingAfterReport(client, 80)).toBe('ABCDE');
   });
 
-  test('of an old program is refused, and the updated program applies to the new authorities', async () => {
+  test('from an outdated program is refused, and the updated program sends the application to the new authorities', async () => {
     const applicant = freshKeySigner();
     const { applicationId } = await clientOf(a).apply(applicant, person);
     await approve(applicationId, [a]);
@@ -252,7 +252,7 @@ describe('an enrolment', () => {
     expect(await codeOf(clientOf(e).applicant(freshKeySigner()))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  test('gets one common expiry even if the authorities sign in different quarters, and the applicant cannot choose it', async () => {
+  test('gets one expiry even if the authorities sign in different calendar quarters, and the applicant cannot choose it', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: new Date('2101-03-31T23:59Z') });
     const [applicant, keys] = [freshKeySigner(), freshPseudonym()];
     const { client } = scene.member({ applicant });

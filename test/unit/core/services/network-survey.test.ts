@@ -1,4 +1,4 @@
-/** Tests how the validators' status reports are combined into the operator's overview. */
+/** Tests the survey, which combines the status reports of the validators into the operator's overview. */
 import { describe, expect, test } from 'vitest';
 import type { ToldFault, ValidatorStatus } from '../../../../core/adapters/chain/validator-client.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -25,7 +25,7 @@ function statusOf(key: Hex, change: Partial<ValidatorStatus> = {}): ValidatorSta
   };
 }
 
-/** Runs a survey. `changes` overrides a validator's status, and null means that it does not answer. */
+/** Runs a survey. An entry in `changes` overrides a validator's status. A null entry means that the validator does not answer. */
 function survey(changes: Readonly<Record<Hex, Partial<ValidatorStatus> | null>> = {}) {
   const asked = groups.flat().map((key): AskedValidator => {
     const change = changes[key];
@@ -131,7 +131,7 @@ describe('a survey', () => {
   });
 });
 
-test('identifies a silent validator by position only in the original list of nodes', () => {
+test('identifies a silent validator by its position in the list of nodes, but only if that list is the original one', () => {
   const keyOfSilent = (answering: Hex, url: string) => {
     const first = { key: null, url: 'https://alder.example:1', answer: { status: statusOf(answering) } };
     return withGenesisKeys([first, { key: null, url, answer: { fault: gone } }], [keyOf(0, 0), keyOf(0, 1)])[1]?.key;

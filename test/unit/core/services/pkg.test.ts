@@ -121,7 +121,7 @@ describe('the PKG', () => {
     expect(await ask()).toBe('REQUEST_ENROLMENT_REVOKED');
   });
 
-  it('stops issuing to a person whom the operator revokes, and lists the pseudonyms to revoke on chain', async () => {
+  it('stops issuing keys to a person whom the operator revokes, and lists the pseudonyms to revoke on chain', async () => {
     const { client, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     await client.enrol(applicant, applicationId, [{ keys, roles: 1 }]);
@@ -171,7 +171,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.enrol(second, secondId, [{ keys, roles: 1 }]))).toBe('PKG_PSEUDONYM_TAKEN');
   });
 
-  it('gives all enrolments of a quarter the same expiry date, and extends a changed enrolment by three months', async () => {
+  it('gives all enrolments in a calendar quarter the same expiry date, and extends a changed enrolment by three months', async () => {
     const { client, applicant, applicationId } = await approved();
     const expiryAt = async (time: string, keys = freshPseudonym(), roles = 1) => {
       world.clock.offsetMs = Date.parse(time) - Date.now();

@@ -31,7 +31,7 @@ describe('a proxy', () => {
     await world.end();
   });
 
-  /** Starts a proxy and creates a trade that uses this proxy. `otherProxies` is the number of further proxies in the grant. */
+  /** Starts a proxy and creates a trade that uses this proxy. `otherProxies` is the number of additional proxies in the grant. */
   async function begin(options: { otherProxies?: number; threshold?: number } = {}) {
     const service = await world.startProxy();
     const info = await (await world.proxyClient(service.url)).info();
@@ -95,7 +95,7 @@ describe('a proxy', () => {
     expect((await consumer.fragment(trade.offerId)).headerHash).toBe(trade.headerHash);
   });
 
-  it('serves a grant only while it is live on the chain', async () => {
+  it('serves a grant only while the chain shows the grant as valid', async () => {
     const { consumer, trade } = await delivered();
     changeGrant(trade, { live: false });
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
@@ -150,7 +150,7 @@ describe('a proxy', () => {
     expect(world.events.map(({ event }) => event)).toContain('share-deleted');
   });
 
-  it('deletes a revoked share, and returns the same signed receipt every time', async () => {
+  it('deletes a revoked share, and returns the same signed receipt for the deletion every time', async () => {
     const { owner, consumer, trade, info } = await delivered();
     expect(await codeOf(owner.deleteGrant(trade.offerId, trade.grantHash))).toBe('PROXY_GRANT_STILL_LIVE');
     changeGrant(trade, { revoked: true, live: false });
@@ -159,7 +159,7 @@ describe('a proxy', () => {
     expect(isReceiptSignedBy(info.signingKey, receipt)).toBe(true);
     expect(isReceiptSignedBy(info.signingKey, { ...receipt, deletedAt: receipt.deletedAt + 1 })).toBe(false);
     expect(await owner.deleteGrant(trade.offerId, trade.grantHash)).toEqual(receipt);
-    // A valid receipt for another grant does not count for this one.
+    // A valid receipt for the deletion of another grant does not count for this grant.
     expect(await codeOf(owner.deleteGrant(trade.offerId, trade.headerHash))).toBe('PROXY_SIGNATURE_INVALID');
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });

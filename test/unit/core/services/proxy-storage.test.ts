@@ -32,7 +32,7 @@ test.each([
   await expect(storageScene({ ...bucket, ...change })).rejects.toMatchObject({ code: 'PROXY_STORAGE_UNUSABLE' });
 });
 
-test('loads the AWS SDK only for a bucket, ignores AWS variables, and keeps the files if access is denied', async () => {
+test('loads the AWS SDK only for a bucket, ignores AWS environment variables, and keeps the files if access is denied', async () => {
   const environment = { AWS_EC2_METADATA_SERVICE_ENDPOINT: endpoint, AWS_DEFAULTS_MODE: 'auto', AWS_ENDPOINT_URL: `${endpoint}/other` };
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());

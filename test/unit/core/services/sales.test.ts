@@ -1,4 +1,7 @@
-/** Tests the proxies' and the PKG's part of a sale: receipts, fragments, keys and retention. HTTP and cryptography are real. */
+/**
+ * Tests what the proxies and the PKG do in a sale: receipts, fragments, keys and retention. A receipt is a proxy's signed statement that it
+ * stores the file and its share for an offer. HTTP and cryptography are real.
+ */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -176,7 +179,7 @@ describe('a proxy', () => {
     expect(await codeOf(buyer.saleFragment(offerIdOf()))).toBe('no error');
   });
 
-  test('keeps file and share as long as its receipt requires, even across a restart', async () => {
+  test('keeps the file and the share as long as its receipt requires, even across a restart', async () => {
     await uploadFiles();
     await sign();
     const now = trade.now;
@@ -219,7 +222,7 @@ describe('a proxy', () => {
     }
   });
 
-  test('limits its computation per signer', async () => {
+  test('limits the computation that one signer can cause', async () => {
     await service.stop();
     service = await start({ heavyRate: { burst: 2, perSecond: 0.001 } });
     client = await world.proxyClient(service.url, dataset.owner);
@@ -331,7 +334,7 @@ describe('the PKG', () => {
     expect(await opened(dataset, 2n ** 256n)).toBe('REQUEST_MALFORMED');
   });
 
-  test('does not issue the key of a dataset just because another owner sold a copy of its header', async () => {
+  test("does not issue the key of a dataset just because another owner sold a copy of that dataset's header", async () => {
     const copy = recordDataset(world, parameters, { header: dataset.header });
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
     const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);

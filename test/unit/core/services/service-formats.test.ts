@@ -1,4 +1,4 @@
-/** Recomputes the service formats of docs/formats-http.md independently of the product's code and libraries. */
+/** Recomputes the service formats of docs/formats-http.md without using the product's implementation or its libraries. */
 import { createHash, createPrivateKey, sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { keySigner, signRequest } from '../../../../core/adapters/http/request-signature.ts';

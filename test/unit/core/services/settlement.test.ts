@@ -1,4 +1,4 @@
-/** Tests monthly statements, and marking their lines as paid outside the network. */
+/** Tests the monthly statements, and how the operator marks a line as paid after a payment outside the network. */
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { Settlement } from '../../../../core/services/settlement.ts';

@@ -57,7 +57,7 @@ describe('signed requests', () => {
     return { status: answer.status, code: error.code, headers: answer.headers };
   }
 
-  /** The response that shows that authentication succeeded. It is a 404, because the requested grant does not exist. */
+  /** This response shows that authentication succeeded. It is a 404, because the requested grant does not exist. */
   const authenticated = { status: 404, code: 'PROXY_GRANT_UNKNOWN' };
 
   it('are accepted once, and a replay is refused even after a restart', async () => {
@@ -236,7 +236,7 @@ describe('the HTTP service', () => {
     expect(await post('x', 'text/plain')).toEqual({ status: 400, code: 'REQUEST_MALFORMED' });
   });
 
-  it('answers that it is busy at its concurrency limit', async () => {
+  it('reports that it is busy when it reaches its concurrency limit', async () => {
     const { url } = await world.startProxy({ httpLimits: { requestsInFlightMax: 0 } });
     const answer = await fetch(`${url}/v1/info`);
     expect([answer.status, answer.headers.get('retry-after')]).toEqual([503, '1']);

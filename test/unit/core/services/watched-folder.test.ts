@@ -86,7 +86,7 @@ test('waits until a file has stopped growing', async () => {
   await watched.close();
 });
 
-test('imports a file only after a preset matches it, and skips a file that the owner has already imported', async () => {
+test('imports a file only after a preset (saved import options) matches it, and skips a file that is already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');

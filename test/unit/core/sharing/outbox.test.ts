@@ -1,6 +1,7 @@
 /**
- * The outbox performs a step exactly once, unless the caller asks to repeat a finished step. This must hold with concurrent steps, an
- * unreachable chain, and a recovery phrase used on two machines.
+ * Tests the outbox, which signs, stores and sends the transaction of each step. It performs a step exactly once, unless the caller asks to
+ * repeat a finished step. That rule must hold with concurrent steps, an unreachable chain, and a recovery phrase that is used on two
+ * machines.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -45,7 +46,7 @@ const sender: TransactionSender = {
   },
 };
 
-/** Creates a new outbox on the same documents, like a restart. */
+/** Simulates a restart by creating a new outbox on the same documents. */
 const outbox = () => new Outbox(documents, sender);
 
 beforeEach(() => {
@@ -151,7 +152,7 @@ test('signs nothing if a transaction cannot be prepared, and allows a retry', as
   expect(log).toEqual(['sign post 0', 'send 0']);
 });
 
-test('reports a recovery phrase in use on two machines instead of retrying forever', async () => {
+test('reports that a recovery phrase is in use on two machines, instead of retrying forever', async () => {
   onDelivery = () => ({ kind: 'replaced' });
   await expect(outbox().perform('step', account, step)).rejects.toMatchObject({
     code: 'CHAIN_ACCOUNT_IN_USE',

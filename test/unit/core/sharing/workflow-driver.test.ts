@@ -25,7 +25,7 @@ function machineOf(log: string[], options: { waitIn?: State; failIn?: State } = 
   };
 }
 
-test('saves and reports each state before its step, and stops at a final state', async () => {
+test('saves and reports each state before running the step for that state, and stops at a final state', async () => {
   const log: string[] = [];
   const work = await advance(machineOf(log), { state: 'one', steps: 0 }, { onState: ({ state }) => log.push(`now ${state}`) });
   expect(work).toEqual({ state: 'done', steps: 3 });
@@ -38,7 +38,7 @@ test('stops without saving when a step waits for another party', async () => {
   expect(log).toEqual(['step one', 'save two', 'step two']);
 });
 
-test('keeps the previous state if a step fails, and resumes from it', async () => {
+test('keeps the previous state if a step fails, and resumes from that state', async () => {
   const log: string[] = [];
   await expect(advance(machineOf(log, { failIn: 'two' }), { state: 'one', steps: 0 })).rejects.toThrow('failed in two');
   expect(log).toEqual(['step one', 'save two', 'step two']);

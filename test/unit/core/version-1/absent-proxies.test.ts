@@ -1,6 +1,6 @@
 /**
- * Any t of n proxies must be enough for a trade, even if a different set is online at each step. Chain, proxies and files are in
- * memory. The state machines and cryptography are real.
+ * Any t of the n proxies must be enough for a trade, even if different proxies are online at each step. The chain, the proxies and the
+ * files are in memory. The state machines and cryptography are real.
  */
 
 import { beforeEach, expect, test } from 'vitest';
@@ -278,7 +278,7 @@ test('resumes when offline proxies return, even if another refuses permanently',
   assert(first !== undefined, 'the test must have proxies');
   first.port.uploadCiphertext = () => Promise.reject(failed('PROXY_STORAGE_FULL'));
   for (const proxy of others) proxy.isDown = true;
-  // The temporary error must be reported, because the permanent one would stop the retries.
+  // The owner must get the temporary error of the offline proxies. The permanent error of the refusing proxy would stop the retries.
   await expect(publish()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   for (const proxy of others) proxy.isDown = false;
   expect(await publish()).toMatchObject({ state: 'ready' });

@@ -171,7 +171,7 @@ describe('times', () => {
 });
 
 describe('stored values', () => {
-  test('half of the column range is added to a number, and surrounding white space is ignored', () => {
+  test('a number is stored with an offset of half the range of its column, and surrounding white space is ignored', () => {
     expect(encodeCell(number(2, 32), ' -12.345 ', reading)).toEqual({
       ok: true,
       stored: 2n ** 31n - 1234n,

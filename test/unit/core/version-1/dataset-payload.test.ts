@@ -1,4 +1,7 @@
-/** Payloads survive a round trip for any chunk size. Hostile payloads are refused and leave no files. */
+/**
+ * A payload is the decrypted content of a dataset's file. Payloads survive a round trip for any chunk size. Hostile payloads are refused
+ * and leave no files.
+ */
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -265,7 +268,8 @@ describe('an invalid payload is refused and leaves no files', () => {
   };
   test.each(Object.entries(cases))('%s', async (_, [make, problem]) => {
     const bytes = make();
-    // Unless the case tests the length check, the receiver expects the changed length. This lets the payload reach the later checks.
+    // The receiver is told to expect the length of the changed payload, so the payload passes the length check and reaches the later
+    // checks. The exception is the case that tests the length check itself.
     const keep = problem === 'length-differs';
     const verdict = await receive(bytes, keep ? {} : { length: bytes.length });
     expect(verdict).toMatchObject({ ok: false, problem });

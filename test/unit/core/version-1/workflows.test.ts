@@ -1,6 +1,6 @@
 /**
- * Tests the owner's and buyer's state machines against front-running, dishonest proxies, and a price claimed before delivery. The chain
- * is simulated and the cryptography is real.
+ * Tests the state machines of the owner and the buyer against front-running, dishonest proxies, and an owner who claims the price before
+ * delivery. The chain is simulated and the cryptography is real.
  */
 
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -244,7 +244,7 @@ describe('the owner', () => {
     expect(taken).toEqual([2, 3]);
   });
 
-  test('posts the delivery on the chain when too few proxies take their shares and time runs out', async () => {
+  test('posts the delivery on the chain if too few proxies accept their shares and time is running out', async () => {
     chain.state = 'granted';
     chain.dueAt = START + 24n * HOUR;
     const ports = shares.map(() => proxyPort({ getHeader: () => Promise.reject(serviceError('SERVICE_UNREACHABLE')) }));
@@ -444,7 +444,7 @@ describe('the buyer', () => {
     }
   });
 
-  test('uses the posted fragments if the proxies do not answer', async () => {
+  test('uses the fragments that were posted on the chain if the proxies do not answer', async () => {
     chain.posted = [posted(encoded().slice(0, 2))];
     opens(await run(accepted, [silent, silent, silent]), []);
   });
@@ -475,7 +475,7 @@ describe('the buyer', () => {
     expect(unpacked).toEqual([]);
   });
 
-  test('blames no proxy for posted fragments', async () => {
+  test('blames no proxy for invalid fragments that were posted on the chain', async () => {
     const [first, second] = fragments as [(typeof fragments)[number], (typeof fragments)[number]];
     chain.posted = [posted([{ ...first, f: second.f }, second].map((fragment) => toHex(encodeFragment(engine, fragment))))];
     opens(await run(accepted, [silent, silent, served(2)]), []);

@@ -111,7 +111,7 @@ test('a table page is read from the home of the active profile', async () => {
   expect(asked).toEqual([{ service: 'the-data', method: 'table.rows', value: { ...request, home: '/homes/ada' } }]);
 });
 
-test('the save dialog opens before the vault is called', async () => {
+test('the save dialog opens before the vault (the process with the keys) is called', async () => {
   const { perform, asked } = routing({}, (_, method, value) =>
     method === 'received.list' ? [] : { path: (value as { path: string }).path },
   );
@@ -191,6 +191,6 @@ test('a window that sends too many calls is throttled, and other windows are not
   expect(await perform('app.tasks', {}, '2')).toMatchObject({ ok: true });
 });
 
-test('every channel has an existing handler', () => {
+test('every channel is answered by a known kind of process', () => {
   expect([...new Set(Object.values(contract).map(({ answeredBy }) => answeredBy))].sort()).toEqual(['data', 'main', 'operator', 'vault']);
 });

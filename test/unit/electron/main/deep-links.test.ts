@@ -50,14 +50,14 @@ describe('a link', () => {
   });
 });
 
-test('only network links are followed if there is no profile', () => {
+test('if there is no profile, only invitations to a network are followed', () => {
   const needsProfile = expect.objectContaining({ code: 'LINK_NEEDS_PROFILE' });
   expect(() => readLink('vouchsafe://offer/17', null)).toThrow(needsProfile);
   expect(() => readLink(`vouchsafe://requirement/${id}`, null)).toThrow(needsProfile);
   expect(readLink(`vouchsafe://network?signer=${id}`, null)).toEqual({ invitation: { signer: id, name: null } });
 });
 
-test('a link too long to pass to a running app is truncated, and other arguments are kept', () => {
+test('a link that is too long to pass to a running app is truncated, and other arguments are kept', () => {
   const long = `vouchsafe://offer/${'1'.repeat(50_000)}`;
   expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', '--flag', long])).toEqual(['/usr/bin/vouchsafe', '--flag', 'vouchsafe:']);
   expect(wordsWithoutLongLink(['/usr/bin/vouchsafe', `--flag=${'1'.repeat(2000)}`, 'vouchsafe://offer/1'])).toBeNull();

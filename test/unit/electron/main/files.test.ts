@@ -1,4 +1,4 @@
-/** Tests which chosen or dropped files get a token, and the errors for the others. */
+/** Tests which chosen or dropped files get a token, and which errors the other files get. The window uses the token instead of the path. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Tests the main process's settings files. Only their owner can read them, and writes are atomic. A lost window position is harmless. */
+/**
+ * Tests the settings files of the main process. Only the user who owns the files can read them, and writes are atomic. Losing the saved
+ * window position is harmless.
+ */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

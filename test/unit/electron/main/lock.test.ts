@@ -1,4 +1,4 @@
-/** Tests how the sealing key is created, stored and unlocked, with a working, missing or reset keychain. */
+/** Tests how the app creates, stores and unlocks the key that seals its data. The system's keychain is working, missing or reset. */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { english } from '../../../../core/base/sentence.ts';
@@ -255,7 +255,7 @@ test('the key is unavailable as soon as locking begins, even while services are 
   whileLocking(() => ends.promise);
   const locked = lock.lock();
   await new Promise((resolve) => setImmediate(resolve));
-  // A service started now would miss the shutdown and keep the key after locking.
+  // A service that started now would not be stopped with the others, and would still hold the key after the app is locked.
   expect(() => lock.key()).toThrow(expect.objectContaining({ code: 'LOCKED' }));
   expect(lock.state).toBe('locked');
   const unlocking = lock.unlock();

@@ -8,7 +8,7 @@ const phrase = `${'abandon '.repeat(23)}art`;
 const messageOf = (problem: Said | null) => (problem === null ? null : english(problem));
 const mixed = Array.from({ length: 24 }, (_, place) => `word${String.fromCharCode(97 + place)}`).join(' ');
 
-test('a phrase is accepted in any case and spacing, and a wrong word is reported by position', async () => {
+test('a phrase is accepted with any letter case and spacing, and a wrong word is reported by position', async () => {
   expect(await phraseProblem(`  ${phrase.toUpperCase().replaceAll(' ', '  ')}\n`)).toBeNull();
   expect(messageOf(await phraseProblem('abandon art'))).toContain('2 words');
   const typo = messageOf(await phraseProblem(phrase.replace('art', 'artichoke5')));

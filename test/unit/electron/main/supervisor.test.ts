@@ -1,4 +1,4 @@
-/** Tests the supervisor with fake processes that answer, crash or refuse to start. */
+/** Tests the supervisor, which starts and restarts the app's service processes. The fake processes answer, crash or refuse to start. */
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';

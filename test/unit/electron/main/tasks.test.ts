@@ -1,4 +1,7 @@
-/** Tests the registry behind the tasks drawer, for tasks of the main process and of vaults. */
+/**
+ * Tests the list of tasks that the tasks drawer shows. A task belongs to the main process or to a vault, which is the process that holds
+ * one profile's keys.
+ */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { Tasks } from '../../../../electron/main/tasks.ts';

@@ -1,4 +1,7 @@
-/** A new folder is marked as unfinished until the installation records it. The next start removes marked folders that were not recorded. */
+/**
+ * A new folder is marked as unfinished until the installation's state lists it. At the next start, the app removes marked folders that the
+ * state does not list.
+ */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -28,9 +31,9 @@ test('a new folder loses its unfinished mark on success, and is removed on failu
   expect([readdirSync(parent), undone]).toEqual([['made'], ['stopped']]);
 });
 
-test('at start-up, the app removes only folders that are marked as unfinished and not recorded', async () => {
+test('at start-up, the app removes only folders that are marked as unfinished and are not listed', async () => {
   await clearUnfinished(parent, []); // No folder exists yet.
-  // The app died while creating `begun`, and right after recording `known`. `old` is neither marked nor recorded.
+  // The app was killed while it created `begun`, and right after it listed `known`. The folder `old` is neither marked nor listed.
   for (const id of ['begun', 'known', 'old']) fill(id);
   for (const id of ['begun', 'known', 'never-there']) writeFileSync(join(parent, `${id}.unfinished`), '');
   await clearUnfinished(parent, ['known']);

@@ -22,7 +22,7 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWord
 });
 
 describe('a draft', () => {
-  test('keeps every field of the request it is copied from, even with a decimal comma', () => {
+  test('keeps every field of the request that it is copied from, even with a decimal comma', () => {
     const draft: RequirementDraft = {
       ...emptyDraft(),
       title: 'Oil',
@@ -50,7 +50,7 @@ describe('a draft', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
   });
 
-  test('has bounds that the example file meets, if it is made from that file', () => {
+  test('that is made from an example file has bounds that the file meets', () => {
     const column = {
       name: 'Flow',
       unit: 'm3/h',
@@ -68,7 +68,7 @@ describe('a draft', () => {
     });
   });
 
-  test('lacks only a price if it is made from a catalogue entry, and reserves one of the eight columns for the time', () => {
+  test('that is made from a catalogue entry lacks only a price, and reserves one of the eight columns for the time', () => {
     const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
     const { draft, isWhole } = startFromListing({
       title: 'Oven',

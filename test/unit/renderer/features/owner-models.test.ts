@@ -190,7 +190,7 @@ describe('an offer of the owner', () => {
     expect(canContinue(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
-  test('explains revoking differently in each phase', () => {
+  test('has a different explanation of revoking in each phase', () => {
     expect(
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
     ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);

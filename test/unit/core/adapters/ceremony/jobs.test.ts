@@ -1,4 +1,7 @@
-/** Runs both phases on a tiny circuit, compares the files with those of snarkjs, and tries changed files. */
+/**
+ * Runs both phases of a ceremony on a tiny circuit, and compares the files with those that snarkjs makes. Also checks that changed files
+ * are refused.
+ */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -144,7 +147,7 @@ describe('phase 1', () => {
     expect(readFileSync(withoutChains, 'hex')).toBe(readFileSync(file('snarkjs.ptau'), 'hex'));
   });
 
-  it('accepts a file of snarkjs only if its hash is pinned', async () => {
+  it('accepts a file from snarkjs only if the hash of that file is pinned', async () => {
     const pinned = { power: 2, blake2b: await blake2b(readFileSync(file('snarkjs.ptau'))) };
     expect(await readCheckedPowers(arithmetic, file('snarkjs.ptau'), pinned)).toMatchObject({ power: 2, chains: null });
     await expect(check(file('snarkjs.ptau'))).rejects.toThrow('differs from the public file');
@@ -240,13 +243,14 @@ describe('phase 2', () => {
     await expect(jobs.contribute(arithmetic, { first, latest: first, name, out })).rejects.toMatchObject({ code: 'CEREMONY_NAME_INVALID' });
   });
 
-  it('refuses a key with a planted point, which would allow false proofs', async () => {
+  it('refuses a key in which an attacker has planted a point that would allow false proofs', async () => {
     const planted = await readCheckedKey(arithmetic, { first, latest: first });
     const inputPoint = pointsAt('G1', sectionOf(planted.sections, keySection.publicWires), 1);
     overwriteEnd(keySection.privateWires, inputPoint)(new Map(planted.sections));
     await expectRefusal(written(...piecesOf('zkey', planted.sections)));
 
-    // Without the check, an honest member divides the planted point by the member's secret factor. The transcript does not reveal this.
+    // Without the check, an honest member would divide the planted point by the member's own secret factor.
+    // The transcript (the list of contributions) would still be valid, so it would not reveal the planted point.
     const unchecked = await extendKey(arithmetic, planted, 'Careless', 13n ** 60n);
     const facts = keyFactsOf(curve, unchecked);
     expect(await checkTranscript({ ...facts, fixedPart: firstKey.fixedPart })).toHaveLength(1);

@@ -1,4 +1,4 @@
-/** Anybody can publish events, so an event with invalid text must not prevent reading the other events. */
+/** Anybody can publish events, so an event with invalid text must not stop a client from reading the other events. */
 
 import type { Contract } from 'ethers';
 import { expect, test } from 'vitest';

@@ -97,7 +97,7 @@ test.each([
   expect(await provider.getBalance(`0x${'11'.repeat(20)}`)).toBe(readAt);
 });
 
-test('keeps its node while the node is listed, and leaves a removed node', async () => {
+test('stays with its current node while that node is listed, and switches when the node is removed', async () => {
   const provider = await nodeThat(() => ({ result: 1 }));
   const [first, second] = [provider._getConnection().url, (await nodeThat(() => ({ result: 2 })))._getConnection().url];
   provider.setNodes([second, first]);
@@ -109,7 +109,7 @@ test('keeps its node while the node is listed, and leaves a removed node', async
 test.each([
   ['has the same block', '0x9', 5000],
   ['lags behind after a failover', '0x3', 0],
-])("the authorities' state never has a later block's time if the node %s", async (_, head, blockSeconds) => {
+])("the authorities' state is never given the time of a later block if the node %s", async (_, head, blockSeconds) => {
   const block = {
     number: 9,
     timestamp: 5000,

@@ -1,4 +1,4 @@
-/** An import must store the times that the inspection showed. */
+/** An import must store the same times that the user saw when inspecting the file. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

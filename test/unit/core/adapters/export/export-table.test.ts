@@ -120,7 +120,7 @@ test('texts that look like formulas stay text, and get a leading space in CSV', 
   expect(readFileSync(join(folder, 'comma.csv'), 'utf8').split('\n')[1]).toBe('2026-01-31 23:59:58,0;-12,34;1;running');
 });
 
-test('exports in one folder share a datapackage.json, but never overwrite one from another program', async () => {
+test('exports into one folder use a common datapackage.json, but never overwrite one that another program wrote', async () => {
   await write('csv');
   await write('parquet');
   await write('csv', 'data.csv', true);

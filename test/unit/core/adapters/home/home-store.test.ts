@@ -120,7 +120,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('names the invalid field of a document, but does not reveal the value', async () => {
+  test('reports which field of a document is invalid, but does not reveal the value', async () => {
     const store = await HomeStore.create(folder, lock);
     await store.write('person', { phrase: ['top', 'secret'] });
     const failure = await store.read('person', person).catch((error: unknown) => error);

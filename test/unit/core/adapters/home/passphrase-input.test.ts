@@ -97,7 +97,7 @@ if (process.platform === 'linux')
       expect(screen).toContain('digest equal');
     });
 
-    test('a phrase may be typed on several lines', async () => {
+    test('accepts a recovery phrase that is typed on several lines', async () => {
       expect(await type(`${words.slice(0, 6).join(' ')}\r${words.slice(6).join(' ')}\r`, 'phrase')).toContain(`${words.length} words`);
     });
 

@@ -1,4 +1,4 @@
-/** Tests a system whose web proxy is chosen by a script (PAC). No test opens a connection. */
+/** Tests a system on which a proxy auto-config (PAC) script chooses the web proxy. No test opens a connection. */
 import { expect, test, vi } from 'vitest';
 import { connectionFault } from '../../../../../core/adapters/http/connection-reason.ts';
 import { runProxyScriptsWith, systems, webProxyFor } from '../../../../../core/adapters/http/web-proxy-settings.ts';

@@ -53,7 +53,7 @@ async function expectOf(host: string, expected: RegExp, isTrusted = true): Promi
   provider.destroy();
 }
 
-test('reaches services and chains through the proxy', () => expectOf('service.test', /^answered$/));
+test('reaches services and chains through the web proxy', () => expectOf('service.test', /^answered$/));
 
 test('reports which hop failed, without revealing the password', async () => {
   await expectOf('forbidden.test', /web proxy 127\S+ forbids connections to forbidden.test:443.*NO_PROXY/);
@@ -80,7 +80,7 @@ test('trusts the certificate authority in SSL_CERT_FILE', () =>
     expect(stdout).toBe('200');
   }));
 
-test('bypasses the proxy for this machine and for hosts listed as exceptions', async () => {
+test('bypasses the web proxy for this machine and for hosts listed as exceptions', async () => {
   for (const host of ['127.0.0.2', 'localhost', 'a.inside.test', 'inside.test', '10.1.2.3', '192.168.0.9', '169.254.1.1', 'server'])
     expect(await webProxyFor(host), host).toBeNull();
   for (const host of ['not-inside.test', '11.1.2.3', '1.192.168.4']) expect(await webProxyFor(host), host).not.toBeNull();

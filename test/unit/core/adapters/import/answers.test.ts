@@ -49,7 +49,7 @@ test.each([
   expect((await recorded(content)).replace(/^[^,]*/, 'time')).toBe(`time,T\n${rows}`);
 });
 
-test('computes the times of each LabVIEW segment from its own start time', async () => {
+test('computes the times in each LabVIEW segment from the start time of that segment', async () => {
   const segment = (clock: string) =>
     `Channels\t1\nDate\t2024/01/30\nTime\t${clock}\nY_Unit_Label\tN\nX0\t0,0E+0\nDelta_X\t2,0\n***End_of_Header***\nX_Value\tF\tComment\n\t1,5\n\t2,5\n\t\n`;
   expect(await recorded(`LabVIEW Measurement\t\nSeparator\tTab\n${segment('13:00:00')}${segment('14:00:00')}`)).toBe(
@@ -132,7 +132,7 @@ describe('a workbook', () => {
     expect((await read(book)).columns).toMatchObject([{ name: 'Date' }, { name: 'in', unit: 'kWh' }, { name: 'out', unit: 'kWh' }]);
   });
 
-  test('reads the chosen sheet and range, and keeps the header for presets', async () => {
+  test('reads the chosen sheet and range, and keeps the header for presets (saved import options)', async () => {
     const book = workbookOf({
       Large: sheet(['x'.repeat(900)], [1]),
       Small: sheet(['title'], ['a', 'b', 'c'], [1, 2, 3], [4, 5, 6], [7, 8, 9]),

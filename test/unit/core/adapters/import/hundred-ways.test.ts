@@ -1,4 +1,4 @@
-/** Saves one small table in over a hundred ways, and checks that each gives the same result. */
+/** Saves one small table in over a hundred ways, and checks that importing each file gives the same result. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

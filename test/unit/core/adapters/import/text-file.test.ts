@@ -155,7 +155,7 @@ describe('structure', () => {
     expect(reading.time).toMatchObject({ first: '2024-01-30T08:00:00.250000', last: '2024-01-30T08:00:02.250000' });
   });
 
-  test('finds year, day of the year and time without a header', async () => {
+  test('finds the year, the day of the year and the time in a file without a header', async () => {
     const reading = await read('101,2024,60,2330,1.5\n101,2024,60,2400,.25\n101,2024,61,30,-.5\n');
     expect(columns(reading)).toBe('(column 1):number=303 (column 2):time (column 3):time (column 4):time (column 5):number=1.25');
     expect(reading.time).toMatchObject({ first: '2024-02-29T23:30:00', last: '2024-03-01T00:30:00' });
@@ -173,7 +173,7 @@ describe('structure', () => {
   });
 });
 
-test('reads a meter file with one day in each line', async () => {
+test('reads a meter file that has one line per day', async () => {
   const day = (date: string, values: readonly number[]) => `300,${date},${values.join()},V,,\n400,1,2,A,,\n400,3,4,F14,,\n`;
   const channel = (name: string) => `200,1,E1B1,${name},${name},,7,KWH,360,\n`;
   const reading = await read(`${channel('E1')}${day('20240130', [1, 2, 3, 4])}${channel('B1')}${day('20240130', [5, 6, 7, 8])}900\n`);

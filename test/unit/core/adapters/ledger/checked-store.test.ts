@@ -1,4 +1,4 @@
-/** Tests the detection of damage that LevelDB misses, and the upgrade of format 1 stores. */
+/** Tests the detection of damage that LevelDB misses, and the upgrade of stores in format version 1. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -37,7 +37,7 @@ test('refuses a value that changed while the store was open', () =>
     await store.close();
   }));
 
-test('keeps every value of a format 1 store, even if the upgrade is interrupted after each batch', () =>
+test('keeps every value of a store in format version 1, even if the upgrade is interrupted after each batch', () =>
   withFolder(async (folder) => {
     const entries = Array.from({ length: 21_000 }, (_, height) => ({ key: blockKey(height), value: entry.value.slice(0, height % 9) }));
     const plain = await openLevel(folder);

@@ -50,7 +50,7 @@ describe('built artifacts', () => {
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_CHANGED' }));
   });
 
-  test('are named in the error if missing', async () => {
+  test('are listed in the error if they are missing', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     rmSync(at(packagedFolderName), { recursive: true });
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_MISSING' }));

@@ -1,4 +1,7 @@
-/** A network keeps its ports permanently, so the ports must be outside the ephemeral range used for outgoing connections. */
+/**
+ * A network keeps its ports permanently. They must be outside the ephemeral range, because the system could give a port in that range to an
+ * outgoing connection.
+ */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
 import { freePorts, requireFreePorts } from '../../../../../core/adapters/system/free-ports.ts';

@@ -79,7 +79,7 @@ async function start(key: KeyObject, options: { limits?: Partial<TransportLimits
 
 const addressOf = (node: Node) => ({ name: node.name, transportKey: node.name, host, port: node.transport.port });
 
-/** Returns the address entry of a peer that only dials. Nothing listens on its port. */
+/** Returns the address entry of a peer that only dials. Nothing listens on the port in that entry. */
 const callerOf = (key: KeyObject) => ({ name: publicKeyName(key), transportKey: publicKeyName(key), host, port: 9 });
 
 function introduce(...nodes: readonly Node[]): void {
@@ -310,7 +310,7 @@ describe('unauthenticated clients', () => {
     expect(alone.destroyed).toBe(false);
   });
 
-  it('a peer that dials in the wrong direction is refused and then dialled back', async () => {
+  it('a peer that dials although it has the higher key is refused and then dialled back', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     // The node dials once and then waits an hour.
     const node = await start(own, { limits: { retryMs: 3_600_000, retryMaxMs: 3_600_000 } });
@@ -385,7 +385,7 @@ describe('observers', () => {
     }
   });
 
-  it('dial only higher keys once they are members, and removed members become observers', async () => {
+  it('dial only peers with higher keys once they are members, and removed members become observers', async () => {
     const pairs = keys(3);
     for (const which of [0, 1, 2]) {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2, orphanMs: 100 } })));
@@ -406,7 +406,7 @@ describe('observers', () => {
       joining.transport.setPeers(nodes.map(addressOf));
       for (const node of nodes)
         await until(() => expect(node.transport.peers.map(({ state }) => state)).toEqual(['connected', 'connected']));
-      // The new member is removed again and does not know it yet.
+      // The new member is removed again, but does not know about the removal yet.
       introduce(...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
     }

@@ -1,4 +1,7 @@
-/** A validator that lost its ledger downloads the blocks again as an observer. It then resumes with its old votes and consensus lock. */
+/**
+ * A validator that lost its ledger downloads the blocks again as an observer (a node that does not vote). It then resumes with its old
+ * votes and its old consensus lock.
+ */
 
 import { generateKeyPairSync } from 'node:crypto';
 import { keccak_256 } from '@noble/hashes/sha3.js';
@@ -71,7 +74,7 @@ test('survives a restart after each block, refuses uncertified blocks, and keeps
     const logId = await FileVoteLog.create(filesIn(folder));
     const store = memoryStore();
     const { log } = await start(folder, logId, store);
-    // The log was compacted at height 8, so it holds the body of block 9 only.
+    // The log was compacted at height 8, so the only block body that it holds is the body of block 9.
     log.append(
       [
         { kind: 'epoch', epoch: 1, start: { height: 5, blockHash: (await at(5)).block.hash }, members: committee.keys },

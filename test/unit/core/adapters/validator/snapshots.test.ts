@@ -123,7 +123,7 @@ describe('a node that is far behind', () => {
     });
   });
 
-  test('does not copy if only a few peers say that it is far behind', async () => {
+  test('does not copy if only a few peers claim that the node is far behind', async () => {
     let begun = 0;
     const client = new SnapshotClient({
       height: () => 0,
@@ -198,7 +198,7 @@ describe('consensus on a copied ledger', () => {
       onVotesLost: () => undefined,
     });
 
-  test('starts at the last block and keeps its votes of that epoch', () => {
+  test("starts at the last copied block, and keeps the validator's votes from the epoch of that block", () => {
     const { height: head } = ledger.head().header;
     const start = { height: 5, blockHash: ledger.blocks.at(5)?.hash as Hex };
     const committee = new Committee(ledger.genesisHash, 1, membersOf(ledger.epoch.validators));

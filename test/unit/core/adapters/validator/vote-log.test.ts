@@ -1,5 +1,6 @@
 /**
- * Tests the vote log. Acknowledged records survive every crash, a damaged log is refused, and nothing is acknowledged after a disk error.
+ * Tests the vote log, the file in which a validator stores its votes. Acknowledged records survive every crash, a damaged log is refused,
+ * and nothing is acknowledged after a disk error.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -99,7 +100,7 @@ function encodedBytes(records: readonly DurableRecord[]): number {
 }
 
 describe('acknowledgements', () => {
-  it('come in order, and appends during one fsync share the next fsync', async () => {
+  it('come in order, and all appends that arrive during one fsync are covered by the next fsync', async () => {
     const disk = new PowerLossDisk();
     const { log } = await open(disk, await FileVoteLog.create(disk));
     const acknowledged: number[] = [];

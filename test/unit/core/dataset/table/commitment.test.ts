@@ -1,4 +1,7 @@
-/** Compares a table's facts, summaries, leaves and root with known answers from an independent program. */
+/**
+ * Tests the commitment to a table, which is a hash tree with one leaf per column. Compares the facts (column statistics), summaries, leaves
+ * and root with known answers from an independent program.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';

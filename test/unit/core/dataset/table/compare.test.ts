@@ -1,6 +1,6 @@
 /**
- * Tests comparing two tables. A copy must be detected despite renamed columns, omitted rows and changed digits. Unrelated data must not
- * match.
+ * Tests the comparison of two tables. A copy must be detected despite renamed columns, omitted rows and changed digits. Unrelated data must
+ * not match.
  */
 import { expect, test } from 'vitest';
 import { compareTables } from '../../../../../core/dataset/table/compare.ts';

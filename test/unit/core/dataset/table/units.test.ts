@@ -1,6 +1,6 @@
 /**
- * Tests converting units to SI. The root hashes of recorded datasets depend on the conversion factors, so any change needs a new format
- * version.
+ * Tests converting units to SI. The root hashes of recorded datasets depend on the conversion factors. Any change to a factor therefore
+ * needs a new format version.
  */
 import { describe, expect, test } from 'vitest';
 import { conversionOf, recordedUnit } from '../../../../../core/dataset/table/conversion.ts';

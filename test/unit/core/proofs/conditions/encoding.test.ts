@@ -1,4 +1,7 @@
-/** Compares the encodings and hashes of requirements and answers with known answers from an independent program. */
+/**
+ * Compares the encodings and hashes of requirements and of answers with known values from an independent program. An answer is the list of
+ * columns with which an offer meets a requirement.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test, vi } from 'vitest';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
@@ -45,7 +48,7 @@ describe('the JSON description of a requirement', () => {
     ['100', '[degF]', 'atLeast', '310927777777777777777'],
     ['-3.50', 'bar', 'atLeast', '-350000000000000000000000'],
     ['-3.50', 'knots of a kind', 'atMost', '-3500000000000000000'],
-  ])('rounds the bound %s %s in the lenient direction for %s', (value, unit, side, bound) => {
+  ])('rounds the bound %s %s for %s in the direction that widens the range', (value, unit, side, bound) => {
     const slot = { asks: '', kind: 'number', unit, claims: [{ fact: 'least', [side]: value }] } as unknown as RequirementSlot;
     expect(String(encodeSlots({ ...words, slots: [slot] })[0]?.claims[0]?.bound)).toBe(bound);
   });

@@ -1,4 +1,4 @@
-/** Long steps whose callers poll for progress. */
+/** Tests long ceremony steps that run in the background while their callers poll for progress. */
 import { once } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';

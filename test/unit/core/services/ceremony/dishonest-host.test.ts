@@ -1,4 +1,7 @@
-/** A host lists codes, names and files that mislead a member or an operator. */
+/**
+ * Tests a ceremony's host that lists false codes, names and files to mislead a member or an operator. A code is the short fingerprint that
+ * identifies one contribution.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -39,7 +42,7 @@ test.each([
   ['phase 1', { phase: 1 }],
   ['a rehearsal', { isRehearsal: true }],
   ['an earlier ceremony', { replaces: digestOf('earlier keys') }],
-])('a code from %s does not count as a contribution to phase 2', async (_, origin) => {
+])('a contribution code from %s does not count as a contribution to phase 2', async (_, origin) => {
   const member = memberWith(origin);
   hostLists(ada);
   await expect(contribute(member, 'Ada')).rejects.toThrow('asked for the turn');
@@ -61,7 +64,7 @@ test('warns if the host reports a failure, lists the contribution, and then drop
   expect(await ceremonyState(member)).toMatchObject({ dropped: true });
 });
 
-test("a name cannot contain another contributor's code", () => {
+test("a contributor's name cannot contain the code of another contribution", () => {
   expect(contributorName.safeParse(`Ada” (${ada.code}), “Bob`).success).toBe(false);
   expect(contributorName.safeParse("O'Neill at 3M (2026)").success).toBe(true);
 });

@@ -20,7 +20,7 @@ const proposalOf = (next: AuthorityCard[]) => ({
   file: signNetworkFile(contentWithList(known, next), operatorKey),
 });
 
-test('does not remove a new authority that has the name of the replaced one when the command is repeated', () => {
+test('a repeated replacement does not remove the new authority, although it has the same name as the old one', () => {
   const replacement = { ...c, name: b.name, url: b.url };
   expect(nextList([a, b], [replacement], [b.name])).toEqual([a, replacement]);
   expect(nextList([a, replacement], [replacement], [b.name])).toEqual([a, replacement]);
@@ -35,7 +35,7 @@ test('refuses an empty list and a list of 16', () => {
   expect(() => nextList([a], Array(15).fill(b), [])).toThrow('1 to 15');
 });
 
-test('refuses a file that changes more than the list', () => {
+test('refuses a network file that changes more than the list of authorities', () => {
   const content = contentWithList(known, [b, c]);
   const check = (edit: object) => () => requireOnlyListChanged(known, signNetworkFile({ ...content, ...edit }, operatorKey), [b, c]);
   expect(check({})).not.toThrow();
@@ -43,7 +43,7 @@ test('refuses a file that changes more than the list', () => {
     expect(check(edit)).toThrow('changes more than the list');
 });
 
-test('describes a changed key as a replacement of the authority, and gives the proposal a different code', () => {
+test('describes a changed key as a replacement of the authority, and gives the proposal a different fingerprint', () => {
   const proposal = proposalOf([a, { ...b, messageKey: c.messageKey }]);
   const words = english(changeWords({ proposal, proposer: a }, [a, b]));
   expect(words).toContain('Company 1 wants to replace Company 2 (company-2.example) with Company 2');
@@ -51,7 +51,7 @@ test('describes a changed key as a replacement of the authority, and gives the p
   expect(words).not.toContain(proposalCode(proposalOf([a, b])));
 });
 
-test('refuses a file that is padded until members cannot download it', () => {
+test('refuses a network file that is padded until it is too large for members to download', () => {
   const padded = proposalOf([b, c]).file.replace('{', `{"signer":"${'€'.repeat(600_000)}",`);
   expect(() => requireOnlyListChanged(known, padded, [b, c])).toThrow('changes more than the list');
 });
@@ -61,16 +61,16 @@ test('reports a file with an infinite number as malformed', () => {
   expect(() => readNetworkFile(file)).toThrow(expect.objectContaining({ code: 'NETWORK_FILE_MALFORMED' }));
 });
 
-test.each(['requestKey', 'messageKey'] as const)("refuses a list that gives a present authority another company's %s", (field) => {
+test.each(['requestKey', 'messageKey'] as const)("refuses a list that gives a current authority another company's %s", (field) => {
   const next = [a, { ...b, name: 'Company 2 Ltd', [field]: c[field] }];
   expect(() => requireOnlyListChanged(known, proposalOf(next).file, next)).toThrow('wrong details for Company 2');
 });
 
-test('refuses a new order, which the operator would see as a renewal', () => {
+test('refuses a reordered list, because the operator would mistake it for a renewal of the shares', () => {
   expect(() => requireOnlyListChanged(known, proposalOf([b, a]).file, [b, a])).toThrow('order');
 });
 
-test('asks the operator to compare a code of 160 bits with every company whose card is new', () => {
+test('asks the operator to compare a 160-bit fingerprint with the proposer and every new or changed authority', () => {
   const proposal = proposalOf([a, b, c]);
   const words = (present: AuthorityCard[] | null) => english(changeWords({ proposal, proposer: a }, present));
   expect(words([a, b])).toMatch(/same code .*: Company 1, Company 3\.$/);
@@ -78,7 +78,7 @@ test('asks the operator to compare a code of 160 bits with every company whose c
   expect(proposalCode(proposal)).toMatch(/^[0-9A-F]{4}(-[0-9A-F]{4}){9}$/);
 });
 
-test('a newcomer refuses an invitation that lists its keys under another name or address', async () => {
+test("a newcomer refuses an invitation that lists the newcomer's keys under another name or address", async () => {
   const check = (card: AuthorityCard) => {
     const proposal = proposalOf([a, card]);
     return newcomerSeat({} as AuthorityBase, c, () => undefined).check({ proposal, proposer: a }, termsOf(proposal));

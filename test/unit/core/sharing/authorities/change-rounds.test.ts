@@ -1,4 +1,7 @@
-/** Checks that every round of a founding and of a change refuses invalid pieces. */
+/**
+ * Founding a network and changing its authorities both take several rounds. In a round, each authority that is asked sends a signed answer,
+ * called a piece. These tests check that every round refuses invalid pieces. docs/authorities.md describes the rounds.
+ */
 
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { describe, expect, test } from 'vitest';
@@ -26,7 +29,7 @@ const founding = await scene.found([a, b]);
 const change = scene.begin([a, b, c]);
 await driveAttempt(change, scene.ask);
 
-/** The encodings of the point at infinity, of a point outside the group of order p, and of the generator. (0, 2) has order 3. */
+/** The encodings of the point at infinity, of a point outside the group of order p, and of the generator. The point (0, 2) has order 3. */
 const wrongPoints = {
   48: [`0xc0${'00'.repeat(47)}`, `0x80${'00'.repeat(47)}`, toHex(bls12_381.G1.Point.BASE.toBytes())],
   96: [`0xc0${'00'.repeat(95)}`, `0x80${'00'.repeat(94)}02`, toHex(bls12_381.G2.Point.BASE.toBytes())],
@@ -92,7 +95,7 @@ test('refuses consents for another chain, contract, list, proposer or deadline',
     expect(read(edit)).toThrow('"consent" is missing or invalid');
 });
 
-test('refuses the deals after an authority has replaced its own sealing key', async () => {
+test('refuses the deals (the encrypted shares) after an authority has replaced its own sealing key', async () => {
   const [consents, keys, deals] = change.document.pieces as [Piece[], Piece[], Piece[]];
   const second = await scene.ask((keys[0] as Piece).author, { ...change.document, pieces: [consents] });
   const document = { ...change.document, pieces: [consents, keys.with(0, second), deals] };
@@ -110,7 +113,7 @@ test("refuses a proposer that claims a founder's account with another request ke
   expect(() => new ChangeRounds(engine, founding.state, { attempt, pieces: [] })).toThrow('does not match');
 });
 
-test.each([1n, -1n])("names an authority whose sealing key is another's key to the power of %i", async (power) => {
+test.each([1n, -1n])("blames an authority whose sealing key is another authority's key to the power of %i", async (power) => {
   const first = Promise.withResolvers<Piece>();
   const outcome = await scene.drive([a, c], async (account, document) => {
     const round = rounds[document.pieces.length];

@@ -1,4 +1,7 @@
-/** Tests the judges' turns, the joint status of an application, and the error for a missing majority. */
+/**
+ * Tests when each judge may check a sale, and how the decisions of several authorities on one application combine. Also tests which error
+ * is reported if no majority agrees.
+ */
 import { AbiCoder, keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
@@ -22,7 +25,7 @@ const network = {
   authorities: { members: accounts.map((account, position) => ({ account, name: 'ABCDE'[position] })) },
 } as Network;
 
-test('judges take their turns in the order of their hashes', () => {
+test('judges take their turns in the order of hash(offer id, account of the judge)', () => {
   const hashOf = (account: Hex) => keccak256(AbiCoder.defaultAbiCoder().encode(['uint256', 'address'], [offer.offerId, account]));
   const order = accounts.toSorted((left, right) => (hashOf(left) < hashOf(right) ? -1 : 1));
   expect(order.map((judge) => turnOf(network, accounts, offer, judge))).toEqual([72n, 72n, 72n, 78n, 84n].map((hours) => hours * HOUR));
@@ -35,7 +38,7 @@ test('a single authority judges after one day', () => {
   expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
 });
 
-test('after a PKG is split among authorities, it remains the only judge of the earlier markets', () => {
+test('after a PKG is split among authorities, the original PKG remains the only judge of the earlier markets', () => {
   const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
   expect(accounts.map((judge) => turnOf(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
   expect(turnOf(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);

@@ -1,4 +1,4 @@
-/** Tests when a split PKG may leave the list of authorities. */
+/** Tests when the original PKG may leave the list of authorities after a split. */
 import { expect, test } from 'vitest';
 import { english, say } from '../../../../../core/base/sentence.ts';
 import { requireJudgeStays } from '../../../../../core/sharing/authorities/split.ts';
@@ -18,7 +18,7 @@ function remove(leaving: string, ...sales: Partial<TradeOffer>[]): Promise<void>
   return requireJudgeStays(network, next, { soldOffers: async () => sold, timeSeconds: async () => 1000n }, registry);
 }
 
-test('refuses to remove the judge of an open sale, and names the last deadline', async () => {
+test('refuses to remove the judge of an open sale, and reports the latest deadline of the open sales', async () => {
   const remedy = expect.stringContaining(english(say`${new Date(500_000_000)}`));
   await expect(remove('A', {}, { dueAt: 500_000n }, {})).rejects.toMatchObject({ code: 'CHANGE_SALES_OPEN', text: { remedy } });
   await expect(remove('A', {})).rejects.toThrow('Only A can judge');

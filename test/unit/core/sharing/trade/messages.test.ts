@@ -1,4 +1,7 @@
-/** An owner must accept only receipts that the market accepts. One invalid receipt would make the market refuse the offer. */
+/**
+ * A receipt is a proxy's signed statement that it stores the file and its share for an offer. An owner must accept only receipts that the
+ * market accepts, because one invalid receipt would make the market refuse the offer.
+ */
 
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { Signature } from 'ethers';

@@ -1,6 +1,6 @@
 /**
- * Tests the buyer's actions in each state of an offer. The app must suggest the next step, and never a step that the chain would
- * refuse.
+ * Tests the buyer's actions in each state of an offer. The app must suggest the next step, and must never suggest a step that the chain
+ * would refuse.
  */
 import { describe, expect, test } from 'vitest';
 import { type OfferView, offerView } from '../../../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Tests the request form. Input is either converted exactly or refused with an error at its field. */
+/** Tests the request form. Input is either converted exactly, or refused with an error next to the field that holds it. */
 import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
@@ -85,7 +85,7 @@ describe('a draft', () => {
     expect(sketch.slots).toMatchObject([{ asks: '…', kind: 'number' }]);
   });
 
-  test('gives its conditions but no request if only the price is missing', () => {
+  test('gives its conditions, but no request, if only the price is missing', () => {
     const reading = readDraft({ ...complete, price: '' }, '.');
     expect(reading.words).not.toBeNull();
     expect(reading.request).toBeNull();
