@@ -50,7 +50,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Files run one at a time, because a restarted network needs its ports to be free. These ports are below 20,000.
+          // Test files run one at a time, because a network that restarts needs its ports to be still free. These ports are below 20,000.
           name: 'network',
           include: network,
           exclude: long,
@@ -63,7 +63,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // These networks use the product's ports, from 20,000 up. They can therefore run alongside the `network` project.
+          // The networks in these tests use the product's ports, from 20,000 up. Those differ from the ports of the `network` project, so
+          // both projects can run at the same time.
           name: 'own-ports',
           include: ownPorts,
           fileParallelism: false,

@@ -1,4 +1,4 @@
-/** A test network with several companies as founders. It offers everything that the network in trade-network.ts offers. */
+/** A test network with several companies as founders. It has all the functions of the network in trade-network.ts. */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ export interface Company {
   readonly name: string;
   /** The company's folder. */
   readonly home: string;
-  /** The home of its authority, for `start` and `stop`. */
+  /** The home of the company's authority. Tests pass it to `start` and `stop`. */
   readonly pkg: string;
   readonly address: string;
   readonly card: AuthorityCard;
@@ -75,7 +75,7 @@ export async function startCompany(site: Site, name: string): Promise<Company> {
   return company;
 }
 
-/** Approves every proposal that waits for one of the companies. */
+/** Approves every proposal that waits for the approval of one of the companies. */
 export async function approveAll({ plan }: Site, companies: readonly Company[]): Promise<void> {
   for (const { home } of companies) {
     const authority = await openOwnAuthority(home, plan.lock);

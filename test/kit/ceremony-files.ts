@@ -18,7 +18,10 @@ const coefficient = 11n ** 70n;
 
 const knownSecrets = { tau: 3n ** 150n, alpha: 5n ** 100n, beta: 7n ** 90n };
 
-/** Writes a prepared phase 1 file, as if one member had contributed. Its secret tau is known, so no slow Fourier transform is needed. */
+/**
+ * Writes a prepared phase 1 file, as if one member had contributed. The file's secret tau is known, so the points are computed directly
+ * from tau, without a slow Fourier transform.
+ */
 export async function writeKnownPowers(out: string, power: number): Promise<PowersFacts> {
   const curve = await singleThreadedCurve();
   const arithmetic = new Arithmetic(curve);
@@ -39,7 +42,7 @@ export async function writeKnownPowers(out: string, power: number): Promise<Powe
   }
 }
 
-/** Returns the path of a file from {@link writeKnownPowers} in the user's cache. The first call for power 17 takes minutes. */
+/** Returns the path of a file that {@link writeKnownPowers} wrote to the user's cache. The first call for power 17 takes minutes. */
 export async function cachedKnownPowers(power: number): Promise<string> {
   const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'vouchsafe', 'tests');
   const path = join(folder, `known-secrets-${power}.ptau`);
@@ -48,7 +51,10 @@ export async function cachedKnownPowers(power: number): Promise<string> {
   return path;
 }
 
-/** Evaluates the Lagrange polynomials at tau. The largest basis of a file lacks the highest power of tau. */
+/**
+ * Evaluates the Lagrange polynomials at tau. A phase 1 file has one Lagrange basis per size, and its largest basis is computed without the
+ * highest power of tau.
+ */
 function basisAtTau(curve: Curve, size: number, lacksHighestPower: boolean): bigint[] {
   const { tau } = knownSecrets;
   const roots = geometricSeries(curve, 1n, curve.Fr.toObject(curve.Fr.w[Math.log2(size)] as Uint8Array), size);

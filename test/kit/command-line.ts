@@ -1,4 +1,4 @@
-/** Runs commands and services as child processes, the way a user does. Also starts anvil as an external chain. */
+/** Runs commands and services as child processes, the way a user does. Also starts anvil (Foundry's local node) as an external chain. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** This limit is below the timeout of the heavy tests, so a test can still show the output of a hung command. */
+/** This limit is below the timeout of the heavy tests. A hung command is therefore stopped while its test can still show the output. */
 const commandMsMax = 840_000;
 
 /** A test that times out must not leave its commands running. */
@@ -80,7 +80,7 @@ export function begin(args: readonly string[], run: Run = {}) {
     pid: child.pid as number,
     /** Returns the output so far. */
     said: () => text,
-    /** Returns null while the command runs, and after a signal has ended it. */
+    /** Returns the exit status. Returns null if the command is still running, or if a signal ended it. */
     exitCode: () => child.exitCode,
     /** Waits until the output contains `what` at least `times` times. */
     says: (what: string, times = 1) =>

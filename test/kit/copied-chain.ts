@@ -68,14 +68,15 @@ export async function append(
   if (!verdict.ok) throw new Error(verdict.reason);
   const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group does not vote, because `makeChain` replaces one of its validators and `certificate` knows only the original keys.
+  // The second group does not vote. `makeChain` replaces a validator in that group, and `certificate` cannot sign for the replacement,
+  // because it knows only the original keys.
   const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
   await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });
 }
 
 /**
- * Builds a chain with two contracts, written and cleared storage slots, and a transfer to a new account. The chain also has a failed
- * contract creation, a failed call and an epoch change.
+ * Builds a chain with two contracts, storage slots that are written and cleared, and a transfer to a new account. The chain also has a
+ * failed contract creation, a failed call and an epoch change.
  */
 export async function makeChain(): Promise<{ store: LedgerStore; ledger: Ledger }> {
   const store = memoryStore();

@@ -1,7 +1,7 @@
 /**
- * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with one trade for each offer state,
- * and the homes of an owner and a buyer. The chain's clock resumes at the archived time.
- * The current code cannot recreate the archive, because it cannot make version 1 proofs.
+ * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with one trade for each offer state, and the
+ * homes of an owner and a buyer. The chain's clock resumes at the archived time.
+ * The current program cannot recreate the archive, because it cannot make version 1 proofs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

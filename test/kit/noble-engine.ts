@@ -40,7 +40,10 @@ interface Point {
   toBytes(compressed: boolean): Uint8Array;
 }
 
-/** `fromBytes` checks that the point is on the curve and has order p. An input is canonical if the point encodes to the same bytes. */
+/**
+ * `fromBytes` checks that the point is on the curve and has order p. An input is canonical if encoding the decoded point gives the same
+ * bytes.
+ */
 function decodePoint<P extends Point>(group: string, length: number, fromBytes: (bytes: Uint8Array) => P, bytes: Uint8Array): P {
   if (bytes.length !== length) throw new DecodeError(`an element of ${group} must have ${length} bytes`);
   let point: P;

@@ -1,6 +1,6 @@
 /**
- * Simulates a disk that loses power at a chosen system call. The seed decides whether unsynced data is lost, truncated or has holes.
- * After an unsynced rename, the name points to either the old or the new file.
+ * Simulates a disk that loses power at a chosen system call. The seed decides whether unsynced data is lost, is truncated or has holes.
+ * If a rename was not synced, the file name points to either the old or the new file after the power loss.
  */
 import type { LogFile, LogFiles } from '../../core/adapters/validator/log-files.ts';
 import { concatBytes } from '../../core/base/bytes.ts';

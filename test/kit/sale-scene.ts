@@ -54,13 +54,13 @@ export class MemoryTrade {
   }
 }
 
-/** Returns a market with a threshold of 1. The caller adds the proxy once its keys are known. */
+/** Returns a market with a threshold of 1. The caller adds the proxy once the proxy's keys are known. */
 export function marketOfOne(): TradeMarket {
   const address = (digits: string) => `0x${digits.repeat(20)}` as const;
   return { version: 2, address: address('44'), verifier: address('55'), circuits: {}, threshold: 1, proxies: [] };
 }
 
-/** Records a dataset. The `header` option substitutes a false header. */
+/** Records a dataset. The `header` option replaces the dataset's header with a false one. */
 export function recordDataset(
   world: World,
   parameters: PublicParameters,

@@ -68,7 +68,7 @@ export function network(engine: PairingEngine, seed: string) {
 type Network = ReturnType<typeof network>;
 type Dataset = ReturnType<Network['dataset']>;
 
-/** Creates an offer's grant and `count` shares, of which `threshold` are needed to deliver. */
+/** Creates an offer's grant and `count` shares. A delivery needs `threshold` of these shares. */
 export function grantOf(net: Network, dataset: Dataset, offerId: bigint, threshold: number, count: number) {
   const { engine, publicParameters, random } = net;
   const grantContext = grantContextOf(dataset.sourceContext, dataset.headerHash, offerId);

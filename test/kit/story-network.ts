@@ -10,11 +10,14 @@ import { cheapCost } from './cheap-passphrase.ts';
 
 const sample = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const chainId = 76_402;
-/** The product assigns ports from 20,000 up. This harness uses lower ports, so other tests cannot take a stopped service's port. */
+/**
+ * The product assigns ports from 20,000 up. This harness uses lower ports, so a network that another test creates cannot take the port of a
+ * stopped service.
+ */
 const portsFrom = 10_000;
 const portsTo = 20_000;
 
-/** The homes of the services that share one process. These services are all of the same kind. */
+/** The homes of the services that run together in one process. These services are all of the same kind. */
 export interface ServiceHomes {
   readonly name: string;
   readonly kind: ServiceName;

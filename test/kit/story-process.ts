@@ -1,7 +1,8 @@
 /**
- * Runs the story (the demo trade) in its own process, for harnesses that kill or observe it.
+ * Runs the story (the demo trade) in its own process, for harnesses that kill or observe that process.
  * Usage: story-process.ts <folder> <data> [<owner's name> <buyer's name>], with the homes' passphrase on file descriptor 3.
- * Prints JSON lines: the story's output, then `ended`, or `failed` with the error code. Exits with 0 only if the story completes.
+ * Prints JSON lines: first the story's output, then either `ended` or `failed` with the error code. Exits with 0 only if the story
+ * completes.
  */
 import { readPassphrase } from '../../core/adapters/home/passphrase-input.ts';
 import { AppError } from '../../core/base/app-error.ts';

@@ -82,7 +82,7 @@ export async function startSite(log: TestLog) {
 }
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
-/** Starts the services of a new network, and adds an owner and a buyer. `admit` approves an applicant and funds the account. */
+/** Starts the services of a new network, and adds an owner and a buyer. `admit` approves an applicant and funds the applicant's account. */
 export async function runNetwork(site: Site, network: Network, admit: (applicationId: Hex, account: Hex) => Promise<void>) {
   const { folder, anvil, start, stop } = site;
   const { home } = site.plan;
@@ -91,7 +91,7 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
   const provider = new ChainProvider([anvil.url], 31337);
   const people: Participant[] = [];
 
-  /** Creates a funded and enrolled member. Tests close the participant to take the member offline. */
+  /** Creates a funded and enrolled member. To take the member offline, a test closes the returned `Participant`. */
   const person = async (name: string, roles: number): Promise<Participant> => {
     const config = { home: join(folder, name), lock, artifactFolder: folders.artifacts };
     const networkFile = await readFile(folders.networkFile, 'utf8');

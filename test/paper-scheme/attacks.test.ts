@@ -1,4 +1,7 @@
-/** The attacks of docs/paper-scheme.md. Each succeeds against the paper's scheme and fails against core/crypto. */
+/**
+ * Runs the attacks of docs/paper-scheme.md. Each succeeds against the scheme in the published paper, and fails against our scheme in
+ * core/crypto.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
@@ -199,7 +202,10 @@ describe('2. three decryption keys open every identity', () => {
   });
 });
 
-/** Whether a receiver who knows `mask` can open the target's header after re-encryption with K1 and K2. */
+/**
+ * Whether a receiver who knows `mask` can open the target's header after re-encryption with K1 and K2. The mask is the value that hides the
+ * owner's key in K2.
+ */
 const serves = (key: Pick<ReEncryptionKey, 'k1' | 'k2'>, mask: G2Element) => {
   const point = identityPoint(engine, parameters, scalarOf(1));
   const fits = reEncryptionKeyFits(engine, parameters, point, key.k1, mask, commitmentOf(engine, key.k2));
@@ -343,7 +349,7 @@ describe('5. grants from u to d and from d to e combine into a grant from u to e
     const owner = paperKeyGen(engine, secret, victim, random);
     const [middle, last] = [keyOfPaper('middle'), keyOfPaper('last')];
     const [first, second] = [paperReKeyGen(engine, owner, middle.identity, random), paperReKeyGen(engine, middle, last.identity, random)];
-    // (x_d + rho_1) / x_u times (x_e + rho_2) / x_d, whose masks add up to rho_2 + rho_1 rk1'.
+    // The composed key is [(x_d + rho_1) / x_u] * [(x_e + rho_2) / x_d]. The two masks add up to rho_2 + (rho_1 * rk1').
     const composed: PaperReEncryptionKey = {
       rk1: multiplyScalars(first.rk1, second.rk1),
       rk2: combineG2(engine, [second.rk2, first.rk2], [one, second.rk1]),

@@ -1,7 +1,8 @@
 /**
  * The scheme of Feng et al., sections 6.2 to 6.9, with its misprints fixed. It is insecure and exists only for the attack tests
  * (docs/paper-scheme.md). Identities are given as scalars.
- * The paper's symmetric pairing becomes e : G1 x G2 -> GT, so some values exist in both groups: A3 and A2, E_i and D_i, rk3 and rk2.
+ * The paper uses a symmetric pairing, but this file uses e : G1 x G2 -> GT. So some values exist twice, once in each group. These pairs are
+ * (A3, A2), (E_i, D_i) and (rk3, rk2).
  */
 import type { Random } from '../../core/base/ports.ts';
 import type { G1Element, G2Element, GtElement, PairingEngine } from '../../core/crypto/pairing-engine.ts';
@@ -69,7 +70,7 @@ export function paperKeyGen(engine: PairingEngine, secret: MasterSecret, identit
   };
 }
 
-/** Equation 2. Its last component is called C4 here. */
+/** Equation 2. The last component of the ciphertext is called C4 here. */
 export function paperEncrypt(engine: PairingEngine, secret: MasterSecret, identity: Scalar, m: GtElement, random: Random): Ciphertext {
   const [r, s] = [randomScalar(random), randomScalar(random)];
   const both = addScalars(r, s);

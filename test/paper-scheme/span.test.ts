@@ -1,8 +1,8 @@
 /**
- * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. They can compute a target
- * element only if its exponent is a linear combination of the known exponents.
- * The test checks this on many random samples, with an error probability of about 2^-240. Hashes are modelled as independent random
- * values.
+ * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. Such an attacker can compute a
+ * target element only if the target's exponent is a linear combination of the known exponents.
+ * The test looks for such a combination in many random samples, with an error probability of about 2^-240. Hashes are modelled as
+ * independent random values.
  */
 import { expect, test } from 'vitest';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar, toScalar } from '../../core/crypto/scalar.ts';
@@ -13,7 +13,7 @@ const draw = () => randomScalar(random);
 const add = addScalars;
 const times = multiplyScalars;
 
-/** Exponents that the attacker holds, by group, and the exponent of the element that it wants. */
+/** The exponents of the elements that the attacker holds, by group, and the exponent of the element that the attacker wants. */
 interface World {
   readonly g1: Scalar[];
   readonly g2: Scalar[];
@@ -47,7 +47,7 @@ function isInReach(world: () => World): boolean {
 const identities = { victim: 11n, other: 13n, first: 17n, second: 19n, mine: 23n, mineToo: 29n };
 type Name = keyof typeof identities;
 
-/** Samples a network. The attacker starts with the public parameters. The returned functions give it keys, headers and grants. */
+/** Samples a network. The attacker starts with the public parameters. The returned functions give the attacker keys, headers and grants. */
 function network() {
   const [a, b, c] = [draw(), draw(), draw()];
   const exponent = (name: Name) => add(a, times(b, toScalar(identities[name])));
@@ -64,8 +64,8 @@ function network() {
     return { m, r };
   };
   /**
-   * Creates a 2-of-3 grant that publishes K1, W and R. The attacker gets `shares` shares and `fragments` fragments of `source`.
-   * `mask` gives it the mask too, which models an attacker who can open R.
+   * Creates a 2-of-3 grant that publishes K1, W and R. `has` says how many shares the attacker gets, and how many fragments of `source`.
+   * With `has.mask`, the attacker also gets the mask that hides the owner's key. This models an attacker who can open R.
    */
   const grant = (
     owner: { a1: Scalar; a2: Scalar },
@@ -164,7 +164,7 @@ test('a receiver and one proxy cannot open a header, even with shares of two gra
   ).toBe(false);
 });
 
-test('KeyGen needs a random t: two keys that share the exponent of A1 open every header', () => {
+test('KeyGen needs a random t: two keys whose A1 has the same exponent open every header', () => {
   expect(
     isInReach(() => {
       const [a, b, c, r, m, shared] = [draw(), draw(), draw(), draw(), draw(), draw()];

@@ -207,7 +207,7 @@ describe('the limits', () => {
   });
 
   it('are high enough to send the largest message of each kind without splitting', () => {
-    // Block bytes cost 4 gas each. The remaining gas of a full block goes to logs, at 8 gas per byte.
+    // Each byte of a block costs 4 gas. Assume that a full block spends all its remaining gas on logs, at 8 gas per byte.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [
       { kind: 'pre-prepare', prePrepare },

@@ -1,5 +1,5 @@
 /**
- * Feeds the consensus machine well-formed messages with extreme numbers, in any order and from any member. Every signature counts as
+ * Feeds the consensus state machine well-formed messages with extreme numbers, in any order and from any member. Every signature counts as
  * valid. The machine must never throw, and its output must be bounded and encodable.
  */
 import { describe, expect, it } from 'vitest';
@@ -33,7 +33,7 @@ class Liar {
   readonly #random: Seeded;
   /** The machine's current height, view and term. Numbers near these are the most likely to find bugs. */
   place = { height: 1, view: 0, term: 1, parentHash: genesisHash };
-  /** The nonce that the machine sent when it asked for its lost votes. */
+  /** The nonce that the machine sent when it asked its peers for the votes that its log had lost. */
   nonce = 0;
   readonly self: number;
 

@@ -1,4 +1,4 @@
-/** Any majority of authorities can make a key, also after the list of authorities changes. The checks refuse every modified value. */
+/** Any majority of the authorities can make a key, even after the list of authorities changes. The checks refuse every modified value. */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -110,7 +110,7 @@ describe('five founders', () => {
       expect(checkPublishedShares(engine, parameters, { twins: { ...twins, [name]: engine.g2 }, deal })).toBeNull();
   });
 
-  test('a deal is refused if its shares belong to a different secret, or if its threshold is above the majority', () => {
+  test('a deal (a secret divided into shares) is refused if it is for another secret, or if its threshold is above the majority', () => {
     expect(checkDeal(engine, deal, engine.gt)).toBeNull();
     expect(checkDeal(engine, deal.slice(0, 3), parameters.zc)).toBeNull();
   });

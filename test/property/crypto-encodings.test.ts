@@ -1,4 +1,6 @@
-/** Checks that both engines refuse 10,000 malformed encodings. Also shows why decoders must check that GT elements have order p. */
+/**
+ * Checks that both pairing engines refuse 10,000 malformed encodings. Also shows why decoders must check that elements of GT have order p.
+ */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -292,12 +294,14 @@ describe('the check that an element of GT has order p', () => {
     const share = shares[0] as (typeof shares)[number];
     const raw = (element: GtElement) => element as unknown as Fp12Element;
     const made = (value: Fp12Element) => value as unknown as GtElement;
-    // Uses textbook exponentiation. The engines' version assumes order p, so it would stop the attack only by accident.
+    // Use textbook exponentiation. The engines' exponentiation assumes that the base has order p, so it would stop the attack only by
+    // accident.
     const textbook = { ...noble, powerGt: (base: GtElement, exponent: bigint) => made(Fp12.pow(raw(base), exponent)) };
     const forge = () => {
       for (let tries = 1; tries <= 30; tries++) {
         const { respond, ...claim } = fragmentOf(noble, dataset.header.c2, share.share, randomScalar(random));
-        // The forgery is F * w, where w has order 3. For one challenge in three, w^challenge = w. The factor w^2 in t2 then cancels w.
+        // The forged fragment is F * w, where w has order 3. The forger also multiplies t2 by w^2.
+        // For one challenge in three, w^challenge = w. The two extra factors then cancel, because w * w^2 = 1.
         const f = made(Fp12.mul(raw(claim.f), rootOfUnity));
         const t2 = made(Fp12.mul(raw(claim.t2), Fp12.sqr(rootOfUnity)));
         const statement = { index: 1, f, t1: claim.t1, t2 };

@@ -142,7 +142,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a source context that differs from the record is refused', () => {
+  test('a source context that differs from the record on the chain is refused', () => {
     const other = { ...dataset.sourceContext };
     for (const sourceContext of [
       { ...other, chunkSize: other.chunkSize + 1 },
@@ -157,7 +157,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a header that differs from the record is refused, and does not open directly either', () => {
+  test('a header that differs from the record on the chain is refused, and does not open directly either', () => {
     const { c1, c2, c4 } = dataset.header;
     for (const header of [
       { c1: tweak(c1), c2, c4 },
@@ -176,7 +176,7 @@ describe('refusals', () => {
     expect(decapsulate(engine, parameters, ownerKey, dataset.header, { ...dataset.sourceContext, chunkSize: 1 })).toBeNull();
   });
 
-  test('a grant or grant context that differs from the record is refused', () => {
+  test('a grant or grant context that differs from the record on the chain is refused', () => {
     const [w1, ...others] = grant.commitments;
     for (const altered of [
       { ...grant, k1: engine.addG2(grant.k1, engine.g2) },
@@ -210,7 +210,7 @@ describe('refusals', () => {
       expect(openWith(grant, shares, { ...grantContext, ...change })).toMatchObject({ fault: 'GRANT_CONTEXT', party: 'owner' });
   });
 
-  test('the owner is blamed if the grant’s t or n differs from the record, however many fragments arrive', () => {
+  test('the owner is blamed if the grant’s t or n differs from the recorded value, regardless of the number of fragments', () => {
     for (const change of [{ threshold: grant.threshold - 1 }, { threshold: grant.threshold + 1 }, { proxies: grant.proxies.length + 1 }])
       for (const given of [[], fragments]) {
         const recorded = { ...delivery.recorded, ...change };

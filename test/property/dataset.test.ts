@@ -117,7 +117,7 @@ describe('stored values', () => {
     );
   });
 
-  test('packs hold the values of a segment in order, and zeros after them', () => {
+  test('the packed field elements of a segment hold its values in order, followed by zeros', () => {
     fc.assert(
       fc.property(
         fc.constantFrom(16 as const, 32 as const, 64 as const),

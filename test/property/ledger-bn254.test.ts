@@ -1,4 +1,7 @@
-/** Compares our BN254 precompiles on mcl with the stock implementation (ethereumjs), on valid, malformed and out-of-group points. */
+/**
+ * Compares our BN254 precompiles, which use the mcl library, with the stock implementation (ethereumjs). The inputs are valid points,
+ * malformed points and points outside the group.
+ */
 import { NobleBN254 } from '@ethereumjs/evm';
 import { bn254 } from '@noble/curves/bn254.js';
 import fc from 'fast-check';
@@ -56,7 +59,7 @@ const foreignG2 = fc.bigInt({ min: 1n, max: 2n ** 64n }).map((start) => {
     try {
       return encodeG2({ x, y: Fp2.sqrt(square) });
     } catch {
-      // Not a square, so try the next x.
+      // The value has no square root, so no point has this x. Try the next x.
     }
   }
 });

@@ -1,6 +1,6 @@
 /**
- * Compares the ledger's EVM with the stock @ethereumjs/vm on random transactions. State root, gas, status and logs must match after
- * every block, even if the ledger's EVM is reopened from its store between blocks.
+ * Compares the ledger's EVM with the stock @ethereumjs/vm on random transactions. The state root, gas, status and logs must match after
+ * every block. They must also match if the ledger's EVM is reopened from its store between blocks.
  */
 import { createBlock } from '@ethereumjs/block';
 import { createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';

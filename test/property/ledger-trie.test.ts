@@ -9,7 +9,7 @@ import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { emptyTrieRoot, MerklePatriciaTrie, orderedTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
 
 const seed = 20_261_122;
-/** Keys of 2 bytes that share prefixes often. */
+/** Keys of 2 bytes, which often have a common prefix. */
 const key = fc.array(fc.constantFrom(0x00, 0x01, 0x10, 0x11, 0xff), { minLength: 2, maxLength: 2 }).map((bytes) => Uint8Array.from(bytes));
 const value = fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 3 }), fc.uint8Array({ minLength: 33, maxLength: 40 }));
 const change = fc.tuple(key, fc.option(value));
@@ -91,7 +91,7 @@ describe('the trie', () => {
     }
   });
 
-  it('computes the same root for a list as Ethereum', async () => {
+  it('computes the same root as Ethereum does for a list', async () => {
     for (const count of [0, 1, 2, 127, 128, 129, 200]) {
       const items = Array.from({ length: count }, (_, index) => new Uint8Array(1 + (index % 70)).fill(index + 1));
       const transactions = items.map((item) => ({ serialize: () => item })) as never;

@@ -1,6 +1,6 @@
 /**
- * Every altered payload must get a verdict. An exception would stop the judge from deciding, and a cheating owner would keep the
- * deposit.
+ * A payload is the decrypted content of a dataset's file. The judge must reach a verdict on every altered payload. If the check threw an
+ * exception, the judge could not decide, and a cheating owner would keep the deposit.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Validators in one process share the results of block execution. Their state must be byte-identical to that of a validator that
- * executes every block itself, even after lag or a restart.
+ * Validators in one process reuse each other's results of block execution. They must reach exactly the same state as a validator that
+ * executes every block itself, even after they lag or restart.
  */
 import { getBytes } from 'ethers';
 import fc from 'fast-check';
@@ -23,9 +23,9 @@ const seed = 20_261_217;
 const chainId = 7331;
 const senders = [0, 1, 2];
 const validators = 4;
-/** The last validator shares no results. */
+/** The last validator executes every block itself, and reuses no results. */
 const alone = validators - 1;
-/** A contract that stores its second argument in the slot given by the first. Zero clears the slot. */
+/** A contract that stores its second argument in the slot that its first argument specifies. A value of zero clears the slot. */
 const keeper = `0x${'55'.repeat(20)}` as const;
 const keeperCode = '0x6020355f3555';
 const genesis = createGenesisDocument({

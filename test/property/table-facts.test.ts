@@ -1,4 +1,4 @@
-/** Compares the facts of random tables with a direct implementation of docs/data-and-proofs.md. */
+/** Compares the facts (column statistics) of random tables with a direct implementation of docs/data-and-proofs.md. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

@@ -132,7 +132,7 @@ function troubledWorld(seed: number): World {
   return world;
 }
 
-/** Restarts a member from the given records and ledger height. Returns its state and the messages that it sends first. */
+/** Restarts a member from the given records and ledger height. Returns the member's state and the messages that the member sends first. */
 function restartFrom(world: World, nodeId: number, restored: readonly DurableRecord[], ledgerHeight: number): unknown {
   const node = world.nodes[nodeId]!;
   const members = Array.from({ length: groups }, (_, group) =>

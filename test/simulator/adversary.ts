@@ -1,6 +1,7 @@
 /**
- * The Byzantine members, which collude and share their keys. Each runs the real state machine, but the adversary withholds or
- * changes its messages. The adversary also signs conflicting votes and proposals, hides locks in view changes, and disrupts elections.
+ * The adversary controls the Byzantine members, which collude and know each other's keys. Each such member runs the real state machine, but
+ * the adversary withholds or changes the member's messages. The adversary also signs conflicting votes and proposals, hides locks in view
+ * changes, and disrupts elections.
  */
 import type { Hex } from '../../core/base/bytes.ts';
 import { Committee, type MemberId } from '../../core/consensus/committee.ts';
@@ -47,7 +48,7 @@ export class Adversary {
   #votes = new Map<string, MemberVote[]>();
   readonly #old: Envelope[] = [];
   readonly #seen = new WeakSet<object>();
-  /** Forged NEW-VIEWs and blocks, for views in which the adversary is primary. */
+  /** Forged NEW-VIEWs and blocks, for views in which the adversary is the primary (the group that proposes blocks). */
   #crafted = new Map<number, NewView>();
   #rivals = new Map<number, ProposedBlock>();
   readonly #idleLeaders: Set<Hex>;
@@ -80,7 +81,7 @@ export class Adversary {
     this.onEpoch(committee);
   }
 
-  /** Starts a new epoch. Earlier messages are useful only for replays. */
+  /** Starts a new epoch. The adversary can use messages of earlier epochs only to replay them. */
   onEpoch(committee: Committee): void {
     if (this.#groupVotes.length > 0)
       this.#old.push({ epoch: this.#committee.epoch, messages: this.#groupVotes.map((vote) => ({ kind: 'group-vote', vote })) });
@@ -145,7 +146,7 @@ export class Adversary {
     }
   }
 
-  /** Intercepts the output of a Byzantine member's honest machine. */
+  /** Intercepts the messages that the unmodified state machine of a Byzantine member sends. */
   onSend(from: Hex, to: Hex, envelope: Envelope): void {
     if (this.#options.selfishLeaders.has(from) && !this.#idleLeaders.has(from)) {
       if (this.#areNeighbours(from, to)) this.#options.transmit(from, to, envelope);
@@ -193,7 +194,7 @@ export class Adversary {
         return rival ?? entry;
       });
       if (this.#random.chance(0.05)) {
-        // Claims the highest log index, so followers ignore later entries.
+        // Claim the highest possible log index, to make followers ignore later entries.
         this.#coverage.farPlaces++;
         return [{ kind: 'raft', message: { ...message.message, previous: counterMax, fresh: true, entries } }];
       }
@@ -225,7 +226,10 @@ export class Adversary {
     return [this.#prePrepare(from, rival, view)];
   }
 
-  /** Resends the latest forged NEW-VIEW and its conflicting block to all members, if the group of `from` is that view's primary. */
+  /**
+   * Resends the latest forged NEW-VIEW and its conflicting block to all members. Does nothing unless `from` is in the primary group of that
+   * view.
+   */
   #press(from: MemberId): void {
     const [view, newView] = [...this.#crafted].at(-1) ?? [];
     if (view === undefined || newView === undefined || this.#committee.primaryOf(view) !== this.#committee.groupOf(from)) return;
@@ -284,7 +288,7 @@ export class Adversary {
   #lie(from: MemberId): void {
     const views = this.#viewChanges.map(({ viewChange }) => viewChange.newView);
     const newView = (views.length > 0 ? this.#recent(views) : 0) + this.#random.below(2) + (views.length > 0 ? 0 : 1);
-    // Half of the time all Byzantine members request the view, which can force the others to join.
+    // Half of the time, all Byzantine members request the view. That can force the honest members to join the view change.
     for (const member of this.#random.chance(0.5) ? [from] : this.#members) {
       const proven = this.#viewChange(member, newView);
       keep(this.#viewChanges, proven);
@@ -343,7 +347,7 @@ export class Adversary {
     };
   }
 
-  /** Proposes one or two blocks for a slot, each to some of the members. */
+  /** Proposes one or two blocks for the same height and view. Each block goes to only some of the members. */
   #propose(from: MemberId): void {
     if (this.#blocks.length > 0) this.#proposeIn(from, this.#recent(this.#blocks).view, this.#someMembers());
   }
@@ -473,7 +477,7 @@ export class Adversary {
       );
   }
 
-  /** Completes group votes with Byzantine signatures and sends them to some members. */
+  /** Adds Byzantine signatures to the overheard votes of a group to form a group vote, and sends the group vote to some members. */
   #joinVotes(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const ballots = [...this.#votes.values()].flatMap(([first]) =>

@@ -1,4 +1,4 @@
-/** Checks that the simulator catches each broken variant within its number of seeds. */
+/** Checks that the simulator catches each canary (a deliberately broken consensus variant) within the seeds allowed for that canary. */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makeBrokenCopy } from './broken-copy.ts';

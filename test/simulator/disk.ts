@@ -13,7 +13,7 @@ interface Batch {
 export class VirtualDisk implements VoteLog {
   /** The records that survive a crash. */
   readonly durable: DurableRecord[] = [];
-  /** The durable signatures. Only these may be sent. */
+  /** The signatures that are already durable. A node may send only these signatures. */
   readonly #signatures = new WeakSet<Uint8Array>();
   #unsynced: Batch[] = [];
   readonly #scheduleSync: () => void;

@@ -1,6 +1,6 @@
 /**
- * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". This file computes quorums
- * with its own formulas, so it also detects an error in the product's formulas.
+ * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". This file computes quorums with
+ * its own formulas instead of the product's. An error in the product's formulas therefore shows up as a violation.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';
@@ -45,7 +45,7 @@ export class Invariants {
   readonly #viewChanges = new Map<string, ViewChange[]>();
   /** The hashes of blocks that have enough votes for a PREPARE certificate. Keyed by epoch and height, then by view. */
   readonly #prepared = new Map<string, Map<number, Hex>>();
-  /** By height: the block that could be final, and the lowest view that could certify it. */
+  /** For each height, the block that has enough COMMIT votes to be final, and the lowest view in which it got those votes. */
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
   readonly #chain: { readonly hash: Hex; readonly stateRoot: string }[] = [];
   readonly #applied = new Set<string>();
@@ -192,13 +192,13 @@ export class Invariants {
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** Records that a node lost durable records. Until it rejoins, its view and height may decrease, and it may forget a COMMIT. */
+  /** Records that a node lost durable records. Until the node rejoins, its view and height may decrease, and it may forget a COMMIT. */
   onForgotten(node: number, name: Hex): void {
     this.#forgetful.add(name);
     this.#places.delete(node);
   }
 
-  /** Checks that a recovered node resumes in a view higher than any in which it may have signed. */
+  /** Checks that a recovered node resumes in a view that is higher than every view in which it may have signed. */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);
@@ -219,7 +219,7 @@ export class Invariants {
   onLogs(epochNumber: number, group: number, left: GroupLog, right: GroupLog): void {
     const epoch = this.#epoch(epochNumber);
     if (!this.#isSafe(epoch, epoch.groupOf.indexOf(group))) return;
-    // Compare only logs from the same honest leader, because a Byzantine leader may send different entries for one index.
+    // Compare two logs only if both come from the same honest leader. A Byzantine leader may send different entries for one index.
     if (left.term !== right.term || !this.#leaders.has(`${epochNumber} ${group} ${left.term}`)) return;
     const first = Math.max(left.base, right.base);
     const last = Math.min(left.base + left.entries.length, right.base + right.entries.length);
@@ -243,7 +243,7 @@ export class Invariants {
     return epoch;
   }
 
-  /** Whether a member may have forgotten a COMMIT. S1 and S7 check that this does no harm. */
+  /** Whether a member may have forgotten a COMMIT. The invariants S1 and S7 check that a forgotten COMMIT does no harm. */
   #mayForget(epoch: Epoch, member: number): boolean {
     return this.#forgetful.has(epoch.names[member] ?? '0x');
   }

@@ -1,6 +1,7 @@
 /**
- * The simulator's signatures. Most seeds use keyed fingerprints, which are a hundred times faster than Ed25519. They cannot be forged
- * here, because only a key's owner gets its `sign` function. Some seeds use real Ed25519.
+ * The simulator's signatures. Most seeds sign with a fingerprint (a fast, non-cryptographic hash) of the key and the message. That is a
+ * hundred times faster than Ed25519. Nobody in the simulation can forge such a signature, because only a key's owner gets the `sign`
+ * function for that key. Some seeds use real Ed25519.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign as signEd25519, verify as verifyEd25519 } from 'node:crypto';
 import type { Sign, Verify } from '../../core/consensus/signing.ts';

@@ -34,7 +34,7 @@ export interface Surroundings {
 
 export class SimulatedNode {
   readonly id: number;
-  /** The index of the node's key. Two nodes that share a key are called twins. */
+  /** The index of the node's key. Two nodes that have the same key are called twins. */
   readonly key: number;
   readonly name: Hex;
   readonly isHonest: boolean;
@@ -51,7 +51,7 @@ export class SimulatedNode {
   campaignsFirst = false;
   /** Selects the transactions that this node censors as leader. */
   censors: (transaction: ToyTransaction) => boolean = () => false;
-  /** Whether the node's log was truncated or restored, and recovery is not complete. */
+  /** Whether the node's log was truncated or restored from a backup, and the node has not finished its recovery. */
   needsRecovery = false;
   /** Whether the node's log has lost durable records. */
   isForgetful = false;
@@ -59,7 +59,7 @@ export class SimulatedNode {
   /** Blocks that stay in the ledger even if the log is truncated. */
   #settled: readonly CertifiedBlock[] = [];
   #wasMute = false;
-  /** Counts restarts, so events from before the last restart can be ignored. */
+  /** Counts restarts. The node uses the count to ignore events that were scheduled before its last restart. */
   #life = 0;
   #ledgerWork: (() => void)[] = [];
   #isLedgerBusy = false;
@@ -121,7 +121,7 @@ export class SimulatedNode {
     return this.disk.crash(kept);
   }
 
-  /** Truncates the log of a stopped node. Its ledger is not affected. */
+  /** Truncates the log of a stopped node. The node's ledger is not affected. */
   forget(records: number): void {
     this.isForgetful = true;
     this.needsRecovery = true;
@@ -141,7 +141,7 @@ export class SimulatedNode {
 
   tick(): void {
     if (!this.isUp || this.pausedUntil > this.#around.now()) return;
-    // After a stall, queued messages come first, followed by a single tick.
+    // After a pause, the node first handles the queued messages, and then gets a single tick.
     const inbox = this.#inbox;
     this.#inbox = [];
     for (const deliver of inbox) deliver();

@@ -8,7 +8,7 @@ import { Seeded } from './seeded.ts';
 import { type NetworkOptions, World } from './world.ts';
 
 interface Outcome {
-  /** The invariant that did not hold; null if all did. */
+  /** The invariant that was violated, or null if all invariants held. */
   readonly violation: string | null;
   readonly coverage: Coverage;
   readonly traceHash: string;
@@ -26,7 +26,7 @@ interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
   readonly forgets: boolean;
 }
 
-/** All transactions must be final within two virtual minutes after healing. That is four times the longest view timeout. */
+/** All transactions must be final within two virtual minutes after the faults end. That is four times the longest view timeout. */
 const healedTicksMax = 4_800;
 /** An idle chain must have no election or view change for three seconds, which is three times the longest election timeout. */
 const idleTicks = 120;
@@ -60,7 +60,7 @@ export function setUpOf(seed: number): SeedOptions {
   const shuffled = random.shuffled(Array.from({ length: groups }, (_, group) => group));
   const membersOf = (group: number) => random.shuffled(Array.from({ length: members }, (_, member) => group * members + member));
   const byzantine = shuffled.slice(0, unsafe).flatMap((group) => membersOf(group).slice(0, 1 + random.below(members)));
-  // A group of four stays safe with one Byzantine member, but then needs all three honest members.
+  // A group of four stays safe with one Byzantine member, but then needs all three honest members to form a majority.
   const areOthersNeeded = members === 4 && random.chance(0.5);
   if (areOthersNeeded) for (const group of shuffled.slice(unsafe)) byzantine.push(...membersOf(group).slice(0, 1));
   const areSelfish = new Seeded(seed * 15_485_863).chance(members === 4 ? 0.5 : 0.1);
@@ -139,11 +139,13 @@ class Run {
       if (byzantine.length > 0 && random.chance(0.35)) world.adversary.act();
       world.turn();
     }
-    // A one-member group in recovery counts as failed, and needs replies from all other groups. So no other group may fail then.
+    // A group with only one member counts as failed while that member recovers. The recovery needs replies from all other groups, so no
+    // other group may fail during it.
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
-    // Restart the honest nodes to force a new election, which the selfish leaders can win by campaigning first.
+    // Restart the honest nodes to force a new election. The selfish leaders, which send nothing to other groups, can win it by campaigning
+    // first.
     if (selfishLeaders.length > 0)
       for (const node of world.honest.filter(({ isUp }) => isUp)) {
         world.crash(node);
@@ -204,7 +206,8 @@ class Run {
           isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
       ),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
-    // Members refuse to vote for a recent candidate, but forget this in a restart. The idle leaders campaign first and can then win.
+    // Members refuse to vote for a recent candidate, but a restart makes them forget who was a candidate.
+    // After the restart, the idle leaders campaign first and can win.
     for (const node of groups.flat()) {
       world.crash(node);
       world.restart(node);

@@ -259,7 +259,7 @@ export class ToyLedger {
     return true;
   }
 
-  /** Returns whether too many blocks have left out a transaction, and if so resets that transaction's count. */
+  /** Returns whether too many blocks have left out one transaction. If so, the count of such blocks restarts for that transaction. */
   takeLeftOut(): boolean {
     for (const [text, count] of this.#leftOut)
       if (count >= blocksLeftOutMax) {

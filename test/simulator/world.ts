@@ -51,7 +51,7 @@ export class World {
   loss = 0;
   duplication = 0;
   delayTicks = 2;
-  /** The phase whose votes the network drops, and how often. */
+  /** The phase whose votes the network drops, and the probability of a drop. */
   hides: { readonly phase: Phase; readonly chance: number } | null = null;
   /** The links that drop all messages. Each entry covers one direction. */
   readonly cut = new Set<number>();
@@ -157,7 +157,7 @@ export class World {
   }
 
   in(delay: number, event: () => void): void {
-    // After the events of this tick have run, a new event must wait at least until the next tick.
+    // Once the events of the current tick have run, a new event must wait at least until the next tick.
     const at = this.now + (this.#isHappening ? delay : Math.max(1, delay));
     const due = this.#events.get(at);
     if (due === undefined) this.#events.set(at, [event]);
@@ -203,13 +203,14 @@ export class World {
   }
 
   /**
-   * Whether the rest of a node's group can answer its recovery requests. A recovering member counts as crashed, and only a minority of
-   * a group may crash.
+   * Whether the other members of a node's group can answer the node's recovery requests. A recovering member counts as crashed, and only a
+   * minority of a group may crash.
    */
   isAnswered(node: SimulatedNode): boolean {
     const { member } = node;
     if (member === undefined) return true;
-    // If more than F groups have Byzantine members, every honest member is needed.
+    // F is the number of faulty groups that the network tolerates. If more than F groups have Byzantine members, every honest member is
+    // needed.
     const { byzantine, members } = this.#options;
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
     const group = this.committee.members(this.committee.groupOf(member));
@@ -342,7 +343,7 @@ export class World {
     }
   }
 
-  /** Removes the hidden phase's certificates and group votes from an envelope. */
+  /** Removes from an envelope the certificates and group votes of the phase that the network hides (see `hides`). */
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
@@ -354,7 +355,7 @@ export class World {
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };
   }
 
-  /** Passes each outgoing signature to the invariant checks, but only once. */
+  /** Passes each outgoing signature to the invariant checks. A signature that is sent again is not passed again. */
   #observe(from: SimulatedNode, epoch: number, message: Message): void {
     if (message.kind === 'raft') {
       if (message.message.kind === 'append') for (const entry of message.message.entries) this.#observe(from, epoch, entry);
@@ -423,8 +424,8 @@ export class World {
   }
 
   /**
-   * Verifies a message. All nodes share the cached result, because messages are immutable. Raft messages are handled separately,
-   * because their validity also depends on sender and receiver.
+   * Verifies a message. The result is cached for all nodes, because messages are immutable. Raft messages are handled separately, because
+   * their validity also depends on the sender and the receiver.
    */
   #isAuthentic(trust: Trust, from: number, to: number, message: Message): boolean {
     const { committee } = trust;

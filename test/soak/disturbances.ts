@@ -1,6 +1,6 @@
 /**
- * Plans the faults of a soak run from a seed. At most one whole group and one member of each other group are down at once, which the
- * network tolerates. A member that cannot sign because of a truncated log counts as down.
+ * Plans the faults (disturbances) of a soak run from a seed. At most one whole group and one member of each other group are down at once.
+ * The network tolerates that many failures. A member that cannot sign because of a truncated log counts as down.
  */
 import type { Seeded } from '../simulator/seeded.ts';
 

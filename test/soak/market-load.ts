@@ -1,6 +1,6 @@
 /**
- * Generates trades on the real contracts. The verifying keys have a known trapdoor, so proofs take no time. One account is owner, buyer
- * and proxy. Its nonces keep the steps in order while validators are down.
+ * Generates trades on the real contracts. The verifying keys have a known trapdoor, so proofs take no time. One account is owner, buyer and
+ * proxy. The nonces of that account keep the steps of a trade in order, even while validators are down.
  */
 
 import { type BaseWallet, toBeHex, Wallet } from 'ethers';

@@ -1,6 +1,6 @@
 /**
- * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs, and `fill` shrinks it to its contents.
- * Otherwise the process gets a file size limit, which gives EFBIG instead of ENOSPC.
+ * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs, and `fill` shrinks the tmpfs to the size
+ * of its contents. Otherwise `fill` sets a file size limit on the process, and writes fail with EFBIG instead of ENOSPC.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, statfs } from 'node:fs/promises';
@@ -28,7 +28,7 @@ export async function smallDisk(home: string): Promise<SmallDisk | null> {
     return {
       kind: 'limited',
       fill: async (pid) => void (await run('prlimit', ['--pid', String(pid), '--fsize=1:'])),
-      // The limit applies to one process, so a restart removes it.
+      // The file size limit applies to one process, so restarting the validator removes the limit.
       makeRoom: async () => undefined,
       remove: async () => undefined,
     };

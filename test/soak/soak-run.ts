@@ -26,7 +26,7 @@ const passphrase = 'correct horse battery staple';
 const chainId = 7331;
 const groups = [3, 3, 3, 3];
 const accounts = 60;
-/** Transactions per second. The rate is low because twelve validators share the machine's cores. */
+/** Transactions per second. The rate is low because twelve validators compete for the machine's CPU cores. */
 const perSecond = 20;
 const followMs = 250;
 /** The pause between recovery and the next disturbance. */
@@ -35,7 +35,7 @@ const restMs = { min: 1_000, max: 4_000 };
 const recoveryMsMax = 300_000;
 /** Memory is measured only after this uptime. Until then, V8 is still growing its heap. */
 const warmMs = 45_000;
-/** The largest allowed ratio of memory use at the end of the run to memory use after warm-up. */
+/** The largest allowed value of (memory use at the end of the run) / (memory use after warm-up). */
 const growthMax = 2;
 
 const counterSource = `// SPDX-License-Identifier: GPL-3.0-or-later
@@ -48,7 +48,7 @@ contract Counter {
 }`;
 
 interface SoakOptions {
-  /** If unset, each disturbance runs once. Such a run is too short to compare memory. */
+  /** The length of the run. If unset, each kind of disturbance occurs once, and the run is too short to check memory growth. */
   readonly minutes?: number;
   readonly seed: number;
   readonly onNote: (text: string) => void;
@@ -75,12 +75,12 @@ interface SoakReport {
   readonly retries: number;
   /** Time from sending to finality: median, 99th percentile and maximum. */
   readonly latencyMs: readonly [number, number, number];
-  /** The median memory of the processes after warm-up, and the largest at the end. Null if `minutes` is unset. */
+  /** The median memory use of the processes after warm-up, and the largest memory use at the end. Null if `minutes` is unset. */
   readonly memoryMiB: readonly [number, number] | null;
   readonly aftermath: Aftermath;
 }
 
-/** Runs the soak test. On failure it keeps the folder and reports the path through `onNote`. */
+/** Runs the soak test. On failure it keeps the folder with the validators' files, and reports the path through `onNote`. */
 export async function soak(options: SoakOptions): Promise<SoakReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-soak-'));
   const run = new SoakRun(options, folder);
@@ -123,7 +123,7 @@ class SoakRun {
 
   async run(): Promise<SoakReport> {
     const { minutes, seed, onNote } = this.#options;
-    // Later processes reuse the code that the first one compiled.
+    // With Node's compile cache, later processes reuse the JavaScript that the first process compiled.
     process.env.NODE_COMPILE_CACHE ??= join(this.#folder, 'compiled');
     // The last member of each group has a disk of its own.
     for (const group of groups.keys()) {
@@ -294,7 +294,7 @@ class SoakRun {
     };
   }
 
-  /** Waits until all validators answer, and then until each has reached the greatest height in those answers. */
+  /** Waits until all validators answer. Then waits until each has reached the greatest height that any of them reported. */
   async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<Member, OrderingStatus>> {
     const begunMs = performance.now();
     await processes.untilReady();
@@ -326,7 +326,8 @@ class SoakRun {
       await delay(followMs);
     }
     await this.#untilRecovered(processes, 'when all was final');
-    // A lagging validator learns that blocks are final before it executes them. `examineChain` reports any validator that stays behind.
+    // A lagging validator learns that blocks are final before it executes them, so also wait until all have executed the same blocks.
+    // `examineChain` reports any validator that stays behind.
     const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);
@@ -352,7 +353,10 @@ class SoakRun {
     provider.destroy();
   }
 
-  /** Reports processes whose memory grew too much. Returns the median MiB after warm-up, and the MiB of the largest process now. */
+  /**
+   * Reports processes whose memory grew too much. Returns two sizes in MiB: the median after warm-up, and the current size of the largest
+   * process.
+   */
   async #compareMemory(processes: ValidatorProcesses): Promise<[number, number]> {
     // Waits until recently restarted processes have warmed up.
     while (processes.processes.some(({ startedMs }) => performance.now() - startedMs < warmMs)) await delay(followMs);

@@ -1,6 +1,6 @@
 /**
  * Sends a steady load from many accounts to random validators. Every fifth transaction calls a counter contract, and the rest are
- * transfers. The first account trades on the market instead.
+ * transfers. The first account is an exception: it trades on the market.
  * A transaction is acknowledged once a validator accepts it. Until then, the same transaction is sent to one validator after another.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -39,7 +39,7 @@ export interface Acknowledged {
 }
 
 export class TransferLoad {
-  /** Includes transactions in flight. All entries are acknowledged once {@link stop} has resolved. */
+  /** The acknowledged transactions, and those that are still being sent. All are acknowledged once {@link stop} has resolved. */
   readonly acknowledged = new Map<Hex, Acknowledged>();
   /** Counts the requests that got no answer or an error. */
   retries = 0;
@@ -106,7 +106,7 @@ export class TransferLoad {
       const hash = Transaction.from(raw).hash as Hex;
       const sentMs = performance.now();
       for (let hops = random.below(rpcUrls.length); hops > 0; hops--) provider.askAnother();
-      // Added before sending, because the transaction may be final before the answer arrives.
+      // Add the entry before sending, because the transaction may be final before the answer arrives.
       this.acknowledged.set(hash, { isCall, wallet, sentMs, finalMs: null });
       this.#waiting[wallet] = (this.#waiting[wallet] ?? 0) + 1;
       await this.#deliver(provider, raw);
@@ -122,7 +122,7 @@ export class TransferLoad {
         return;
       } catch (error) {
         this.retries++;
-        // An error with a JSON-RPC code came from a validator. Any other error means that none answered.
+        // An error with a JSON-RPC error code came from a validator. Any other error means that no validator answered.
         const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
         if (answer?.code !== undefined) this.#options.onError(`${String(answer.code)} ${String(answer.message)}`);
         provider.askAnother();

@@ -26,7 +26,7 @@ export interface Member {
 
 export interface ValidatorProcess {
   readonly fire: ProcessUnderFire;
-  /** Whether all its validators have reported ready since the last start. */
+  /** Whether all validators in the process have reported that they are ready since the last start. */
   isReady: boolean;
   isPaused: boolean;
   startedMs: number;
@@ -107,7 +107,7 @@ export class ValidatorProcesses {
     }
   }
 
-  /** Returns the memory in bytes of each running process, by name. */
+  /** Returns the memory use of each running process in bytes, keyed by the name of the process. */
   memory(): Map<string, number> {
     const running = this.processes.filter(({ fire }) => fire.pid !== undefined);
     const listing = execFileSync('ps', ['-o', 'pid=,rss=', '-p', running.map(({ fire }) => fire.pid).join(',')], { encoding: 'utf8' });

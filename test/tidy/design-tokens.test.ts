@@ -54,7 +54,7 @@ describe('design tokens', () => {
     expect(colours(dark).toSorted()).toEqual(colours(light).toSorted());
   });
 
-  test('the check detects raw values', () => {
+  test('the check detects raw colours and lengths', () => {
     const styles = [
       'a { color: #abc; }',
       'a { color: red; }',

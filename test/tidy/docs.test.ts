@@ -1,4 +1,4 @@
-/** Checks that the links, paths and npm commands in the documentation exist, and that code cites existing pages. */
+/** Checks that the links, paths and npm commands in the documentation exist, and that source files cite only pages that exist. */
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,7 +8,7 @@ const files = [...readdirSync(projectRoot), ...projectFiles()];
 const pages = files.filter((file) => /^(?:docs\/.*|[A-Z]+)\.md$/.test(file));
 const exists = (file: string) => existsSync(path.join(projectRoot, file));
 
-/** Returns the first group of each match, with its file. A pattern without any match fails the test. */
+/** Returns the first capture group of each match, with the file that contains the match. A pattern without any match fails the test. */
 function mentions(pattern: RegExp, among = pages): { file: string; text: string }[] {
   const found = among.flatMap((file) => [...readProjectFile(file).matchAll(pattern)].map(([, text = '']) => ({ file, text })));
   expect(found).not.toEqual([]);
@@ -47,7 +47,7 @@ test('every path in the documentation exists', () => {
   expect(inCheckout.filter(({ text }) => !exists(text) && !files.some((file) => path.posix.matchesGlob(file, text)))).toEqual([]);
 });
 
-test('every source file that the documentation names without a folder exists', () => {
+test('every source file that the documentation mentions without a folder exists', () => {
   const names = new Set(files.map((file) => path.posix.basename(file)));
   expect(mentions(/`(\w[\w.-]*\.(?:tsx?|mjs|sol|circom|cpp))`/g).filter(({ text }) => !names.has(text))).toEqual([]);
 });
@@ -57,7 +57,7 @@ test('every npm command in the documentation exists', () => {
   expect(mentions(/npm run (?:--silent )?(\w+(?::\w+)?)/g).filter(({ text }) => !Object.hasOwn(scripts, text))).toEqual([]);
 });
 
-test('every page that the code cites exists', () => {
+test('every page that a source file cites exists', () => {
   const code = files.filter((file) => /\.(?:tsx?|mjs|sol|circom|grit|sh|yml)$/.test(file));
   expect(mentions(/(?<![\w/])(docs\/[\w/-]+\.md)/g, code).filter(({ text }) => !exists(text))).toEqual([]);
 });

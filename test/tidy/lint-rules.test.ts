@@ -1,7 +1,7 @@
 /**
  * Checks that the lint rules enforce the layers of ARCHITECTURE.md. The test writes (plants) files that break the rules, and lints them
- * with the project's biome.json. It plants one file for each possible import between two folders of core. It also plants one file for
- * each restriction on the pure layers, the renderer and Electron.
+ * with the project's biome.json. It plants one file for each possible import between two folders of core/. It also plants one file for each
+ * restriction on the pure layers (those without I/O), the renderer and Electron.
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -5,7 +5,7 @@ import path from 'node:path';
 /** The folder of package.json. */
 export const projectRoot = path.resolve(import.meta.dirname, '../..');
 
-/** The folders of core with their layers: a folder imports lower layers only. */
+/** The folders of core/ with their layers. A folder may import only from lower layers. */
 export const layers = [
   { folder: 'base', layer: 0 },
   { folder: 'crypto', layer: 1 },

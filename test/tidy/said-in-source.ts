@@ -66,7 +66,7 @@ function templateOf({ quasis }: Node): string {
     .reduce((text, part, index) => `${text}{${index - 1}}${part}`);
 }
 
-/** Returns the sentences of an AppError's argument, or of any object with a `consequence` property. */
+/** Returns the message texts (such as `what` and `remedy`) in an AppError's argument, or in any object with a `consequence` property. */
 function sentencesOfError(node: Node): Node[] {
   const ofError = node.type === 'NewExpression' && (node.callee as Node).name === 'AppError' ? (node.arguments as Node[])[1] : undefined;
   const object = ofError ?? node;

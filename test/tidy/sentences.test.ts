@@ -1,4 +1,4 @@
-/** Checks that the German catalogue has exactly the message templates that the source uses. */
+/** Checks that the catalogue of German translations has exactly the message templates that the source uses. */
 import { describe, expect, test } from 'vitest';
 import { listed, say, sentenceOf, verbatim } from '../../core/base/sentence.ts';
 import { inLanguage } from '../../electron/language.ts';

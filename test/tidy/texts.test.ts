@@ -1,4 +1,4 @@
-/** Checks that the English and German catalogues match, and that they contain every key that the screens use. */
+/** Checks that the English and German catalogues of UI texts match, and that they contain every key that the screens use. */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 

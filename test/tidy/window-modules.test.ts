@@ -1,4 +1,4 @@
-/** Checks the windows' bundle. It may contain core's rules, but no code for keys, ledgers or chains. */
+/** Checks the JavaScript bundle of the app's windows. It may contain rules from core/, but no modules for keys, ledgers or chains. */
 import { beforeAll, expect, test } from 'vitest';
 import { readProjectFile } from './project.ts';
 
@@ -18,10 +18,10 @@ beforeAll(async () => {
   modules = JSON.parse(readProjectFile('build/window-modules.json'));
 });
 
-test('no cryptography, ledger or chain is in the bundle of the windows', () => {
+test('the bundle of the windows has no module for cryptography, the ledger or the chain', () => {
   expect(modules.filter((file) => forbidden.test(file))).toEqual([]);
 });
 
-test("the windows apply core's own rules", () => {
+test('the windows use the rules from core/', () => {
   expect(modules.some((file) => file.endsWith('/core/dataset/decimal.ts'))).toBe(true);
 });

@@ -1,4 +1,7 @@
-/** Known answers for key parts, deals and founding. Both pairing engines must reproduce them. Arithmetic on exponents confirms them. */
+/**
+ * Known answers for key parts, deals (secrets divided into encrypted shares) and the founding of a network. Both pairing engines must
+ * reproduce the answers. As a second check, the test recomputes them with plain arithmetic on the exponents.
+ */
 import { describe, expect, test } from 'vitest';
 import { toBigEndian, toHex, utf8 } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';

@@ -1,4 +1,4 @@
-/** Checks core against the known answers in dataset.json. As a second check, plain-commitment.ts computes the sample's root too. */
+/** Checks core/ against the known answers in dataset.json. As a second check, plain-commitment.ts also computes the sample's root hash. */
 import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

@@ -1,4 +1,7 @@
-/** A slow, literal implementation of the commitment in docs/version-1.md, on poseidon-lite and node:crypto. Tests compare core with it. */
+/**
+ * A slow, literal implementation of the commitment in docs/version-1.md, built on poseidon-lite and node:crypto. Tests compare the
+ * implementation in core/ with this one.
+ */
 import { createHash, createHmac } from 'node:crypto';
 import * as poseidon from 'poseidon-lite';
 
