@@ -4,8 +4,8 @@
  */
 
 /**
- * Matches control, direction, private-use and other invisible characters, and lone surrogates. Allows tabs, line breaks, visible format
- * signs, and the joiners that some writing systems need.
+ * Matches control characters, text direction marks, private-use characters, other invisible characters, and lone surrogates.
+ * Does not match tabs, line breaks, visible format signs, or the joiners that some writing systems need.
  */
 const invisible =
   /(?![\t\n\r\u200c-\u200d\u0600-\u0605\u06dd\u070f\u08e2])[\p{Cc}\p{Cf}\p{Co}\p{Cs}\u2028\u2029\u115f\u1160\u3164\uffa0]/gu;

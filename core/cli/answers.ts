@@ -5,7 +5,7 @@ import { printError } from './output.ts';
 /** Runs a query and returns its result or its error. */
 export type Ask = <Answer>(question: () => Promise<Answer>) => Promise<Answer | AppError>;
 
-/** Runs `work`. If any query failed, prints each kind of error once and sets exit status 1. */
+/** Runs `work`, which makes its queries through `ask`. If any query failed, prints each kind of error once and sets exit status 1. */
 export async function askingOthers(work: (ask: Ask) => Promise<void>): Promise<void> {
   const failures = new Map<string, AppError>();
   await work(async (question) => {

@@ -87,7 +87,7 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }
 
-/** Selects the source of the backup's passphrase. A backup has its own passphrase, because it is stored apart from the home. */
+/** Selects the source of the backup's passphrase. A backup has its own passphrase, because the backup is stored apart from the home. */
 function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
   return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
 }

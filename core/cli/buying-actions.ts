@@ -210,7 +210,7 @@ async function nextStep({ trade, network }: Participant, work: BoughtWork, home:
   return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Returns the name that version 1 uses for the purchase's state, because users' scripts depend on these names. */
+/** Returns the name that version 1 uses for the purchase's state. Users' scripts depend on the state names of version 1. */
 function listedState(work: BoughtWork): string {
   if (work.state === 'fetched') return 'keyed';
   if (work.state === 'bought') return 'accepted';

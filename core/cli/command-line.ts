@@ -79,6 +79,7 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, args: re
   addResult({ error: errorView(argumentInvalid(what)) });
 }
 
-// Loads the web proxy settings for electron/headless.ts. That file is bundled, so a direct import would give it a separate copy of
-// the module. The commands would not see the settings in that copy.
+// Loads the module with the web proxy settings for electron/headless.ts.
+// That file is bundled, so a direct import there would create a second copy of the module.
+// The commands would not see settings that were made in the second copy.
 export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');

@@ -1,13 +1,13 @@
 /**
- * `vouchsafe completion SHELL` prints a completion script. The script lists all commands and options, so pressing Tab starts no
- * program.
+ * `vouchsafe completion SHELL` prints a completion script.
+ * The script lists all commands and options, so the shell does not have to start Vouchsafe when the user presses Tab.
  */
 import { Argument, Command } from 'commander';
 import { addResult, print } from './output.ts';
 
 /**
- * The completions for one command. `path` is its full name, such as "vouchsafe backup". `words` holds its subcommands and argument
- * choices. `words` and `options` are space-separated lists.
+ * The completions for one command. `path` is the command's full name, such as "vouchsafe backup".
+ * `words` holds its subcommands and the allowed values of its first argument. `words` and `options` are space-separated lists.
  */
 interface Completions {
   readonly path: string;
@@ -41,8 +41,8 @@ function completionsOf(command: Command, path: string): Completions[] {
 }
 
 /**
- * Returns bash and zsh code that sets `names` and `flags` to the completions for the arguments in `typed`. After an option or a
- * positional argument, the code suggests no subcommands.
+ * Returns a script fragment for bash and zsh. The fragment sets `names` and `flags` to the completions for the arguments in `typed`.
+ * After an option or a positional argument, it suggests no subcommands.
  */
 function lookUp(commands: readonly Completions[], typed: string): string {
   return `  local word place names flags

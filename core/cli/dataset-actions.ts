@@ -63,7 +63,7 @@ export async function publish(datasetId: string, options: HomeOptions): Promise<
   await trading(options, async (participant) => (await version2()).publish(participant, datasetId, options.home));
 }
 
-/** Deletes a dataset that is not recorded. */
+/** Deletes a dataset that is not recorded on the chain. */
 export async function remove(datasetId: string, options: HomeOptions): Promise<void> {
   await withParticipant(options, async (participant) => {
     await removeDataset(participant, id32(datasetId, 'dataset'));

@@ -1,4 +1,4 @@
-/** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the code for chain and proofs. */
+/** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
 import { recordsIn } from '../services/person-home.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';

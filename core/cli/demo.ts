@@ -33,12 +33,12 @@ const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.
 const OWN_CHAIN_ID = 76401;
 /** The smallest number of authorities that still leaves a majority after two of them fail. */
 const COMPANIES_MIN = 5;
-/** All authorities run on this machine. More of them could slow it down until their requests to each other time out. */
+/** All authorities run on this machine. A higher number could slow the machine down so much that requests between them time out. */
 const COMPANIES_MAX = 7;
 
 /**
- * The passphrase is 18 random bytes, so it needs no slow hash. The lowest Argon2id cost saves time, because the passphrase is hashed for
- * each of the network's many homes.
+ * The demo's passphrase is 18 random bytes, so it needs no slow hash.
+ * The passphrase is hashed once for each of the network's many homes, so the lowest Argon2id cost saves time.
  */
 const leastCost: PassphraseCost = { memoryKibibytes: 8, passes: 1, lanes: 1 };
 
@@ -66,12 +66,12 @@ export async function runDemo(options: DemoOptions): Promise<void> {
   const services: ChildProcess[] = [];
   const leave = async () => {
     await Promise.all(services.map(stopService));
-    // An interrupted demo may still be writing files, so the removal retries.
+    // An interrupted demo may still be writing files, so retry if the folder cannot be removed.
     if (options.keep === undefined) await rm(folder, { recursive: true, force: true, maxRetries: 20, retryDelay: 50 });
   };
   let isInterrupted = false;
   const interrupted = (signal: NodeJS.Signals) => {
-    // Ignore a repeated signal, because the terminal and npm may both forward the same one.
+    // Ignore a repeated signal. The terminal and npm may both forward the same signal.
     if (isInterrupted) return;
     isInterrupted = true;
     tell(`\nStopped by ${signal}.`);
@@ -159,7 +159,10 @@ async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   return target;
 }
 
-/** Starts the services as child processes. Each is added to `services` at once, so the caller can stop them if a later one fails. */
+/**
+ * Starts the services as child processes. Each process is added to `services` as soon as it exists.
+ * The caller can then stop these processes if a later service fails to start.
+ */
 async function startServices(services: ChildProcess[], networkHome: string, passphrase: string, report: Report): Promise<void> {
   const folders = networkFolders(networkHome, await networkShape(networkHome));
   const start = async (kind: string, homes: readonly string[]): Promise<void> => {
@@ -167,7 +170,7 @@ async function startServices(services: ChildProcess[], networkHome: string, pass
     services.push(service);
     await ready(service, kind, homes.length);
   };
-  // Run each group in one process, so that its validators share a signature cache.
+  // Run each group of validators in one process, so that the validators use a common cache of signature checks.
   await Promise.all(folders.validators.map((group) => start('validator', group)));
   await Promise.all([start('pkg', [folders.pkg]), ...folders.proxies.map((proxy) => start('proxy', [proxy]))]);
   const validators = folders.validators.flat().length;

@@ -17,8 +17,8 @@ import { stateSentences } from './trade-words.ts';
 type Step = 'revoke' | 'expire' | 'claim' | 'refund';
 
 /**
- * For each command, `done` lists the offer states that count as success. If the offer is still in the state given by `early`, the user
- * is told to retry later.
+ * For each command, `done` lists the offer states that count as success. `early` is the state of an offer that has not timed out yet.
+ * In that state, the user is told to retry later.
  */
 const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?: SaleState; readonly failure: string }> = {
   revoke: { done: ['unsold'], failure: 'The offer was not taken back.' },
@@ -32,7 +32,8 @@ export async function endSale(participant: Participant, step: Exclude<Step, 'ref
   const offerId = offerIdArgument(text);
   const work = await saleNamed(participant, String(offerId));
   const before = await recordedOffer(participant, offerId);
-  // After an offer has ended unsold, the owner may have drafted it again. Do not advance that draft, because this would publish it.
+  // After an offer has ended unsold, the owner may have made a new draft with the same id.
+  // Do not call `advanceSale` for such a draft, because the call would publish the draft.
   if (before.state !== 'unsold' || work.state === 'offered') await advanceSale(participant, work.offerId);
   if (step === 'revoke' && (await recordedOffer(participant, offerId)).state === 'open') await takeBack(participant, work.offerId);
   const offer = await recordedOffer(participant, offerId);

@@ -1,6 +1,7 @@
 /**
- * `demo --force` offers data that does not meet the requirement. The circuit finds no witness for the false statement, and the contract
- * refuses a valid proof of a weaker statement.
+ * `demo --force` tries to offer data that does not meet the requirement, and shows two refusals.
+ * First, the circuit cannot prove the false statement that the data meets the requirement.
+ * Second, the contract refuses a valid proof that was made for a weaker requirement.
  */
 import { join } from 'node:path';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

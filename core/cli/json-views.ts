@@ -12,7 +12,10 @@ import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 /** The largest time that a Date can hold. */
 const secondsMax = 8_640_000_000_000;
 
-/** Formats a chain time in ISO 8601. The value is capped, because another member can choose a deadline beyond the range of Date. */
+/**
+ * Formats a chain time in ISO 8601.
+ * The time is capped at `secondsMax`, because another member can choose a deadline beyond the range of Date.
+ */
 export function isoTime(seconds: bigint | number): string {
   return new Date(Math.min(Number(seconds), secondsMax) * 1000).toISOString();
 }
@@ -28,7 +31,7 @@ export function errorView(error: unknown) {
   };
 }
 
-/** `offer` is null if it is not on the chain yet. */
+/** Converts an offer to its JSON form. `offer` is null if the offer is not on the chain yet. */
 export function offerView(offerId: string | bigint, offer: TradeOffer | MarketOffer | null) {
   if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
   const { state, requestId, datasetId, owner, dueAt } = offer;
@@ -48,7 +51,10 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
   };
 }
 
-/** Converts the result of a dry run to its JSON form. Columns are numbered from 1, as in `--columns`. */
+/**
+ * Converts the result of a dry run (a local check of a dataset against a request) to its JSON form.
+ * Columns are numbered from 1, as in `--columns`.
+ */
 export function trialView(tried: readonly TriedSlot[]) {
   return tried.map(({ slot, position, fits, claims }) => ({
     asks: slot.asks,

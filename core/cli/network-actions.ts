@@ -83,7 +83,7 @@ function foundingOf({ founders, company }: CreateOptions): Founding | undefined 
   };
 }
 
-/** Runs the services in a network's folder. A network of version 1 is upgraded as soon as its chain runs. */
+/** Runs the services in a network's folder. A version 1 network is upgraded to version 2 as soon as its chain is running. */
 export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
   const { home } = options;
   const lock = await lockOf(options);
@@ -97,7 +97,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
   if (absent.length === all.length) return serveUntilStopped(all, options);
-  // The folder of an invited company holds only its authority.
+  // A company that was invited to the network has only one service in its folder: its authority.
   if (address !== null && absent.length === all.length - 1) return serveUntilStopped([folders.pkg], options);
   // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
@@ -108,7 +108,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   });
 }
 
-/** If the upgrade fails, the network keeps running unchanged. */
+/** Upgrades the network. If the upgrade fails, prints the error, and the network keeps running unchanged. */
 async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<void> {
   try {
     await upgradeHere(home, lock);

@@ -13,7 +13,7 @@ export async function networkOf(home: string): Promise<SignedNetwork> {
   return readNetworkFile(await textFile(join(home, 'network.json'), say`the network file in this home`));
 }
 
-/** A dummy chain id. The provider requires an id even for the request that fetches the real id. */
+/** A dummy chain id. The JSON-RPC provider requires a chain id, even for the request that fetches the real one. */
 const UNKNOWN_CHAIN = 1;
 
 /** Asks an external chain for its id. @throws AppError `CHAIN_UNREACHABLE` */

@@ -13,7 +13,7 @@ let entries: readonly object[] | undefined;
 /** Whether the output is a service log. */
 let isLog = false;
 
-/** Marks all further output as a service log. Services keep running if their log cannot be written. */
+/** Marks all further output as a service log. Services keep running even if their log cannot be written. */
 export function printLog(): void {
   isLog = true;
 }
@@ -26,7 +26,7 @@ export function watchOutput(): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (isLog || isTold) return;
     isTold = true;
-    // The reader has closed the pipe (`| head`). Exit through a signal, so that cleanup handlers run.
+    // The program that reads our output has closed the pipe, as in `| head`. Exit through a signal, so that cleanup handlers run.
     if (error.code === 'EPIPE') return void process.kill(process.pid, 'SIGTERM');
     process.exitCode = 1;
     printError(
@@ -68,14 +68,17 @@ export function warnIgnored(flag: string, value: unknown, reason: string): void 
   if (value !== undefined) warn(`${flag} has no effect: ${reason}.`);
 }
 
-/** Adds fields to the object that `--json` prints. Add an id as soon as it is known: a script needs it after a failure too. */
+/**
+ * Adds fields to the object that `--json` prints.
+ * Add an id as soon as it is known, because a script needs the id even if the command fails later.
+ */
 export function addResult(fields: object): void {
   Object.assign(result, fields);
 }
 
 /**
- * Adds entries to the list that `--json` prints. A list command must call this function even with no entries, so that it prints `[]`
- * instead of `{}`.
+ * Adds entries to the list that `--json` prints. A list command must call this function even if it has no entries.
+ * Otherwise the output would be `{}` instead of `[]`.
  */
 export function addEntries(more: readonly object[]): void {
   entries = [...(entries ?? []), ...more];

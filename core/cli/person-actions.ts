@@ -46,7 +46,8 @@ export async function join(options: JoinOptions): Promise<void> {
     addResult({ home: options.home, phrase: restored ? null : participant.phrase });
     if (!restored)
       print(`Write these 24 words down and keep them secret. They restore everything that is yours:\n\n  ${participant.phrase}\n`);
-    // An outdated network file may list companies that have left the network. They must not receive the application.
+    // Fetch the latest network file first.
+    // An outdated file may list companies that have left the network, and those companies must not receive the application.
     participant = await withCurrentNetwork(participant, joining);
     await apply(participant, applicant, options.home, restored);
   } finally {
@@ -139,7 +140,8 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
 /** Prints the person's identity, with its status from the PKG and the chain. */
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
-  // If the user has not applied yet, `application()` throws an error that must end the command. `ask` would catch that error.
+  // If the user has not applied yet, `application()` throws an error that must end the command.
+  // In that case, do not call it through `ask`, which would catch the error.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({

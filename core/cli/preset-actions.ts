@@ -25,7 +25,7 @@ export async function removeNamed(name: string, options: HomeOptions): Promise<v
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
-/** Returns the named preset. Without a name, it suggests a preset that matches the file's header. */
+/** Returns the preset called `named`. If no name is given, suggests a preset that matches the file's header. */
 export async function findPreset(
   documents: Documents,
   files: Inputs,

@@ -92,7 +92,7 @@ export async function fund(options: HomeOptions): Promise<void> {
   await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));
 }
 
-/** Takes back the unused escrow. */
+/** Takes back the coins that the buyer locked for a version 1 request and did not spend. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'request'));

@@ -1,5 +1,5 @@
 /**
- * Demonstrates a version 2 trade from request to payment, then tries a second sale, which fails because the first was exclusive.
+ * Demonstrates a version 2 trade from request to payment. Then tries a second sale, which fails because the first sale was exclusive.
  * Each stage checks the existing state first, so the demo can resume after it is killed.
  */
 
@@ -38,7 +38,7 @@ export class DataNotFitting extends Error {
 
 export const PRICE = 5n * 10n ** 18n;
 export const DAY_SECONDS = 24 * 3600;
-/** The buyer's exclusivity lasts this many days after the request's deadline. */
+/** The buyer's exclusive period ends this many days after the request's deadline. */
 const EXCLUSIVE_DAYS = 30;
 
 /** Runs and narrates a trade between two members. @throws {@link DataNotFitting}, and the AppErrors of the steps */
@@ -137,7 +137,7 @@ async function tellSecondSale(
   listener.stage(10, 'Sell it again');
   const requestId = await published(buyer, requirement, 'open to all', listener);
   await whenVisible(() => owner.trade.request(requestId));
-  // Skip this check in a resumed demo, because `draftSale` checks exclusivity only when it creates the draft.
+  // Skip this check if an earlier run of the demo has created the draft. `draftSale` checks exclusivity only for a new draft.
   if (!(await sales(owner)).some((sale) => sale.requestId === requestId)) {
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
     listener.check(`the owner's program warns: the dataset belongs to one buyer alone (${warned})`, warned === 'OFFER_EXCLUSIVE');

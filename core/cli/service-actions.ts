@@ -16,8 +16,8 @@ import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
 /**
- * Runs the services of `homes` in this process. Once they have started, `next` returns the homes of further services to start.
- * All services stop on a signal, when the parent's IPC channel closes, or when one service fails.
+ * Runs the services of `homes` in this process. Once they have started, calls `next`, which returns the homes of further services to start.
+ * All services stop if a signal arrives, if the IPC channel to the parent process closes, or if one service fails.
  */
 export async function serveUntilStopped(
   homes: readonly string[],
@@ -204,7 +204,7 @@ export async function asOperator<Result>(
   work: (operator: NetworkOperator) => Promise<Result>,
 ): Promise<Result> {
   let { network } = await networkOf(options.networkHome);
-  // Another company may have published a newer network file.
+  // Look for a newer network file, because another company may have published one.
   if ((network.authorities?.members.length ?? 1) > 1) ({ network } = await renewedNetwork(options.networkHome));
   const operator = await openNetworkOperator(options.networkHome, network, options.lock);
   try {

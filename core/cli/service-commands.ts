@@ -1,4 +1,4 @@
-/** Defines `vouchsafe validator|pkg|proxy`, which run services without a window, and the commands of the PKG's operator. */
+/** Defines `vouchsafe validator|pkg|proxy`, which run services without a window. Also defines the commands of the PKG's operator. */
 
 import { Command } from 'commander';
 import { metricsOption } from './metrics-option.ts';

@@ -23,13 +23,13 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
     ['ignore', 'pipe', 'pipe', 'pipe', 'ipc'],
   );
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  // The pipe breaks if the child dies before reading. Ignore that error, because `ready` reports the child's exit.
+  // The pipe breaks if the child dies before it reads the passphrase. Ignore that error, because `ready` reports the child's exit.
   pipe.on('error', () => undefined);
   pipe.end(`${passphrase}\n`);
   return child;
 }
 
-/** Waits until the child has printed a "ready:" line as often as `times` says. If the child exits first, the error includes its output. */
+/** Waits until the child has printed `times` "ready:" lines. If the child exits first, the error includes the child's output. */
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';

@@ -13,7 +13,7 @@ export interface StoryPlan {
   readonly data: string;
   /** The column that the requirement asks for. Defaults to the first number column. */
   readonly column?: string;
-  /** Inclusive bounds, as decimals. */
+  /** The lower and upper bound that the requirement asks for, as decimal numbers. Both are inclusive. */
   readonly between: readonly [string, string];
   readonly keywords: readonly string[];
   /** The real names of the owner and the buyer. Only the PKG sees them. */

@@ -1,6 +1,7 @@
 /**
- * Runs the paper's ten stages against live services, from joining to payment. Owner and buyer each have their own home. Every stage
- * checks the existing state first, so an interrupted run resumes and repeats nothing.
+ * Runs the demo against live services. It has the ten stages of the paper (docs/paper-scheme.md), from joining to payment.
+ * The owner and the buyer each have their own home.
+ * Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
  */
 
 import { readFile, rm } from 'node:fs/promises';
@@ -80,7 +81,7 @@ async function joined(home: string, plan: StoryPlan, networkFile: string): Promi
     try {
       return await openParticipant({ home, lock });
     } catch (error) {
-      // Joining was interrupted, so the home holds nothing of value.
+      // This error means that an earlier run was interrupted while joining. Such a home holds nothing of value, so delete it.
       if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
       await rm(home, { recursive: true });
     }

@@ -1,4 +1,4 @@
-/** Selects the trade version for a command, and formats the trades of version 2 for display. */
+/** Decides whether a command uses version 1 or version 2 of the trade protocol, and formats version 2 trades for display. */
 
 import type { AppError } from '../base/app-error.ts';
 import { visibleLine } from '../base/visible-text.ts';
@@ -55,7 +55,7 @@ async function hasOldTrades(participant: Participant, old: OldTrades): Promise<b
   );
 }
 
-/** Whether any document's name has one of these prefixes. */
+/** Returns whether the home has a document whose name starts with one of these prefixes. */
 async function hasAny({ documents }: Participant, prefixes: readonly string[]): Promise<boolean> {
   for (const prefix of prefixes) if ((await documents.list(prefix)).length > 0) return true;
   return false;
@@ -68,8 +68,9 @@ export function notNeeded(why: string): void {
 }
 
 /**
- * Returns the name that version 1 uses for a state, because users' scripts depend on these names.
- * After a sale, an owner's script expects "accepted" and a buyer's script expects "granted".
+ * Returns the name that version 1 uses for a state.
+ * Users' scripts depend on the state names of version 1. After a sale, an owner's script expects "accepted" and a buyer's script expects
+ * "granted".
  */
 export function stateWord(state: SaleState, side: TradeSide): string {
   return {
@@ -161,7 +162,7 @@ export function requirementLine({ title, slots, keywords }: Requirement): string
     .join('; ');
 }
 
-/** Prints the result of a dry run. */
+/** Prints the result of a dry run, which is a local check of a dataset against a request. */
 export function printTrial(tried: readonly TriedSlot[]): void {
   for (const { slot, position, fits, claims } of tried) {
     if (position === null) {

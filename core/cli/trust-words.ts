@@ -1,4 +1,4 @@
-/** Names the parties that a trader relies on: the judges, and the contributors to the proving keys. */
+/** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
 
 import type { Hex } from '../base/bytes.ts';
 import type { Participant } from '../services/participant.ts';
@@ -9,7 +9,7 @@ import type { Network } from '../sharing/network-file.ts';
 import { offerIdArgument } from './arguments.ts';
 import { tell } from './output.ts';
 
-/** Says who checks an unconfirmed sale on `market`, as a clause. Returns null if the network's only operator does. */
+/** Returns a clause that says who checks an unconfirmed sale on `market`. Returns null if the network has a single operator. */
 export function judgesClause(network: Network, market?: Hex): string | null {
   const { names, needed, days } = judgesOf(network);
   if (names.length === 1) return null;
@@ -19,17 +19,20 @@ export function judgesClause(network: Network, market?: Hex): string | null {
   return pkg ? `${pkg.name} checks the data one day after the sale` : 'the sale times out, because its judge has left the network';
 }
 
-/** Like {@link judgesClause}, but also describes a single operator. */
+/** Like {@link judgesClause}, but also returns a clause for a network with a single operator. */
 export function checkClause(network: Network, market?: Hex): string {
   return judgesClause(network, market) ?? 'the operator of this network checks the data and decides';
 }
 
-/** Returns the market of an offer if the network was split. Otherwise all markets have the same judges, and the chain is not needed. */
+/**
+ * Returns the market of an offer, if the network's PKG was split.
+ * Without a split, all markets have the same judges, so the function returns undefined and does not query the chain.
+ */
 export async function judgedMarket({ network, trade }: Pick<Participant, 'network' | 'trade'>, offerId: string): Promise<Hex | undefined> {
   return network.earlier && (await trade.offer(offerIdArgument(offerId)))?.market;
 }
 
-/** Returns no lines for a network with one authority and no ceremony. */
+/** Returns lines that describe the judges and the proving keys. Returns no lines for a network with one authority and no ceremony. */
 export function trustLines(network: Network): string[] {
   const { names, needed } = judgesOf(network);
   const contributors = contributorsOf(network.markets.at(-1)?.ceremony);

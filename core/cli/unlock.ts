@@ -35,7 +35,7 @@ export function secretFrom(fd: string | undefined, option: string, prompt: strin
   return { fd: Number(fd) };
 }
 
-/** Runs `work` on a home's documents, without loading the code for chain and proofs. */
+/** Runs `work` on a home's documents, without loading the chain and proof modules. */
 export async function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
   const [{ HomeStore }, { readHome }] = await Promise.all([import('../adapters/home/home-store.ts'), import('../services/person-home.ts')]);
   const store = await HomeStore.open(options.home, await lockOf(options));
@@ -67,7 +67,8 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
 export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;
-    // If the new network file is unusable, continue with the old file. The user must still be able to reach money on the known markets.
+    // If the new network file is unusable, continue with the old file.
+    // The user must still be able to reach their money on the markets that the old file lists.
     printError(error);
     return false;
   });

@@ -1,4 +1,7 @@
-/** Waits until another person's transaction is visible. Two people may use different validators, and one validator may lag behind. */
+/**
+ * Waits until another person's transaction is visible.
+ * The wait is needed because two people may use different validators, and one validator may lag behind the other.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 
 const POLL_MS = 200;
