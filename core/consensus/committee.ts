@@ -1,7 +1,7 @@
 /**
- * A committee is the set of validators (members) of one epoch, in k groups of m members (paper section 6.10). Members are numbered
- * consecutively across the groups. A committee may be as small as one member, but membership.ts requires k >= 4 and m >= 3 for real
- * networks.
+ * A committee is the set of validators of one epoch, in k groups of m validators (paper section 6.10).
+ * The consensus calls the validators members, and numbers them consecutively across the groups. docs/consensus.md, "Terms", explains the
+ * other terms. A committee may be as small as one member, but membership.ts requires k >= 4 and m >= 3 for real networks.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -89,7 +89,7 @@ export class Committee {
     return members;
   }
 
-  /** Returns whether the member exists. Check untrusted ids with this first. */
+  /** Returns whether the member exists. Check an untrusted id with this method before passing the id to other methods. */
   has(member: MemberId): boolean {
     return Number.isInteger(member) && member >= 0 && member < this.size;
   }
@@ -106,7 +106,7 @@ export class Committee {
     return key;
   }
 
-  /** Returns the member's public key as text. The transport uses this name, because ids change between epochs. */
+  /** Returns the member's public key as text. The transport identifies a member by this key, because member ids change between epochs. */
   nameOf(member: MemberId): Hex {
     const name = this.#names[member];
     assert(name !== undefined, `member ${member} must exist`);

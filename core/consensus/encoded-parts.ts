@@ -1,5 +1,5 @@
 /**
- * Encodings shared by messages and the vote log (docs/formats-consensus.md).
+ * Encodings that both the messages and the vote log use (docs/formats-consensus.md).
  * These encodings are not signed. Signatures cover separate encodings, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';

@@ -1,5 +1,5 @@
 /**
- * Encodes the messages between members (docs/formats-consensus.md).
+ * Encodes the messages between validators (docs/formats-consensus.md).
  * An envelope is a batch of messages. An oversized envelope is split into several frames, which must be read in order.
  */
 import { assert } from '../base/assert.ts';
@@ -40,7 +40,10 @@ export const envelopeMessagesMax = 1_024;
 /** Maximum size of an encoded transaction. */
 export const spreadTransactionBytesMax = 131_072;
 
-/** Maximum sizes of a certificate and of a block's receipts. The gas limit restricts receipts, because EVM logs cost 8 gas per byte. */
+/**
+ * Maximum sizes of a certificate and of a block's receipts.
+ * EVM logs cost 8 gas per byte, so a block's gas limit also limits the size of its receipts.
+ */
 const certificateBytesMax = 524_288;
 const receiptsBytesMax = 4_194_304;
 /** Maximum size of a state key, which consists of a kind byte, an address and a storage slot. */
@@ -175,7 +178,7 @@ export function decodeEnvelope(encoding: Uint8Array): Envelope {
   return { epoch, messages };
 }
 
-/** Caches encodings, because one message goes to many peers. */
+/** Caches the encoding of each message, because the same message goes to many peers. */
 const encoded = new WeakMap<Message, readonly Uint8Array[]>();
 
 /** Encodes a message, and splits it if it does not fit into one envelope. */

@@ -1,7 +1,7 @@
 /**
- * Proofs of misbehaviour: double votes, double proposals and amnesia (a VIEW-CHANGE that hides its signer's locked block).
- * Each proof consists of one validator's signatures, so anyone can verify it. The signatures of an honest validator must never form
- * a proof. See docs/consensus.md, "Misbehaviour".
+ * Proofs of misbehaviour: double votes, double proposals and amnesia.
+ * Amnesia is a VIEW-CHANGE that omits a block for which its signer voted COMMIT. Each proof consists of one validator's signatures, so
+ * anyone can verify it. The signatures of an honest validator must never form a proof. See docs/consensus.md, "Misbehaviour".
  */
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
@@ -14,7 +14,7 @@ export type Evidence =
   | { readonly kind: 'two-votes'; readonly first: MemberVote; readonly second: MemberVote }
   /** One member proposed two different blocks for the same height and view. */
   | { readonly kind: 'two-proposals'; readonly first: Proposal; readonly second: Proposal }
-  /** One member signed a COMMIT for a block, and then a VIEW-CHANGE that reports neither that block nor a later lock. */
+  /** One member signed a COMMIT for a block. It then signed a VIEW-CHANGE that reports neither that block nor a later lock. */
   | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly viewChange: ViewChange };
 
 export function accusedBy(evidence: Evidence): MemberId {

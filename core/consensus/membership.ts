@@ -1,6 +1,7 @@
 /**
- * The rules for changing the validators (members). The block that contains a change is the last block of its epoch. A network needs at
- * least 4 groups to tolerate an unsafe group, and 3 members per group to tolerate a crashed member.
+ * The rules for changing the validators (members). The block that contains a change is the last block of its epoch.
+ * A network needs at least 4 groups to tolerate one unsafe (Byzantine) group.
+ * A group needs at least 3 members to tolerate one crashed member.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -49,7 +50,7 @@ function apply(members: Members, change: MembershipChange): Members | null {
   );
 }
 
-/** Returns why `next` is not a valid successor of `members`, or null if it is. They may differ by at most one change. */
+/** Returns why `next` is not a valid successor of `members`, or null if it is valid. The two lists may differ by at most one change. */
 export function transitionFault(members: Members, next: Members): Sentence | null {
   const fault = membershipFault(next);
   if (fault !== null) return fault;

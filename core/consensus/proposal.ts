@@ -7,7 +7,7 @@ import { isValidSlot } from './vote.ts';
 
 const proposalTag = utf8('vouchsafe:rbft:propose:1');
 
-/** A block as the consensus sees it. The receiver must check that all fields match `bytes`. */
+/** A block as the consensus sees it. A node that receives the block must check that all fields match `bytes`. */
 export interface ProposedBlock {
   readonly hash: Hex;
   readonly height: number;
@@ -19,7 +19,10 @@ export interface ProposedBlock {
   readonly bytes: Uint8Array;
 }
 
-/** The signature of the primary group's leader on a block. An honest leader signs at most one block per height and view. */
+/**
+ * A signature on a block, made by the leader of the primary (proposing) group.
+ * An honest leader signs at most one block per height and view.
+ */
 export interface Proposal extends MemberSignature {
   readonly height: number;
   readonly view: number;
@@ -34,7 +37,7 @@ export function proposalBytes(
   return signedIn(committee, proposalTag).uint(height, 8).uint(view, 8).fixed(fromHex(blockHash), 32).finish();
 }
 
-/** Returns whether a proposal is signed by a member of the group that proposes in its view. */
+/** Returns whether a proposal is signed by a member of the group that proposes in the proposal's view. */
 export function isProposal(committee: Committee, verify: Verify, proposal: Proposal): boolean {
   const { member, view, signature } = proposal;
   return (

@@ -1,5 +1,5 @@
 /**
- * Compacts a vote log. Once a block is durable in the ledger, its votes, locks and body are dropped from the log.
+ * Compacts a vote log. Once a block is durable in the ledger, the block's votes, locks and body are dropped from the log.
  * Replaying the compacted log must give the same state as replaying the full log.
  */
 import type { Hex } from '../base/bytes.ts';

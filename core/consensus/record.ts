@@ -1,4 +1,7 @@
-/** The records of the vote log. Each must be durable before any message that depends on it is sent. */
+/**
+ * The records of the vote log, in which a validator stores what it has signed.
+ * A record must be durable before the validator sends any message that depends on the record.
+ */
 import type { Members } from './membership.ts';
 import type { ProposedBlock } from './proposal.ts';
 import type { RaftState } from './raft/raft.ts';
@@ -8,7 +11,7 @@ import type { SignedRecord } from './vote-book.ts';
 
 export type DurableRecord =
   | SignedRecord
-  /** The lock, written with the COMMIT vote that it belongs to. */
+  /** The member's lock (a PREPARE certificate). It is written together with the COMMIT vote that the certificate justifies. */
   | { readonly kind: 'lock'; readonly certificate: Certificate }
   /** The member entered a view. `newView` is null if a certificate, rather than a NEW-VIEW, moved the member to this view. */
   | { readonly kind: 'entry'; readonly view: number; readonly newView: NewView | null }
@@ -16,9 +19,11 @@ export type DurableRecord =
   | { readonly kind: 'body'; readonly block: ProposedBlock }
   | { readonly kind: 'final'; readonly certificate: Certificate }
   | { readonly kind: 'raft'; readonly state: RaftState }
-  /** The member resumed after recovery. It signs nothing below `view`. */
+  /** The member resumed signing after the recovery of lost votes. It signs nothing in views below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
-  /** This log lacks one of the member's signatures, which a peer presented. The member never signs with this key again, in any epoch. */
+  /**
+   * A peer showed one of this member's signatures that is missing from this log. The member never signs with this key again, in any epoch.
+   */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */
   | { readonly kind: 'epoch'; readonly epoch: number; readonly start: EpochStart; readonly members: Members };

@@ -1,6 +1,6 @@
 /**
- * Computes how many more failures a network tolerates, and how many Byzantine members could fork it. The formulas follow
- * docs/consensus.md, "Guarantees".
+ * Computes how many more failures a network tolerates, and how many Byzantine validators (members) could fork its chain.
+ * The formulas follow docs/consensus.md, "Guarantees".
  */
 import { majorityOf, quorumOf, unsafeGroupsOf } from './committee.ts';
 
@@ -45,7 +45,7 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
   const voting = groups.filter(({ canVote }) => canVote);
   const groupsToSpare = Math.max(0, voting.length - quorum);
   const makesBlocks = voting.length >= quorum;
-  // In the worst case, the weakest groups fail until the quorum is lost.
+  // Count the fewest failures that stop the chain. In that worst case, the weakest groups fail until the quorum is lost.
   const toStop = sumOfLeast(
     voting.map(({ membersToSpare }) => membersToSpare + 1),
     groupsToSpare + 1,

@@ -1,7 +1,7 @@
 /**
- * Drives the state machine in both validators and the simulator. It verifies incoming messages and starts a new machine for each epoch.
- * A node that is not a member follows the chain as an observer. A step's records are durable before its messages and actions go out.
- * The ports use callbacks instead of promises, so the simulator controls the order of events.
+ * Drives the state machine, both in real validators and in the simulator. It verifies incoming messages and starts a new machine for each
+ * epoch. A node that is not a member (a voting validator) follows the chain as an observer. A step's records are durable before its
+ * messages and actions go out. The ports use callbacks instead of promises, which lets the simulator control the order of events.
  */
 import type { Hex } from '../base/bytes.ts';
 import { Committee, type MemberId } from './committee.ts';
@@ -18,12 +18,12 @@ import { TransactionSpread } from './transaction-spread.ts';
 import type { EpochStart } from './view-change.ts';
 import type { Certificate } from './vote.ts';
 
-/** The vote log. Appends become durable in order, and `done` is called after that. A failed write is fatal. */
+/** The vote log. Appends become durable in order. `done` is called once its append is durable. A failed write is fatal. */
 export interface VoteLog {
   append(records: readonly DurableRecord[], done: () => void): void;
 }
 
-/** The ledger operations that the consensus needs. Calls run in order. */
+/** The ledger operations that the consensus needs. Calls run in order. The *head* is the ledger's last final block. */
 export interface ConsensusLedger {
   /** The highest block that is durable in the ledger. */
   readonly height: number;
@@ -40,7 +40,7 @@ export interface ConsensusLedger {
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void;
   /** Reads consecutive final blocks of one epoch, up to `catchUpBlocksMax` and `catchUpBytesMax`. */
   read(fromHeight: number, done: (blocks: readonly CertifiedBlock[], epoch: number) => void): void;
-  /** Adds a transaction to the mempool. Returns false if it is known, final or refused. */
+  /** Adds a transaction to the mempool. Returns false if the transaction is already known, already final, or refused. */
   accept(transaction: Uint8Array): boolean;
   /** Returns whether a transaction is neither final nor refused. */
   isPending(transaction: Uint8Array): boolean;
@@ -75,7 +75,10 @@ interface RuntimeOptions {
   readonly needsRecovery: boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
-  /** Called when a peer holds a vote that the log lacks. The member stops signing, and the operator must replace the member's key. */
+  /**
+   * Called when a peer holds a vote by this member that the vote log lacks.
+   * The member stops signing, and the operator must replace the member's key.
+   */
   readonly onVotesLost: () => void;
   readonly log: VoteLog;
   readonly ledger: ConsensusLedger;
@@ -104,11 +107,11 @@ export class Runtime {
   #isPumping = false;
   #now = 0;
   #polledAt = 0;
-  /** The tick at which each node was last sent blocks, oldest first. */
+  /** For each node, the tick at which blocks were last sent to it. The oldest entry comes first. */
   readonly #servedAt = new Map<Hex, number>();
   /** The tick at which transactions began to wait for a proposal. */
   #waitingSince = 0;
-  /** The earliest tick for the next catch-up read. It is infinite while a read runs. */
+  /** The earliest tick at which blocks may next be read from the ledger for a lagging node. It is infinite while such a read runs. */
   #readsAgainAt = 0;
 
   constructor(options: RuntimeOptions) {
@@ -124,7 +127,7 @@ export class Runtime {
     const bodies = new Map<Hex, ProposedBlock>();
     for (const record of restored) {
       if (record.kind === 'epoch') {
-        // The preceding block may already have started this epoch.
+        // Replaying the last block of the previous epoch may already have started this epoch.
         if (record.epoch === committee.epoch) continue;
         committee = new Committee(genesisHash, record.epoch, record.members);
         start = record.start;
@@ -148,7 +151,7 @@ export class Runtime {
       start = followed;
       records = [];
     }
-    // Write the `epoch` record if it is missing. That happens after a crash that directly follows an epoch's last block.
+    // Write the `epoch` record if it is missing. The record is missing if the node crashed right after logging an epoch's last block.
     const last = restored.at(-1);
     if (last?.kind === 'final' && start.height === last.certificate.height)
       options.log.append([{ kind: 'epoch', epoch: committee.epoch, start, members: committee.keys }], () => undefined);
@@ -192,10 +195,10 @@ export class Runtime {
     if (!isOwnEpoch || member === undefined) this.#answerOutsider(from, epoch, messages);
     if (!isOwnEpoch) return;
     const authentic = messages.filter((message) => {
-      // Blocks carry certificates, so any node may send them.
+      // Of a non-member's messages, accept only blocks. Blocks carry certificates, so any node may send them.
       if (member === undefined && message.kind !== 'blocks') return false;
       // A validator runs as an observer while it fetches blocks that its ledger has lost.
-      // Drop the Raft messages from its group, because an observer cannot verify them.
+      // Its group still sends it Raft messages. Drop them, because an observer cannot verify them.
       if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
       const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
@@ -213,7 +216,7 @@ export class Runtime {
       else if (message.kind === 'poll') this.#serve(from, message.finalHeight + 1);
   }
 
-  /** Filters out stale messages before verification, so replaying them costs no signature checks. */
+  /** Filters out stale messages before they are verified. A peer that replays old messages then causes no signature checks. */
   #isRelevant(message: Message): boolean {
     const { height } = this.final;
     switch (message.kind) {
@@ -257,7 +260,10 @@ export class Runtime {
     this.#pump();
   }
 
-  /** Advances time by `tickMs`. After a stall, callers must deliver queued messages first and then tick only once. */
+  /**
+   * Advances time by `tickMs`.
+   * If the process has stalled, the caller must first deliver the queued messages, and then call `tick` only once.
+   */
   tick(): void {
     this.#now++;
     this.#sendSubmitted();
@@ -274,8 +280,8 @@ export class Runtime {
   }
 
   /**
-   * Forwards waiting transactions, including those from peers. Otherwise a transaction that the leaders never received could cause
-   * endless view changes.
+   * Forwards the executable transactions in the mempool to the leaders, including transactions that came from peers.
+   * Otherwise a transaction that the leaders never received could cause endless view changes.
    */
   #spreadWaiting(): void {
     let count = 0;
@@ -322,7 +328,7 @@ export class Runtime {
   /** Applies a final block as an observer. */
   #follow({ block, certificate }: CertifiedBlock): void {
     if (this.#machine !== null || block.height !== this.#followed.height + 1 || certificate.height !== block.height) return;
-    // Only the next committee can certify blocks after the end of an epoch.
+    // Stop at the end of the epoch. The blocks after it are certified by the next committee, not by the current one.
     if (this.#isEpochOver) return;
     this.#isEpochOver = block.nextMembers !== null;
     this.#followed = { height: block.height, blockHash: block.hash };
@@ -346,7 +352,7 @@ export class Runtime {
     const begunAt = this.#now;
     this.#readsAgainAt = Number.POSITIVE_INFINITY;
     this.#options.ledger.read(fromHeight, (blocks, epoch) => {
-      // Pause for as long as the read took, so catch-up uses at most half of the ledger's time.
+      // Pause for as long as the read took. Serving lagging nodes then takes at most half of the ledger's time.
       this.#readsAgainAt = 2 * this.#now - begunAt;
       if (blocks.length > 0) this.#options.send(to, { epoch, messages: [{ kind: 'blocks', blocks }] });
     });
@@ -412,7 +418,7 @@ export class Runtime {
     }
   }
 
-  /** Commits a final block to the ledger, after the block is durable in the vote log. */
+  /** Commits a final block to the ledger. The block must already be durable in the vote log. */
   #commit(block: ProposedBlock, certificate: Certificate): void {
     // If the vote log was truncated, the ledger may already have this block.
     if (block.height > this.#options.ledger.height) this.#options.ledger.commit(block, certificate, () => this.notifyExecutable());

@@ -1,7 +1,8 @@
 /**
  * Forwards transactions to the leaders in batches.
  * A transaction that stays pending is broadcast to all validators, with exponential backoff.
- * The broadcast starts every validator's view timer. If the primary group still proposes no block, a view change replaces that group.
+ * The broadcast starts every validator's view timer.
+ * If the primary group still proposes no block, the timers expire, and a view change makes the next group the primary.
  */
 import { firstFitting } from './fitting.ts';
 import { messageTransactionBytesMax, messageTransactionsMax, spreadTransactionsMax, tickMs, transactionSpreadMs } from './limits.ts';
@@ -37,8 +38,8 @@ export class TransactionSpread {
   }
 
   /**
-   * Queues a transaction and tracks it until it is final. If `spreadTransactionsMax` are tracked already, the transaction is sent only
-   * once.
+   * Queues a transaction and tracks it until it is final.
+   * If `spreadTransactionsMax` transactions are already tracked, the new transaction is sent once and not tracked.
    */
   add(transaction: Uint8Array, now: number): void {
     if (this.#watched.has(transaction)) return;
@@ -57,7 +58,7 @@ export class TransactionSpread {
     this.#dueAt = Number.POSITIVE_INFINITY;
     for (const [transaction, watched] of this.#watched) {
       if (watched.dueAt <= now) {
-        // Only due transactions are looked up, because the map is large under load.
+        // Ask the ledger only about transactions that are due. Under load, the map is too large to ask about all of them.
         if (!this.#isPending(transaction)) {
           this.#watched.delete(transaction);
           continue;

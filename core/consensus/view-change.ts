@@ -9,7 +9,7 @@ import { type Certificate, isCertificate, isValidSlot } from './vote.ts';
 
 const viewChangeTag = utf8('vouchsafe:rbft:statement:1');
 
-/** A block that a quorum of groups PREPAREd in `view`. A member that holds this lock must report it in a VIEW-CHANGE. */
+/** A block for which a quorum of groups voted PREPARE in `view`. A member that holds this lock must report it in a VIEW-CHANGE. */
 export interface LockedBlock {
   readonly view: number;
   readonly blockHash: Hex;
@@ -34,7 +34,7 @@ export interface ProvenViewChange {
   readonly lockCertificate: Certificate | null;
 }
 
-/** Starts a view, and determines which block its primary may propose. */
+/** Starts a view, and determines which block the view's primary group may propose. */
 export interface NewView {
   readonly view: number;
   /** The VIEW-CHANGEs of a quorum of groups, from a majority in each group. */
@@ -105,7 +105,8 @@ function isFinal(
   hash: Hex,
   certificate: Certificate | null,
 ): boolean {
-  // Blocks before the epoch need no certificate here, because every member already has them.
+  // A reported block must not be older than the last block before the epoch.
+  // That last block needs no certificate, because every member already has it.
   if (height < epochStart.height) return false;
   if (height === epochStart.height) return hash === epochStart.blockHash && certificate === null;
   return (
@@ -130,9 +131,10 @@ export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: nu
 }
 
 /**
- * Verifies a NEW-VIEW. In a quorum of groups, a majority of each group must have signed a VIEW-CHANGE for exactly this view. The highest
- * final block and the highest lock at the next height must both have certificates. No VIEW-CHANGE may claim a different lock from the same
- * or a higher view.
+ * Verifies a NEW-VIEW against three rules:
+ * 1. In a quorum of groups, a majority of each group has signed a VIEW-CHANGE for exactly this view.
+ * 2. The highest reported final block, and the highest reported lock at the next height, both have certificates.
+ * 3. No VIEW-CHANGE reports a different lock at that height whose view is as high as the certified lock's view, or higher.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;
@@ -146,7 +148,7 @@ export function isNewView(committee: Committee, verify: Verify, epochStart: Epoc
   if (summary === null) return false;
   const { finalHeight, finalHash, lock } = summary;
   if (!isFinal(committee, verify, epochStart, finalHeight, finalHash, finalCertificate)) return false;
-  // Different hashes at the same final height mean that one VIEW-CHANGE is false.
+  // If two VIEW-CHANGEs report different hashes for the same final height, one of them is false.
   if (viewChanges.some((viewChange) => viewChange.finalHeight === finalHeight && viewChange.finalHash !== finalHash)) return false;
   if (lock === null) return lockCertificate === null;
   if (

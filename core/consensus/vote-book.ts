@@ -1,7 +1,7 @@
 /**
- * The only code that signs PBFT votes, VIEW-CHANGEs and proposals.
+ * The vote book is the only class that signs PBFT votes, VIEW-CHANGEs and proposals.
  * It never signs two hashes for the same phase, height and view. It also never signs in an earlier view or at a final height.
- * The caller must make each new signature durable before sending it, and restore the records after a restart.
+ * The caller must make each new signature durable before sending it. After a restart, the caller must restore the stored signatures.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Committee, MemberId } from './committee.ts';
@@ -32,7 +32,7 @@ export class VoteBook {
   /** The lowest height at which this member may sign. */
   #height = 0;
   #view = 0;
-  /** Signing is disabled during recovery. */
+  /** True while signing is disabled, during the recovery of lost votes. */
   #isMute: boolean;
 
   constructor(committee: Committee, self: MemberId, sign: Sign, isMute = false) {
@@ -132,7 +132,7 @@ export class VoteBook {
     return { outcome: 'new', value };
   }
 
-  /** Signs a VIEW-CHANGE. The member never votes below `newView` again. */
+  /** Signs a VIEW-CHANGE. Afterwards the member never votes in a view below `newView`. */
   signViewChange(newView: number, finalHeight: number, finalHash: Hex, lock: LockedBlock | null): Signed<ViewChange> {
     if (this.#isMute || newView <= this.#view) return refused;
     const unsigned = { member: this.#self, newView, finalHeight, finalHash, lock };

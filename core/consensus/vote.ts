@@ -1,6 +1,7 @@
 /**
- * Votes and certificates. A majority of a group's members forms a group vote, and a quorum of group votes forms a certificate. An
- * honest member signs at most one hash per (genesis, epoch, group, height, view, phase). A new Raft term does not permit a second vote.
+ * Votes and certificates. The votes of a majority of a group's members (validators) form a group vote.
+ * The group votes of a quorum of groups form a certificate.
+ * An honest member signs at most one hash per (genesis, epoch, group, height, view, phase). A new Raft term does not permit a second vote.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';

@@ -1,7 +1,7 @@
 /**
- * One member's PBFT replica (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the view. It relies
- * on verified signatures, never on who delivered a message. Its view never decreases, and it votes at height h only after
- * block h - 1 is final. Rules V1 to V4 are in docs/consensus.md, "View change".
+ * The PBFT replica of one validator, or member (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the
+ * view. It relies on verified signatures, never on who delivered a message. Its view never decreases. It votes at height h only after block
+ * (h - 1) is final. docs/consensus.md explains the terms, and has rules V1 to V4 under "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
@@ -17,19 +17,20 @@ import { ViewChangePool } from './view-change-pool.ts';
 interface FinalHead {
   readonly height: number;
   readonly blockHash: Hex;
-  /** Null until the epoch has its first final block. */
+  /** The block's COMMIT certificate. Null until the epoch has its first final block. */
   readonly certificate: Certificate | null;
 }
 
 /** The replica's effects. The caller carries them out. */
 interface ReplicaOutput {
   persist(record: DurableRecord): void;
-  /** Sends a vote. Its records have already been passed to `persist`. */
+  /** Sends a vote. The vote's records have already been passed to `persist`. */
   voted(vote: MemberVote): void;
   /** Sends a VIEW-CHANGE to every member. */
   viewChangeSigned(viewChange: ProvenViewChange): void;
   /**
-   * Requests execution on top of the last final block. The timestamp is checked only if the block is fresh (first proposed in this view).
+   * Requests that the block be executed on top of the last final block.
+   * The timestamp is checked only if the block is fresh, which means that it was first proposed in this view.
    */
   execute(block: ProposedBlock, isFresh: boolean): void;
   finalized(block: ProposedBlock, certificate: Certificate): void;
@@ -59,7 +60,7 @@ export class Replica {
   #isEntered = true;
   #newView: NewView | null = null;
   #final: FinalHead;
-  /** The view of the last final block, or -1 before the first block of the epoch. */
+  /** The view in which the last block became final, or -1 before the first block of the epoch. */
   #finalView = -1;
   #lock: Certificate | null = null;
   /** The current proposal for the next height, and the hash that each member of the primary group proposed. */
@@ -72,7 +73,7 @@ export class Replica {
   readonly #prepared = new Set<Hex>();
   /** Execution results by `executionKey`. The value is `undefined` while execution runs. */
   readonly #executed = new Map<string, boolean | undefined>();
-  /** A final block whose body is not here yet. */
+  /** The COMMIT certificate of a final block whose body has not arrived yet. */
   #awaited: Certificate | null = null;
   readonly #viewChanges: ViewChangePool;
   #hasExecutable = false;
@@ -187,7 +188,7 @@ export class Replica {
     return this.#bodies.get(hash);
   }
 
-  /** The hash that must be proposed at the next height, because the NEW-VIEW locks it. */
+  /** The hash of the block that must be proposed at the next height, because the NEW-VIEW has a lock on that block. */
   get lockedHash(): Hex | null {
     const newView = this.#newView;
     if (newView === null || newView.lockCertificate === null) return null;
@@ -228,7 +229,7 @@ export class Replica {
     if (block.parentHash !== this.#final.blockHash) return;
     // A proposer may propose one block per height and view. A second block is misbehaviour and is not executed.
     if (this.#proposedBy.has(member)) return;
-    // A member that has not voted yet may switch to a new leader's block.
+    // A member that has not voted yet may switch to a new leader's block. After its vote, it keeps the proposal that it has.
     if (this.#book.voteIn({ phase: 'prepare', height: block.height, view }) !== undefined && this.#proposal !== null) return;
     this.onBody(block);
     if (!this.#bodies.has(block.hash)) return;
@@ -242,7 +243,7 @@ export class Replica {
     if (block.height <= this.#final.height || this.#bodies.has(block.hash)) return;
     while (this.#bodies.size >= bodiesMax || this.#bodyBytes + block.bytes.length > bodiesBytesMax) {
       if (this.#forgetBody()) continue;
-      // No body can be evicted. Only a final block may exceed the limit.
+      // The cache is full and no body can be evicted. Only the body of a final block may then exceed the limit.
       if (block.hash !== this.#awaited?.blockHash && this.#bodies.size > 0) return;
       break;
     }
@@ -302,7 +303,7 @@ export class Replica {
     this.#tryPrepare();
   }
 
-  /** Builds the current view's NEW-VIEW, if there is none yet and a quorum of groups has sent VIEW-CHANGEs. */
+  /** Builds the current view's NEW-VIEW. Returns null if one exists already, or if no quorum of groups has sent VIEW-CHANGEs. */
   makeNewView(): NewView | null {
     return this.#isEpochOver || this.#newView !== null || this.view === 0 ? null : this.#viewChanges.newView(this.view);
   }
@@ -320,7 +321,10 @@ export class Replica {
     if (this.#elapsed >= this.#timeout()) this.#startViewChange(this.view + 1, 'the view timer expired');
   }
 
-  /** Resumes after recovery. The member adopts the lock that it may have held, and signs nothing in views below `view`. */
+  /**
+   * Resumes after the recovery of lost votes. The member adopts `lock`, which it may have held before it lost its votes.
+   * It signs nothing in views below `view`.
+   */
   rejoin(view: number, lock: Certificate | null): void {
     if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
       this.#lock = lock;
@@ -334,12 +338,12 @@ export class Replica {
     const { height, view, blockHash } = certificate;
     if (view < this.view) return;
     if (this.#lock !== null && this.#lock.height === height && this.#lock.view >= view) return;
-    // V2: a certificate from the current or a higher view permits a COMMIT in that view.
+    // V2: a PREPARE certificate from the current view or a higher view permits a COMMIT in the certificate's view.
     this.#enterBy(view);
     const signed = this.#book.vote({ phase: 'commit', height, view, blockHash });
     if (signed.outcome === 'refused') return;
     this.#lock = certificate;
-    // The lock first: a torn write may leave a lock without its vote, but never a vote without its lock.
+    // Write the lock before the vote. An interrupted write may then leave a lock without its vote, but never a vote without its lock.
     this.#out.persist({ kind: 'lock', certificate });
     if (signed.outcome === 'new') {
       this.#out.persist({ kind: 'vote', vote: signed.value });
@@ -384,8 +388,8 @@ export class Replica {
   }
 
   /**
-   * Returns which block may get a PREPARE at the next height: any fresh block, the NEW-VIEW's locked block, this member's locked block,
-   * or none.
+   * Returns which block may get a PREPARE at the next height.
+   * There are four cases: any fresh block, only the block locked by the NEW-VIEW, only the block locked by this member, or no block.
    */
   #permission(): Permission {
     const next = this.#final.height + 1;
@@ -397,7 +401,7 @@ export class Replica {
       if (next < finalHeight + 1) return { kind: 'none' }; // this member must catch up first
       return newView.lockCertificate === null ? { kind: 'any' } : { kind: 'locked', hash: newView.lockCertificate.blockHash };
     }
-    // V2: without a NEW-VIEW, a PREPARE requires that the previous block became final in this view.
+    // V2: without a NEW-VIEW, this member may vote PREPARE only in view 0, or in the view in which the previous block became final.
     if (this.view !== 0 && this.#finalView !== this.view) return { kind: 'none' };
     const lock = this.#lock;
     return lock !== null && lock.height === next ? { kind: 'own', hash: lock.blockHash } : { kind: 'any' };
@@ -408,7 +412,8 @@ export class Replica {
     if (block === null || block.height !== this.#final.height + 1) return;
     const permission = this.#permission();
     if (permission.kind === 'none' || (permission.kind !== 'any' && permission.hash !== block.hash)) return;
-    // `block.view` is the view of the block's first proposal. It may be below the current view only if the NEW-VIEW locks the block.
+    // `block.view` is the view of the block's first proposal.
+    // It may be below the current view only if the NEW-VIEW has a lock on the block.
     const isFresh = block.view === this.view;
     if (!isFresh && !(permission.kind === 'locked' && block.view < this.view)) return;
     if (this.verdict(block) !== true) return;
@@ -443,7 +448,7 @@ export class Replica {
     this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
   }
 
-  /** V3: joins a view change that more than F groups have started. */
+  /** V3: joins a view change that more than F groups have started. F is the tolerated number of unsafe groups. */
   #joinViewChange(): void {
     const view = this.#viewChanges.viewToJoin(this.view);
     if (view !== null) this.#startViewChange(view, 'other groups started it');
@@ -473,7 +478,10 @@ export class Replica {
     this.#joinViewChange();
   }
 
-  /** Raises the view number without sending a VIEW-CHANGE. The member then waits until its peers enter that view or its timer expires. */
+  /**
+   * Raises the view number without sending a VIEW-CHANGE. The member then waits until its peers enter that view, or until its view timer
+   * expires.
+   */
   #skipTo(view: number): void {
     if (view <= this.view) return;
     this.#book.enter(view);
@@ -494,7 +502,7 @@ export class Replica {
     return bytes;
   }
 
-  /** Evicts one body that this member neither needs nor voted for. Returns false if there is none. */
+  /** Evicts the body of one block that this member does not need and has not voted for. Returns false if there is no such body. */
   #forgetBody(): boolean {
     const needed = [this.#proposal?.hash, this.#lock?.blockHash, this.#awaited?.blockHash, this.lockedHash];
     for (const hash of this.#bodies.keys()) {

@@ -1,6 +1,6 @@
 /**
- * Combines member votes into group votes, and group votes into certificates.
- * Memory is bounded per member and per group, so if a member sends too many votes, only that member's votes are evicted.
+ * Combines the votes of members (validators) into group votes, and group votes into certificates.
+ * Each member and each group has its own memory limit. If a member sends too many votes, only that member's votes are evicted.
  * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -9,7 +9,7 @@ import { conflictingVotesMax, heightsAheadMax, voteSlotsMax } from '../limits.ts
 import type { MemberSignature } from '../signing.ts';
 import type { Ballot, Certificate, GroupVote, MemberVote, Phase } from '../vote.ts';
 
-/** An honest member votes for at most one hash per slot. */
+/** A combination of phase, height and view. An honest member votes for at most one hash per slot. */
 interface Slot {
   readonly phase: Phase;
   readonly height: number;
@@ -116,7 +116,10 @@ export class Tally {
   }
 }
 
-/** Adds a vote and returns whether it was added. If the map is full, a vote in a higher slot evicts the lowest slot. */
+/**
+ * Adds a vote and returns whether it was added.
+ * If the map is full, the votes of the lowest slot are evicted, provided that the new vote is in a higher slot.
+ */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;
   const key = slotKey(vote);

@@ -35,7 +35,10 @@ export class ViewChangePool {
     return counts.filter((count, group) => count >= this.#committee.majority(group)).length;
   }
 
-  /** V3: returns the highest view above `view` that more than F groups have reached. Returns null if there is no such view. */
+  /**
+   * V3: returns the highest view above `view` that more than F groups have reached, or null if there is no such view.
+   * F is the tolerated number of unsafe groups.
+   */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]
       .filter((newView) => newView > view)
@@ -43,7 +46,7 @@ export class ViewChangePool {
     return views.find((newView) => this.groupsAtOrAbove(newView) > this.#committee.unsafeGroupsMax) ?? null;
   }
 
-  /** Builds the NEW-VIEW once majorities in a quorum of groups have requested exactly this view. */
+  /** Builds the NEW-VIEW once a quorum of groups has requested exactly this view. A group counts if a majority of its members did so. */
   newView(view: number): NewView | null {
     const byGroup = new Map<GroupId, ProvenViewChange[]>();
     for (const proven of this.#highest.values()) {

@@ -24,12 +24,12 @@ import { type MemberSignature, type Sign, signedIn, type Verify } from '../signi
 
 /**
  * During its cooldown, a recent candidate gets no votes.
- * Cooldowns end after the group has been without a leader for this long. They also end if one leader has worked for this long.
+ * Cooldowns end after the group has been without a leader for this long. They also end after the same leader has worked for this long.
  */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
 
-/** The durable state. The log is not durable: a restarted member gets it from the leader. */
+/** The durable state. The Raft log is not durable, because a restarted member gets the log from the leader. */
 export interface RaftState {
   readonly term: number;
   /** The candidate that this member voted for in the term. */
@@ -42,7 +42,7 @@ export type RaftMessage<Entry> =
   | {
       readonly kind: 'vote-request';
       readonly term: number;
-      /** A majority's pre-votes for the sender in this term. They stop a single member from raising the term. */
+      /** The pre-votes that a majority gave the sender for this term. Requiring them stops a single member from raising the term. */
       readonly preVotes: readonly MemberSignature[];
     }
   | { readonly kind: 'vote'; readonly term: number; readonly signature: Uint8Array }
@@ -141,7 +141,7 @@ interface Follower {
   next: number;
   /** The last entry that the follower is known to have. */
   match: number;
-  /** The ticks of the last reply, the last replication progress and the last retransmission. */
+  /** The ticks at which the follower last replied, last acknowledged a new entry, and was last sent a retransmission. */
   heardAt: number;
   progressAt: number;
   repeatedAt: number;
@@ -178,7 +178,7 @@ export class Raft<Entry> {
   #votedTerm: number;
   #vote: MemberId | null;
   #leader: MemberId | null = null;
-  /** The last leader that this member suspected and campaigned against. */
+  /** The last leader that this member suspected of being faulty and campaigned against. */
   #abandoned: { readonly leader: MemberId; readonly term: number } | null = null;
   #votes: MemberSignature[] = [];
   /** The term of the log. After a restart it is the highest known term. */
@@ -190,11 +190,14 @@ export class Raft<Entry> {
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
   /**
-   * Recent candidates and leaders. This member does not vote for them.
-   * A cooldown began at tick `since`, and ends at the latest when `#elections` reaches `until`.
+   * The recent candidates and leaders that this member does not vote for.
+   * Each cooldown began at tick `since`, and ends at the latest when `#elections` reaches `until`.
    */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
-  /** The number of terms that this member has seen. Cooldowns use this count, because a faulty candidate can skip term numbers. */
+  /**
+   * The number of terms that this member has seen.
+   * Cooldowns use this count instead of the term number, because a faulty candidate can skip term numbers.
+   */
   #elections = 0;
   #now = 0;
   #leaderHeardAt = 0;
@@ -204,7 +207,7 @@ export class Raft<Entry> {
   #heartbeatAt = 0;
   #isLeaderSuspected = false;
   #isAckPending = false;
-  /** A recovering member neither campaigns nor votes, because it may have forgotten a vote. */
+  /** True while the member is recovering lost votes. It then neither campaigns nor votes, because it may have forgotten a vote. */
   #isMute: boolean;
 
   constructor(options: RaftOptions<Entry>) {
@@ -239,19 +242,19 @@ export class Raft<Entry> {
     return this.isLeader ? this.#votes : [];
   }
 
-  /** Whether a majority of the group, this member included, has answered in this leader's term. */
+  /** Whether a majority of the group has answered this leader in its term. The leader itself counts towards the majority. */
   get hasMajority(): boolean {
     let heard = 1;
     for (const { match, heardAt } of this.#followers.values()) if (heardAt > 0 && match >= 0) heard++;
     return this.isLeader && heard >= this.#majority;
   }
 
-  /** The retained entries and their offset. Tests compare them between members. */
+  /** The retained entries, and the index before the first of them. Tests compare the logs of different members. */
   get log(): { readonly term: number; readonly base: number; readonly entries: readonly Entry[] } {
     return { term: this.#logTerm, base: this.#base, entries: this.#log };
   }
 
-  /** Sets whether this member suspects its leader. Heartbeats from a suspected leader do not reset the election timer. */
+  /** Sets whether this member suspects its leader of being faulty. Heartbeats from a suspected leader do not reset the election timer. */
   setLeaderSuspected(isLeaderSuspected: boolean): void {
     if (this.#leader !== null && isLeaderSuspected !== this.#isLeaderSuspected)
       this.#logTransition(`${isLeaderSuspected ? 'suspects' : 'stopped suspecting'} leader ${this.#leader}`);
@@ -282,7 +285,7 @@ export class Raft<Entry> {
       return;
     }
     if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
-    // Repeat the request. A competing pre-candidate may have refused it at first, but agrees once its own campaign stalls.
+    // Repeat the request for pre-votes. A competing pre-candidate may have refused it at first, but agrees once its own campaign stalls.
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
@@ -326,7 +329,8 @@ export class Raft<Entry> {
   }
 
   #onPreVoteRequest(from: MemberId, term: number): void {
-    // Limit how far a candidate can raise the term. The limit grows while there is no leader, because peers may be in a higher term.
+    // Limit how far a candidate can raise the term.
+    // The limit grows while there is no leader, because peers may have reached a higher term in the meantime.
     const termMax = this.#logTerm + termLeapMax * (1 + this.#now - this.#leaderHeardAt);
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // A member with a healthy leader grants no pre-vote.
@@ -409,7 +413,7 @@ export class Raft<Entry> {
       const isAbandoned = from === this.#abandoned?.leader && message.term <= this.#abandoned.term;
       // After a failed campaign a member has no leader. It then accepts the leader that its peers still follow, even in an older term.
       if (this.#leader !== null && (isAbandoned || message.term <= this.#logTerm)) return;
-      // The member returns to an abandoned leader only after that leader has replicated the missing entries.
+      // If the member campaigned against this leader, it follows the leader again only after the leader has replicated the missing entries.
       if (!isAbandoned || !this.#isLeaderSuspected) this.#becomeFollower(message.term, from);
       else if (message.term !== this.#logTerm) return;
     }
@@ -447,7 +451,7 @@ export class Raft<Entry> {
       // `match` can decrease, because a restarted follower has an empty log.
       follower.match = Math.max(0, Math.min(follower.match, index));
       follower.next = Math.max(1, Math.min(follower.next - 1, index + 1));
-      // Retransmit at most once per tick. The next heartbeat carries the same entries.
+      // Retransmit at most once per tick. Skipping a retransmission loses nothing, because the next heartbeat carries the same entries.
       if (follower.repeatedAt === this.#now) return;
       follower.repeatedAt = this.#now;
       this.#sendEntries(from, true);
@@ -515,7 +519,7 @@ export class Raft<Entry> {
   }
 
   /**
-   * Returns whether the leader has worked for at least `cooldownMs`. If so, any other member may become the next leader.
+   * Returns whether the leader has worked for at least `cooldownMs`. If so, cooldowns end, and any other member may become the next leader.
    * A suspected leader can still count as stable, because an honest leader also misses deadlines when it crashes.
    */
   #isLeaderStable(): boolean {
@@ -536,7 +540,8 @@ export class Raft<Entry> {
   #isInCooldown(member: MemberId): boolean {
     const cooldown = this.#cooldowns.get(member);
     if (cooldown === undefined) return false;
-    // A short delay must not end cooldowns. An attacker can make the leader look late by sending an entry to the followers first.
+    // Cooldowns end early only if a stable leader has been silent for a whole election timeout.
+    // A short delay is not enough, because an attacker can make the leader look late by sending an entry to the followers first.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
     if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
     const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);

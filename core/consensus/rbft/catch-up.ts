@@ -1,6 +1,6 @@
 /**
- * Lets a validator catch up after it has lagged or missed a message. It polls random peers and requests block bodies by hash. Replies
- * to polls include votes, so a block can become final even if the leaders do not forward the votes.
+ * Lets a validator catch up after it has lagged or missed a message. The validator polls random peers, and requests block bodies by hash.
+ * Replies to polls include votes, so a block can become final even if the leaders do not forward the votes.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberId } from '../committee.ts';
@@ -64,10 +64,10 @@ export class CatchUp {
     this.#parts.out.apply({ kind: 'serve', to, fromHeight });
   }
 
-  /** Requests a body from all members of this group and from one random peer. Each poll repeats the request. */
+  /** Requests a body from all members of this member's group and from one random peer. Each poll repeats the request. */
   want(blockHash: Hex): void {
     if (this.#wanted.has(blockHash)) return;
-    // If there are too many requests, drop the oldest one. It may be for a block that does not exist.
+    // If there are too many open requests, drop the oldest one. That request may be for a block that does not exist.
     if (this.#wanted.size >= wantedBodiesMax) for (const oldest of [...this.#wanted].slice(0, 1)) this.#wanted.delete(oldest);
     this.#wanted.add(blockHash);
     const message: Message = { kind: 'body-wanted', height: this.#parts.replica.final.height + 1, blockHash };

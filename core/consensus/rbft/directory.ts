@@ -1,6 +1,6 @@
 /**
- * Tracks the leaders and supervisors of the other groups. These are only routing hints: a wrong hint costs time but never affects
- * safety.
+ * Tracks the leaders and supervisors of the other groups (see `supervisorOf`). This knowledge serves only as a hint for routing messages.
+ * A wrong hint costs time but never affects safety.
  */
 import { assert } from '../../base/assert.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -27,7 +27,7 @@ export class Directory {
     if (known === undefined || known.term <= term) this.#hints.set(group, { member, term, heardAt: now });
   }
 
-  /** Refreshes the hint if the sender is a leader. */
+  /** If the sender is the known leader of its group, notes that this leader is still active. */
   onHeard(member: MemberId, now: number): void {
     const hint = this.#hints.get(this.#committee.groupOf(member));
     if (hint?.member === member) hint.heardAt = now;

@@ -22,7 +22,7 @@ export type Input =
   /** Too many blocks have omitted an executable transaction although they had room for it. */
   | { readonly kind: 'left-out' };
 
-/** Work for the runtime, to be done after the step's records are durable. */
+/** Work for the runtime. The runtime must first make the step's records durable in the vote log. */
 export type Action =
   /** Execute a block on top of the last final block, and reply with `executed`. Check its timestamp only if `isFresh` is true. */
   | { readonly kind: 'execute'; readonly block: ProposedBlock; readonly isFresh: boolean }
@@ -32,7 +32,7 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** Stop signing permanently, because a peer holds a signature by this member that is missing from the vote log. */
+  /** Stop signing permanently. A peer holds a signature that this member made, but that is missing from this member's vote log. */
   | { readonly kind: 'votes-lost' }
   /** Recovery is complete. Every height at which this member may have forgotten a vote is now final. */
   | { readonly kind: 'recovered' }
@@ -60,6 +60,6 @@ export interface MachineOptions {
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log may be incomplete. If so, the member asks its peers for its earlier votes before it signs again. */
+  /** Whether the vote log may be incomplete. If so, the member asks its peers to send back its own earlier votes before it signs again. */
   readonly needsRecovery?: boolean;
 }

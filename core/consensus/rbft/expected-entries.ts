@@ -11,8 +11,8 @@ interface ExpectedEntry {
   readonly entry: LogEntry;
   since: number;
   /**
-   * Whether the entry was sent to the rest of the group. The other followers must expect it too, because replacing the leader needs a
-   * majority.
+   * Whether this member has sent the entry to the rest of its group.
+   * The other followers must expect the entry too, because only a majority can replace the leader.
    */
   isBroadcast: boolean;
 }
@@ -22,7 +22,7 @@ export class ExpectedEntries {
   /** The keys of the entries that the current leader has replicated. */
   #done = new Set<string>();
 
-  /** Marks an entry as replicated by the leader. Returns whether this is the first time. */
+  /** Marks an entry as replicated by the leader. Returns false if the entry was already marked. */
   markReplicated(entry: LogEntry): boolean {
     const key = keyOf(entry);
     this.#pending.delete(key);
@@ -34,7 +34,7 @@ export class ExpectedEntries {
     return true;
   }
 
-  /** Starts the deadline for an entry that did not come from the leader. */
+  /** Starts the deadline by which the leader must replicate an entry that came from another peer. */
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
@@ -49,7 +49,9 @@ export class ExpectedEntries {
     for (const expected of this.#pending.values()) expected.since = now;
   }
 
-  /** Drops irrelevant entries. COMMIT certificates stay expected, even if this member has finalized their block. */
+  /**
+   * Stops expecting the entries that are not relevant. COMMIT certificates stay expected, even if this member has finalized their block.
+   */
   keep(isRelevant: (entry: LogEntry) => boolean): void {
     for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
   }

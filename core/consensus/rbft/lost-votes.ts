@@ -1,6 +1,6 @@
 /**
  * Recovers a validator whose vote log was truncated or restored from a backup (docs/consensus.md, "Vote recovery").
- * Before the validator signs again, it asks a quorum of groups to send back its own earlier signatures.
+ * Before the validator signs again, it asks a quorum of groups to send back the signatures that it made earlier.
  * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
  */
 import { assert } from '../../base/assert.ts';
@@ -53,8 +53,8 @@ export class LostVotes {
   }
 
   /**
-   * Replies to a recovering peer with that peer's signatures, and with this member's view and lock. A member replies even during its
-   * own recovery.
+   * Replies to a recovering peer. The reply holds the signatures that the peer made earlier, and this member's view and lock.
+   * A member replies even during its own recovery.
    */
   answer(to: MemberId, nonce: number, proposals: KnownVotes['proposals'], now: number): void {
     if (now - (this.#answeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollAnswerMs / tickMs) return;
@@ -96,7 +96,7 @@ export class LostVotes {
     if (finalCertificate !== null) replica.onCertificate(finalCertificate);
   }
 
-  /** Ends recovery once every height with a possibly forgotten vote is final. */
+  /** Ends recovery once all heights at which this member may have forgotten a vote are final. */
   onFinal(height: number): void {
     if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
     this.#state = 'normal';
@@ -112,7 +112,8 @@ export class LostVotes {
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
-    // A faulty peer can claim any view. Wait for more replies, which outvote a single false claim.
+    // Members that have not replied could be in any view, and a faulty peer can claim any view.
+    // If the result is unknown or unexpectedly high, wait for more replies. They can outvote a single false claim.
     if (view === Number.POSITIVE_INFINITY) return;
     if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
     let lock: Certificate | undefined;
@@ -127,7 +128,7 @@ export class LostVotes {
   }
 
   /**
-   * Returns the highest view that Q - F groups may have reached. Q is the quorum, and F is the tolerated number of unsafe groups.
+   * Returns the highest view that (Q - F) groups may have reached. Q is the quorum, and F is the tolerated number of unsafe groups.
    * If `countsSilent` is true, members that have not replied are assumed to be in an arbitrarily high view.
    */
   #highestView(countsSilent: boolean): number {
@@ -137,8 +138,9 @@ export class LostVotes {
       const views = members
         .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
-      // In a safe group of m members, every majority (q members) includes at least m - q + 1 honest members.
-      // So take the highest view that this many members have reached.
+      // In a safe group of m members, every majority (q members) includes at least (m - q + 1) honest members.
+      // If the group has reached a view, at least that many of its members are therefore in that view or a higher one.
+      // So take the highest view that (m - q + 1) members have reached.
       const view = views[members.length - committee.majority(group)];
       assert(view !== undefined, 'a majority must not be larger than its group');
       return view;

@@ -1,7 +1,7 @@
 /**
- * One member's RBFT state machine for one epoch: Raft inside groups, PBFT among them (paper section 6.10, figure 5). It has no I/O and
- * no clock. Callers pass verified input to `step`, call `tick`, read the effects from `ready`, and then call `advance`. All records in
- * `persist` must be durable before the caller carries out `send` and `apply`.
+ * The RBFT state machine of one validator (member) for one epoch. Raft runs inside groups, and PBFT among them (docs/consensus.md; paper
+ * section 6.10, figure 5). The machine has no I/O and no clock. Callers pass verified input to `step`, call `tick`, read the effects from
+ * `ready`, and then call `advance`. All records in `persist` must be durable before the caller carries out `send` and `apply`.
  */
 
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -48,7 +48,7 @@ export class RbftMachine {
   #executableSince: number | null = null;
   /** The tick at which this group first had enough VIEW-CHANGEs for its NEW-VIEW. */
   #newViewSince: number | null = null;
-  /** View changes since the last final block or leader change. */
+  /** The number of view changes since the last final block or the last change of leader. */
   #failedViews = 0;
   #progressAt = 0;
   #resentAt = 0;
@@ -159,7 +159,7 @@ export class RbftMachine {
     return leader === null ? null : supervisorOf(this.#committee, this.#group, { member: leader, term });
   }
 
-  /** The retained Raft log. Tests compare it between members. */
+  /** The retained Raft log. Tests compare the logs of different members. */
   get log() {
     return this.#raft.log;
   }
@@ -317,14 +317,14 @@ export class RbftMachine {
   /** If this member is the leader, replicates the entry. Otherwise tracks whether the leader replicates it. */
   #share(entry: LogEntry, byLeader: boolean): void {
     if (this.#raft.isLeader) {
-      // The leader also relays entries of views that it has left, because its followers may still vote in those views.
+      // The leader also relays entries from views that it has already left, because its followers may still vote in those views.
       if (this.#isRelayed(entry) && this.#expected.markReplicated(entry)) this.#raft.append(entry);
     } else if (byLeader) this.#expected.markReplicated(entry);
     else if (this.#isRelevant(entry) || (entry.kind === 'certificate' && entry.certificate === this.#replica.final.certificate))
       this.#expected.expect(entry, this.#now);
   }
 
-  /** Returns whether an entry can advance this member from its current height and view. */
+  /** Returns whether an entry can help this member to advance from its current height and view. */
   #isRelevant(entry: LogEntry): boolean {
     const { final, view, lock, newView } = this.#replica;
     switch (entry.kind) {
@@ -356,7 +356,7 @@ export class RbftMachine {
     }
   }
 
-  /** Returns whether a height is above the last final block by at most `heightsAheadMax`. */
+  /** Returns whether a height is above the last final block, but no more than `heightsAheadMax` above it. */
   #isNear(height: number): boolean {
     return height > this.#replica.final.height && height <= this.#replica.final.height + heightsAheadMax;
   }
@@ -370,13 +370,13 @@ export class RbftMachine {
     }
     this.#watch.onProposal(proposal);
     const isOwn = this.#committee.primaryOf(proposal.view) === this.#group;
-    // A proposal from another group is accepted only with that group's vote.
-    // Members of the primary group also accept a proposal without a group vote, if it comes from their leader's log.
+    // A proposal from another group is accepted only together with that group's vote.
+    // Members of the primary group also accept a proposal without a group vote, if the proposal comes from their leader's log.
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
     this.#prePrepares.add(prePrepare);
-    // A leader adopts an earlier leader's proposal only after validating it (proposer.ts).
+    // A leader adopts the proposal of an earlier leader only after it has validated the block (proposer.ts).
     if (groupVote !== null || byLeader) this.#replica.onProposal(proposal, block);
   }
 
@@ -397,13 +397,13 @@ export class RbftMachine {
   /** Returns whether the vote is new. */
   #countGroupVote(vote: GroupVote): boolean {
     if (!this.#tally.addGroupVote(vote)) return false;
-    // The other groups need this vote even if a follower assembled it before the leader did.
+    // The leader must send its group's vote to the other groups, even if a follower assembled that vote first.
     if (this.#raft.isLeader && vote.group === this.#group) this.#sendGroupVote(vote);
     this.#certify(vote);
     return true;
   }
 
-  /** Sends a group vote to the other groups. The primary group's PREPARE goes out together with its block. */
+  /** Sends a group vote to the other groups. The primary group's PREPARE vote is sent together with the proposed block. */
   #sendGroupVote(vote: GroupVote): void {
     const prePrepare =
       vote.phase === 'prepare' && this.#committee.primaryOf(vote.view) === this.#group
@@ -449,7 +449,7 @@ export class RbftMachine {
     this.#watch.settle(block.height);
     this.#lostVotes.onFinal(block.height);
     this.#beginSlot();
-    // Count the votes for the next height that arrived early.
+    // Count the votes that arrived early for the next height.
     for (let group = 0; group < this.#committee.groups; group++)
       for (const vote of this.#tally.groupVotesAt(group, block.height + 1)) this.#certify(vote);
   }
@@ -460,7 +460,7 @@ export class RbftMachine {
     this.#beginSlot();
   }
 
-  /** Restarts the leader's deadlines and retries stored PRE-PREPAREs after a change of height, view or leader. */
+  /** Runs after a change of height, view or leader. Restarts the leader's deadlines, and processes the stored PRE-PREPAREs again. */
   #beginSlot(isNewLeader = false): void {
     this.#proposer.onSlot(this.#now, isNewLeader);
     this.#newViewSince = null;
@@ -478,12 +478,12 @@ export class RbftMachine {
     if (this.#committee.primaryOf(view) === this.#group) {
       if (isEntered || this.#replica.makeNewView() === null) this.#newViewSince = null;
       else this.#newViewSince ??= this.#now;
-      // The leader must propose only after the view has been entered. Waiting for a NEW-VIEW must not trigger elections.
+      // A proposal is due only after the view has been entered. A leader that is still waiting for a NEW-VIEW must not be voted out.
       const shouldPropose = isEntered && proposal === null && this.#replica.mayPropose;
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
-    // Followers cannot see whether their leader sends the group's votes to the other groups.
-    // So they suspect the leader if more than F views fail in a row.
+    // Followers cannot see whether their leader sends the group's votes to the other groups. Withheld votes only show as failed views.
+    // So followers suspect the leader if more than F views fail in a row. F is the tolerated number of unsafe groups.
     const hasFailedViews = this.#failedViews > this.#committee.unsafeGroupsMax;
     this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);
   }

@@ -1,4 +1,4 @@
-/** The messages between members, and the verification of their signatures. */
+/** The messages between validators (members), and the verification of their signatures. */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
 import { appendEntriesMax, catchUpBlocksMax, counterMax, knownVotesMax, messageTransactionsMax } from '../limits.ts';
@@ -16,7 +16,10 @@ import {
 } from '../view-change.ts';
 import { type Certificate, type GroupVote, isCertificate, isGroupVote, isMemberVote, type MemberVote } from '../vote.ts';
 
-/** PBFT's PRE-PREPARE: a block with its signed proposal. Outside the primary group, it is accepted only with that group's vote. */
+/**
+ * PBFT's PRE-PREPARE: a block with its signed proposal.
+ * Members outside the primary group accept it only together with the primary group's vote.
+ */
 export interface PrePrepare {
   readonly proposal: Proposal;
   readonly block: ProposedBlock;
@@ -50,7 +53,7 @@ export interface StateEntry {
 
 /** Messages that copy a ledger to a node that is far behind. They play no part in voting. */
 export type SnapshotMessage =
-  /** The sender can serve the blocks up to `height`, and the state at that height or above. */
+  /** The sender can serve the blocks up to `height`. It can also serve the state as of that height or a later one. */
   | { readonly kind: 'snapshot-offer'; readonly height: number }
   | { readonly kind: 'past-wanted'; readonly fromHeight: number }
   | { readonly kind: 'past'; readonly fromHeight: number; readonly blocks: readonly PastBlock[] }
@@ -73,9 +76,12 @@ export type Message =
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
   /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** A recovering member asks a peer for the signatures that the member made earlier. Replies repeat the nonce. */
+  /** A recovering member asks a peer to send back the signatures that the recovering member made earlier. Replies repeat the nonce. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
-  /** The reply to `votes-wanted`. It holds the signatures that the recovering member made, and the sender's view and certificates. */
+  /**
+   * The reply to `votes-wanted`. It holds the signatures that the recovering member made.
+   * It also holds the view and the certificates of the replying member.
+   */
   | {
       readonly kind: 'votes-known';
       readonly nonce: number;
@@ -174,13 +180,16 @@ export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message:
     case 'past':
     case 'state-wanted':
     case 'state':
-      return true; // the ledger verifies snapshots
+      return true; // snapshots are verified in core/ledger/ledger-copy.ts
     case 'votes-known':
       return isKnownVotes(trust, to, message);
   }
 }
 
-/** Checks that the receiver really made the reported signatures. Otherwise a forged reply could stop the receiver from signing. */
+/**
+ * Checks that the recovering member (`to`) really made the reported signatures.
+ * Otherwise a forged reply could make that member stop signing for good.
+ */
 function isKnownVotes({ committee, verify }: Trust, to: MemberId, known: Extract<Message, { kind: 'votes-known' }>): boolean {
   const { view, finalCertificate, lockCertificate, votes, viewChange, proposals } = known;
   return (

@@ -1,6 +1,7 @@
 /**
- * Looks for misbehaviour in the messages that a validator receives, and reports one proof per signer and kind. Every validator does
- * this. A group's supervisor sees more than the other followers, because it receives the other groups' votes.
+ * Looks for misbehaviour in the messages that a validator receives. Reports one proof per signer and kind of misbehaviour.
+ * Every validator runs these checks.
+ * One follower in each group, the supervisor, also receives the other groups' votes, and so sees more than the other followers.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
@@ -26,7 +27,10 @@ export class MisbehaviourWatch {
     this.#options = options;
   }
 
-  /** Checks a new vote for double voting, and for amnesia: a VIEW-CHANGE that omits a block for which its signer voted COMMIT. */
+  /**
+   * Checks whether a new vote proves double voting or amnesia.
+   * Amnesia is a VIEW-CHANGE that omits a block for which its signer voted COMMIT.
+   */
   onVote(vote: MemberVote, conflicting: MemberVote | undefined): void {
     if (conflicting !== undefined) this.#report({ kind: 'two-votes', first: conflicting, second: vote });
     const viewChange = vote.phase === 'commit' ? this.#options.viewChangeOf(vote.member) : undefined;

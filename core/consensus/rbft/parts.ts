@@ -1,4 +1,4 @@
-/** The components of one member's state machine, shared by the proposer, catch-up and recovery. */
+/** The components of one validator's state machine that proposer.ts, catch-up.ts and lost-votes.ts all use. */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import type { Replica } from '../pbft/replica.ts';
 import type { Tally } from '../pbft/tally.ts';

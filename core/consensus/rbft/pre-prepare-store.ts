@@ -1,6 +1,6 @@
 /**
  * Stores the PRE-PREPAREs of the current and upcoming heights and views.
- * The state machine processes them again when its height or view changes, and sends them to each new leader.
+ * The state machine processes the PRE-PREPAREs again when its height or view changes. It also sends them to each new leader.
  */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
@@ -8,7 +8,7 @@ import type { PrePrepare } from './message.ts';
 
 export class PrePrepareStore {
   readonly #committee: Committee;
-  /** Each proposer's list is bounded, so a proposer that sends too many PRE-PREPAREs evicts only its own entries. */
+  /** Each proposer has its own bounded list. If a proposer sends too many PRE-PREPAREs, only that proposer's entries are evicted. */
   readonly #prePrepares = new Map<MemberId, PrePrepare[]>();
 
   constructor(committee: Committee) {

@@ -1,6 +1,6 @@
 /**
  * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. It chooses the block in this order of preference:
- * 1. The block that the NEW-VIEW locks, or the leader's own proposal from before a restart.
+ * 1. The block that is locked by the NEW-VIEW, or the block that this leader proposed before a restart.
  * 2. A valid block from an earlier leader.
  * 3. A newly built block.
  */
@@ -38,7 +38,8 @@ export class Proposer {
   }
 
   /**
-   * Handles a new height, view or leader. Only a new leader waits to fetch unknown blocks that members have voted for.
+   * Handles a new height, view or leader.
+   * Members may have voted for a block that this leader does not have. The leader waits to fetch such a block only if it was just elected.
    * Otherwise a faulty member could delay every proposal by voting for a block that does not exist.
    */
   onSlot(now: number, isNewLeader: boolean): void {
@@ -72,7 +73,8 @@ export class Proposer {
       return;
     }
     if (this.#building !== null) return;
-    // Rule V4 in docs/consensus.md: after a NEW-VIEW, the primary proposes at once, even if the block is empty.
+    // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/consensus.md).
+    // So the primary proposes at once, even if the block is empty.
     const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
     if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;
     this.#building = slot;
@@ -89,7 +91,7 @@ export class Proposer {
     for (const hash of hashes) {
       const block = this.#parts.replica.body(hash) ?? prePrepares.find(({ proposal }) => proposal.blockHash === hash)?.block;
       if (block === undefined) {
-        // The block may not exist, because a faulty member can vote for any hash.
+        // Stop waiting at the deadline. The block may not exist, because a faulty member can vote for any hash.
         if (now >= this.#waitsUntil) continue;
         this.#options.wantBody(hash);
         return 'wait';
