@@ -1,6 +1,7 @@
 /**
  * The port for AES-256-GCM (NIST SP 800-38D), with 96-bit nonces and 128-bit tags.
- * Callers must never reuse a (key, nonce) pair. Each key is derived for one file or document, so nonces need not be random.
+ * Callers must never reuse a (key, nonce) pair. Each key is derived for only one file or document.
+ * Nonces therefore need to be unique only within that file or document, and need not be random.
  */
 
 export const aeadKeyBytes = 32;

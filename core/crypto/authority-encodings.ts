@@ -35,14 +35,17 @@ export function encodeSealingKey(engine: PairingEngine, { point, twin }: Sealing
   return concatBytes(engine.encodeG1(point), engine.encodeG2(twin));
 }
 
-/** Decodes a sealing key, and checks that both points belong to the same secret. */
+/** Decodes a sealing key, the public key with which an authority's share is encrypted. Checks that both points have the same secret. */
 export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): SealingKey {
   const [point, twin] = [engine.decodeG1(bytes.subarray(0, g1Bytes)), engine.decodeG2(bytes.subarray(g1Bytes))];
   if (!isTwin(engine, point, twin)) throw new DecodeError('the points of a sealing key must belong to the same secret');
   return { point, twin };
 }
 
-/** Returns 192 bytes per authority. The sealing keys are left out, so the sender of a deal cannot replace them. */
+/**
+ * Encodes a deal, which has one encrypted share for each authority. Returns 192 bytes per authority.
+ * The recipients' sealing keys are left out of the encoding, so the sender of a deal cannot replace those keys.
+ */
 export function encodeDeal(engine: PairingEngine, deal: Deal): Uint8Array {
   return concatBytes(...deal.flatMap(({ hint, body }) => [engine.encodeG2(hint), engine.encodeG2(body)]));
 }
@@ -55,7 +58,7 @@ function takeShare(decoder: Decoder, engine: PairingEngine, recipient: G1Element
   return { recipient, hint: engine.decodeG2(decoder.fixed(g2Bytes)), body: engine.decodeG2(decoder.fixed(g2Bytes)) };
 }
 
-/** Returns 192 + 240 * n bytes for n authorities. */
+/** Returns 192 + (240 * n) bytes for n authorities. */
 export function encodePublishedShares(engine: PairingEngine, { twins, deal }: PublishedShares): Uint8Array {
   return concatBytes(
     encodeTwins(engine, twins),

@@ -1,7 +1,8 @@
 /**
- * A source context binds an encapsulated key to one dataset. A grant context binds a re-encryption key to one offer. Contexts are
- * hashed, so each has exactly one encoding (docs/formats.md).
- * Invariant: the identities in a context contain the same chain, contract and id as the context's other fields.
+ * A source context binds an encapsulated key to one dataset. A grant context binds a re-encryption key to one offer.
+ * Contexts are hashed, so each context must have exactly one encoding (docs/formats.md).
+ * Invariant: the identities in a context agree with the context's other fields.
+ * For example, the receiver's identity in a grant context contains the same chain id, contract and offer id as the context.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -11,7 +12,7 @@ import { identityLengthMax, parseIdentity } from './identity.ts';
 /** Describes the encrypted dataset (`ctx` in docs/paper-scheme.md). Re-encryption leaves this context unchanged. */
 export interface SourceContext {
   readonly chainId: bigint;
-  /** Address of DataRecords. */
+  /** The address of the contract DataRecords. */
   readonly contract: Hex;
   /** 32 bytes. */
   readonly datasetId: Hex;
@@ -33,7 +34,7 @@ export interface GrantContext {
   /** Address of the market. */
   readonly contract: Hex;
   readonly offerId: bigint;
-  /** ID_u, the identity whose key is granted. */
+  /** ID_u, the dataset's identity. The re-encryption key is derived from the key of this identity. */
   readonly ownerIdentity: string;
   /** ID_d, the identity of this offer's receiver. */
   readonly receiverIdentity: string;

@@ -20,7 +20,10 @@ export const fileHeaderBytes = magic.length + 2 + 4;
 
 export const chunkBytesMin = 4 * 1024;
 export const chunkBytesMax = 4 * 1024 * 1024;
-/** This size is far below the AES-GCM limit for one key. With 2^36 blocks, an attacker's advantage is below 2^-56. */
+/**
+ * The maximum size of a plaintext. It is far below the AES-GCM limit for one key.
+ * This size equals 2^36 AES blocks, for which an attacker's advantage is below 2^-56.
+ */
 export const plaintextBytesMax = 2 ** 40;
 
 /** The header needs no authentication tag. The file key is derived from the header, so a changed header makes decryption fail. */
@@ -33,12 +36,12 @@ interface FileHeader {
 export interface FileLabel {
   /** The encoded source context. It is the associated data of every chunk. */
   readonly context: Uint8Array;
-  /** The length of the plaintext. It equals the length in the context. */
+  /** The length of the plaintext, in bytes. It equals the length that the source context states. */
   readonly plaintextBytes: number;
   readonly chunkBytes: number;
 }
 
-/** The reason for refusing a ciphertext. `changed` covers all other authentication failures. */
+/** The reason for refusing a ciphertext. `changed` covers every authentication failure other than truncation and trailing bytes. */
 export type FileDefect = 'truncated' | 'trailing' | 'changed';
 
 /** Returns the label of the file that a source context describes. */
@@ -174,8 +177,8 @@ export class FileSealer {
   #ended = false;
 
   /**
-   * @param encapsulatedKey a new 32-byte key from `encapsulate`. Passing the same array twice fails an assertion, because key reuse leaks
-   * plaintext.
+   * @param encapsulatedKey a new 32-byte key from `encapsulate`.
+   * Reusing a key would leak plaintext, so an assertion fails if the same array is passed twice.
    * @param context the encoded source context.
    */
   constructor(aead: Aead, encapsulatedKey: Uint8Array, context: Uint8Array, header: FileHeader) {

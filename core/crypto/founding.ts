@@ -1,8 +1,8 @@
 /**
- * Generates a network's secret jointly, so that no founder learns it (docs/authorities.md).
+ * Lets the founding authorities generate a network's secret together, so that no founder learns the secret (docs/authorities.md).
  * Each founder contributes its own public parameters. The network's parameters are the product of all contributions.
- * Invariant: each founder proves that it knows its secrets. Otherwise the last founder could choose values that cancel out the other
- * contributions, and so learn the network's secret.
+ * Invariant: each founder proves that it knows its secrets.
+ * Otherwise the last founder could choose values that cancel out the other contributions, and so learn the network's secret.
  */
 import { Encoder } from '../base/codec.ts';
 import type { Random } from '../base/ports.ts';
@@ -17,7 +17,7 @@ import { checkTwins, type Deal, makeDeal, type SealingKey } from './sealed-share
 
 const challengeTag = 'VOUCHSAFE-V03-FOUNDING-BLS12381FR_XMD:SHA-256';
 
-/** One founder's public values, with a Schnorr proof that the founder knows a, b and c. */
+/** One founder's public values, with a Schnorr proof that the founder knows its secret exponents a, b and c. */
 export interface Contribution {
   readonly parameters: PublicParameters;
   readonly twins: Twins;
@@ -47,8 +47,8 @@ export function contribute(
 }
 
 /**
- * Checks the proof, and that Ha and Hb (`twins`) match the parameters. The caller must also check the founder's encrypted shares against
- * `parameters.zc`, with `checkDeal`.
+ * Checks the founder's proof. Also checks that Ha = h^a and Hb = h^b (`twins`) match the founder's parameters.
+ * In addition, the caller must check the founder's encrypted shares against `parameters.zc`, with `checkDeal`.
  */
 export function checkContribution(engine: PairingEngine, contribution: Contribution, context: Uint8Array): boolean {
   const { parameters, twins, challenge, responses } = contribution;

@@ -1,7 +1,7 @@
 /**
  * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test.
  * Otherwise a proxy could multiply its fragment by an element of small order.
- * A few tries would then give a valid proof for the wrong fragment.
+ * After a few tries, the proxy would find a valid proof for that wrong fragment.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';
@@ -9,23 +9,23 @@ import { gtBytes } from './pairing-engine.ts';
 
 const { Fp12 } = bls12_381.fields;
 
-/** An element of noble's tower Fp12 = Fp6[w], Fp6 = Fp2[v]. */
+/** An element of the field Fp12, as the noble library builds it: Fp12 = Fp6[w], Fp6 = Fp2[v]. */
 export type Fp12Element = typeof Fp12.ONE;
 
 /** The absolute value of the curve parameter u = -0xd201000000010000. */
 export const parameterMagnitude = bls12_381.params.ateLoopSize;
 
 /**
- * Whether the order of `value` divides p (M. Scott, "A note on group membership tests for G1, G2 and GT on BLS pairing-friendly
- * curves", 2021).
- * 1. `value` is in the cyclotomic subgroup, so its order divides q^4 - q^2 + 1.
- * 2. value^q (the Frobenius map) equals value^u, so its order divides q - u.
- * The greatest common divisor of these two numbers is p, as a test confirms.
+ * Returns whether the order of `value` divides p (M. Scott, "A note on group membership tests for G1, G2 and GT on BLS pairing-friendly
+ * curves", 2021). The test has two steps, in which q is the order of the base field:
+ * 1. `value` is in the cyclotomic subgroup, so its order divides (q^4 - q^2 + 1).
+ * 2. value^q (the Frobenius map) equals value^u, so the order of `value` divides (q - u).
+ * The greatest common divisor of these two numbers is p, as a unit test confirms.
  */
 export function hasGroupOrder(value: Fp12Element): boolean {
   if (Fp12.is0(value)) return false;
   const isCyclotomic = Fp12.eql(Fp12.mul(Fp12.frobeniusMap(value, 4), value), Fp12.frobeniusMap(value, 2));
-  // Inverses are conjugates in the cyclotomic subgroup, and u is negative.
+  // u is negative, so value^u is the inverse of value^|u|. In the cyclotomic subgroup, the inverse equals the conjugate.
   return isCyclotomic && Fp12.eql(Fp12.frobeniusMap(value, 1), Fp12.conjugate(Fp12._cyclotomicExp(value, parameterMagnitude)));
 }
 

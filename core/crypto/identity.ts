@@ -1,5 +1,5 @@
 /**
- * An identity stands for one dataset or one received offer, never for a person. A leaked key therefore opens only that item.
+ * An identity stands for one dataset or one received offer, never for a person. A leaked identity key therefore opens only that item.
  * Identities are ASCII and have exactly one spelling:
  * vouchsafe:1:dataset:<chainId>:<contract>:<pseudonym>:<datasetId>
  * vouchsafe:1:receive:<chainId>:<contract>:<pseudonym>:<offerId>

@@ -1,7 +1,7 @@
 /**
- * Derives all keys of a person from a 24-word BIP-39 phrase. Chain accounts use BIP-32 with BIP-44 paths. Other keys use HKDF-SHA-256
- * (RFC 5869) of the seed. docs/formats.md lists paths and labels.
- * Invariant: each purpose and index has its own label, so one key reveals nothing about another.
+ * Derives all keys of a person from a 24-word BIP-39 phrase. Chain accounts use BIP-32 with BIP-44 paths.
+ * Other keys are derived from the phrase's seed with HKDF-SHA-256 (RFC 5869). docs/formats.md lists the BIP-44 paths and the HKDF labels.
+ * Invariant: each combination of purpose and index has its own label, so one key reveals nothing about another.
  */
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -20,7 +20,7 @@ import { wordsOf } from '../base/typed-text.ts';
 import { type MessageKey, messageKeyFrom } from './message-box.ts';
 import { type RequestKey, requestKeyFrom } from './request-key.ts';
 
-/** Indices of accounts and pseudonyms are non-hardened BIP-32 indices. */
+/** The highest index of an account or pseudonym. These indices are non-hardened BIP-32 indices. */
 const keyIndexMax = 0x7fff_ffff;
 
 /** The 64-byte BIP-39 seed from which a person's keys are derived. It must be kept as secret as the phrase. */
@@ -100,7 +100,10 @@ function chainAccount(seed: PersonSeed, index: number): ChainAccount {
   return { privateKey, address: addressOfPrivateKey(privateKey) };
 }
 
-/** Returns the chain address of a secp256k1 private key: the last 20 bytes of Keccak-256 of the uncompressed point. */
+/**
+ * Returns the chain address of a secp256k1 private key.
+ * The address is the last 20 bytes of the Keccak-256 hash of the uncompressed public key.
+ */
 export function addressOfPrivateKey(privateKey: Uint8Array): Hex {
   return toHex(keccak_256(secp256k1.getPublicKey(privateKey, false).subarray(1)).subarray(12));
 }

@@ -1,6 +1,7 @@
 /**
- * Message boxes encrypt secrets for one recipient. They use HPKE (RFC 9180) in base mode with X25519, HKDF-SHA256 and AES-256-GCM. Base
- * mode does not authenticate the sender, so callers sign where needed.
+ * A message box is a secret that is encrypted for one recipient.
+ * Boxes use HPKE (RFC 9180) in base mode with X25519, HKDF-SHA256 and AES-256-GCM. Base mode does not authenticate the sender, so callers
+ * add a signature where they need one.
  * Invariant: purpose and context are part of the HPKE `info`, so a box opens only for its own purpose, offer or dataset.
  */
 import { Aes256Gcm, CipherSuite, HkdfSha256 } from '@hpke/core';
@@ -19,7 +20,7 @@ export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;
 const encapsulatedBytes = 32;
 const tagBytes = 16;
-/** A box adds a version byte, the encapsulated key and the authentication tag to the plaintext. */
+/** A box is this much longer than its plaintext. It adds a version byte, the encapsulated key and the authentication tag. */
 export const boxOverheadBytes = 1 + encapsulatedBytes + tagBytes;
 
 /** An X25519 key. */

@@ -1,7 +1,7 @@
 /**
  * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
  * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
- * An identity must have exactly one header, because the shares that were issued for one header would also open a second header.
+ * An identity must have exactly one header. Shares that were issued for one header would also open any other header of that identity.
  */
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -37,8 +37,8 @@ export interface ReEncryptionKey {
 }
 
 /**
- * ReKeyGen: derives a re-encryption key from the dataset's identity key, for the receiver and offer in `context`. The owner needs no
- * other party for this.
+ * ReKeyGen: derives a re-encryption key from the dataset's identity key, for the receiver and offer in `context`.
+ * The owner can do this without help from any other party.
  */
 export function generateReEncryptionKey(
   engine: PairingEngine,
@@ -57,8 +57,8 @@ export function generateReEncryptionKey(
 }
 
 /**
- * Splits a re-encryption key so that any `threshold` proxies can re-encrypt, and fewer cannot. `proxies` lists the distinct Ed25519 keys of
- * all proxies (at most 32). Only `proxies[i - 1]` may see share i.
+ * Splits a re-encryption key into shares. Any `threshold` proxies can re-encrypt together, and fewer cannot.
+ * `proxies` lists the distinct Ed25519 keys of all proxies (at most 32). Only `proxies[i - 1]` may see share i.
  */
 export function shareReEncryptionKey(
   engine: PairingEngine,
@@ -89,8 +89,8 @@ function firstPoints(grant: Grant): [SharedValue, ...SharedValue[]] {
 }
 
 /**
- * Returns whether the commitments W_1..W_n lie on one polynomial of degree below t. Otherwise only some sets of fragments would work, and
- * the wrong party would be blamed. Proxies and receivers refuse such a grant.
+ * Returns whether the commitments W_1..W_n lie on one polynomial of degree below t. Proxies and receivers refuse a grant that fails this
+ * check. With such a grant, only some sets of fragments would work, and the wrong party would be blamed.
  */
 export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
   const points = firstPoints(grant);
@@ -149,8 +149,8 @@ export function reEncrypt(engine: PairingEngine, grant: Grant, header: Header, c
 }
 
 /**
- * Returns whether K1, K2 and X form a valid key for the owner's identity. K2 is checked through the grant's commitments. If the check
- * fails, the owner is at fault.
+ * Returns whether K1, K2 and X form a valid re-encryption key for the dataset's identity.
+ * K2 is secret, so it is checked through the grant's commitments. If the check fails, the owner is at fault.
  */
 export function checkReEncryptionKey(
   engine: PairingEngine,
@@ -185,7 +185,7 @@ export interface Delivery {
 
 /** Reasons why a delivery does not open, in the order of the checks. {@link faultParty} assigns the blame. */
 type OpenFault =
-  /** The key does not belong to the receiving identity. */
+  /** The receiver's key does not belong to the receiving identity. */
   | 'RECEIVING_KEY'
   /** Header and context do not match the recorded hash. */
   | 'HEADER_NOT_RECORDED'
@@ -217,7 +217,10 @@ const faultParty = {
   HEADER: 'owner',
 } as const satisfies Record<OpenFault, 'receiver' | 'supplier' | 'proxies' | 'owner'>;
 
-/** The result of {@link open}. `faultyProxies` has the sorted indexes of proxies whose proofs were invalid, even if opening succeeded. */
+/**
+ * The result of {@link open}. `faultyProxies` has the sorted indexes of the proxies whose proofs were invalid.
+ * It lists them even if the header could be opened.
+ */
 export type OpenVerdict =
   | { readonly opened: true; readonly key: Uint8Array; readonly faultyProxies: readonly number[] }
   | {

@@ -1,6 +1,7 @@
 /**
- * Ed25519 signatures (RFC 8032) on requests to the PKG and the proxies. Verification requires canonical encodings and refuses points of
- * small order. So a signature is valid for only one key and one message.
+ * Ed25519 signatures (RFC 8032) on requests to the PKG and the proxies.
+ * Verification requires canonical encodings and refuses points of small order.
+ * These rules ensure that a signature is valid for only one key and one message.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import { assert } from '../base/assert.ts';
@@ -8,7 +9,7 @@ import { assert } from '../base/assert.ts';
 const requestPublicKeyBytes = 32;
 const requestSignatureBytes = 64;
 
-/** A request key. `privateKey` is the 32-byte seed of RFC 8032. */
+/** A key pair that signs requests to the PKG and the proxies. `privateKey` is the 32-byte seed of RFC 8032. */
 export interface RequestKey {
   readonly privateKey: Uint8Array;
   readonly publicKey: Uint8Array;

@@ -1,5 +1,5 @@
 /**
- * Scalars of BLS12-381: integers in 0 .. p-1. The type is branded to keep them apart from the BN254 scalars of proofs.
+ * Scalars of BLS12-381: integers from 0 to (p - 1). Their branded type keeps them apart from the BN254 scalars that proofs use.
  * JavaScript's bigint is not constant-time and cannot be erased from memory (SECURITY.md).
  */
 import { bls12_381_Fr as Fr } from '@noble/curves/bls12-381.js';

@@ -1,5 +1,5 @@
 /**
- * The equations of the scheme, without hashes or randomness, so test vectors can check each one.
+ * The equations of the encryption scheme. They use no hashes or randomness, so test vectors can check each equation.
  * Encryption is BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
  * docs/paper-scheme.md defines the symbols and explains our fixes to the paper by Feng et al. Comments write all groups multiplicatively.
  */
@@ -33,7 +33,7 @@ export interface Header {
   readonly c4: G1Element;
 }
 
-/** A proxy's part of e(C2, K2), with a proof that the proxy used the share that matches its commitment W_i. */
+/** A proxy's part of e(C2, K2), with a proof. The proof shows that the proxy used the share whose commitment is W_i. */
 export interface Fragment {
   /** The proxy's number in the grant, starting at 1. */
   readonly index: number;
@@ -43,7 +43,7 @@ export interface Fragment {
   readonly t1: GtElement;
   /** e(C2, Y). */
   readonly t2: GtElement;
-  /** Y * K2_i^ch. */
+  /** S = Y * (K2_i ^ ch), the response to the challenge ch. */
   readonly s: G2Element;
 }
 
@@ -75,7 +75,7 @@ export function identityKeyOf(engine: PairingEngine, secret: MasterSecret, ident
   return { a1: engine.multiplyG2(engine.g2, divideScalars(numerator, denominator)), a2: engine.multiplyG2(engine.g2, t) };
 }
 
-/** Checks e(F(ID), A1) = Zc * e(g, A2). The equation holds only for keys of that identity. */
+/** Checks e(F(ID), A1) = Zc * e(g, A2). The equation holds only for keys of the identity ID. */
 export function identityKeyFits(engine: PairingEngine, parameters: PublicParameters, point: G1Element, key: IdentityKey): boolean {
   return engine.equalGt(engine.pairingProduct([point, key.a1], [engine.negateG1(engine.g1), key.a2]), parameters.zc);
 }
@@ -126,8 +126,8 @@ export function fragmentOf(
 }
 
 /**
- * Checks e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch. All elements must have order p, because this check can miss a factor of
- * small order.
+ * Checks e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch.
+ * The caller must ensure that all elements have order p, because this check can miss a factor of small order.
  */
 export function fragmentFits(engine: PairingEngine, c2: G1Element, commitment: GtElement, fragment: Fragment, challenge: Scalar): boolean {
   const holds = (point: G1Element, first: GtElement, image: GtElement) =>

@@ -13,7 +13,7 @@ import type { Fragment, Header, IdentityKey, MasterSecret, PublicParameters } fr
 /** A proxy is identified by its Ed25519 public key. */
 const proxyKeyBytes = 32;
 
-/** The public parts of a shared re-encryption key: everything except the shares. */
+/** The public parts of a re-encryption key that was split into shares: everything except the shares. */
 export interface Grant {
   /** The number of proxies needed to re-encrypt (t). */
   readonly threshold: number;
@@ -130,7 +130,7 @@ export function isThresholdGroup(threshold: number, proxies: readonly Uint8Array
   );
 }
 
-/** Returns 771 + 608 * n bytes for n proxies. */
+/** Returns 771 + (608 * n) bytes for n proxies. */
 export function encodeGrant(engine: PairingEngine, grant: Grant): Uint8Array {
   const count = grant.proxies.length;
   assert(isThresholdGroup(grant.threshold, grant.proxies) && grant.commitments.length === count, 'a grant must have t of n proxies');

@@ -76,7 +76,7 @@ export function challengeOf(
   return hashToScalar(encoder.finish(), hashTags.challenge);
 }
 
-/** Returns the bytes whose SHA-256 is {@link headerHash}. Version 1 posts them on the chain in a dispute. */
+/** Returns the bytes whose SHA-256 is {@link headerHash}. In a version 1 dispute, these bytes are posted on the chain. */
 export function headerPreimage(engine: PairingEngine, context: SourceContext, header: Header): Uint8Array {
   return new Encoder().text(hashTags.header).bytes(encodeSourceContext(context)).bytes(encodeHeader(engine, header)).finish();
 }
@@ -86,7 +86,7 @@ export function headerHash(engine: PairingEngine, context: SourceContext, header
   return sha256(headerPreimage(engine, context, header));
 }
 
-/** Returns the bytes whose SHA-256 is {@link grantHash}. Version 1 posts them on the chain in a dispute. */
+/** Returns the bytes whose SHA-256 is {@link grantHash}. In a version 1 dispute, these bytes are posted on the chain. */
 export function grantPreimage(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return new Encoder().text(hashTags.grant).bytes(encodeGrantContext(context)).bytes(encodeGrant(engine, grant)).finish();
 }

@@ -23,7 +23,8 @@ export interface PassphraseCost {
 /** RFC 9106's second recommended option (64 MiB, three passes), but with one lane. It takes about half a second. */
 const passphraseCostDefault: PassphraseCost = { memoryKibibytes: 64 * 1024, passes: 3, lanes: 1 };
 /**
- * The highest cost that a document may specify, because a hostile file could demand any cost. 256 MiB and ten passes take a few seconds.
+ * The highest cost that a document may specify.
+ * Without this limit, a hostile file could demand any amount of memory and time. 256 MiB and ten passes take a few seconds.
  */
 const passphraseCostMax: PassphraseCost = { memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 };
 const passphraseLengthMin = 8;
@@ -41,7 +42,7 @@ export interface SealingPorts {
   readonly random: Random;
 }
 
-/** A person's passphrase, or a 32-byte key that is stored elsewhere. */
+/** The secret that locks a document: a person's passphrase, or a 32-byte key that is stored elsewhere. */
 export type DocumentLock = { readonly passphrase: string; readonly cost?: PassphraseCost } | { readonly key: Uint8Array };
 
 const magic = utf8('vouchdoc');
@@ -57,8 +58,9 @@ const overheadBytes = headerBytes + headerDigestBytes + checkBytes + aeadTagByte
 const lockKinds = { passphrase: 1, key: 2 } as const;
 
 /**
- * Seals a JSON value as the document `name`. A header digest and a keyed check value let readers distinguish damage from a wrong
- * passphrase.
+ * Seals a JSON value as the document `name`.
+ * The result includes a digest of its header, and a check value that is derived from the passphrase or key.
+ * With these two values, a reader can tell a damaged document from a wrong passphrase.
  */
 export async function sealDocument(ports: SealingPorts, name: string, lock: DocumentLock, value: unknown): Promise<Uint8Array> {
   const text = JSON.stringify(value);

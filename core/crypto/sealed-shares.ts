@@ -1,8 +1,8 @@
 /**
  * Publicly verifiable secret sharing of a point in G2 (docs/authorities.md). A *deal* has one encrypted share for each authority.
- * Anybody can check a deal, so the protocol needs no round in which recipients report bad shares. Comments write all groups
- * multiplicatively.
- * Invariant: a sealing key is deleted after one change of the authorities, because the shares encrypted with it stay public for ever.
+ * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write all groups multiplicatively.
+ * Invariant: a sealing key, which encrypts one authority's shares, is deleted after one change of the authorities.
+ * The encrypted shares stay public for ever, so a key that leaked later would still open them.
  */
 import { assert } from '../base/assert.ts';
 import type { Random } from '../base/ports.ts';
@@ -70,7 +70,10 @@ export function sealedCommitment(engine: PairingEngine, { recipient, hint, body 
   return engine.pairingProduct([engine.g1, body], [engine.negateG1(recipient), hint]);
 }
 
-/** Returns the commitments Z_1..Z_n. Returns null unless every majority of the shares gives the secret whose commitment is `expected`. */
+/**
+ * Returns the commitments Z_1..Z_n if the deal is valid, and null otherwise.
+ * A deal is valid if every majority of its shares gives the secret whose commitment is `expected`.
+ */
 export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement): GtElement[] | null {
   assert(deal.length > 0, 'a deal must have a recipient');
   const points = deal.map((sealed, position) => ({ index: position + 1, value: sealedCommitment(engine, sealed) }));
@@ -80,7 +83,10 @@ export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement
   return isPolynomial ? points.map(({ value }) => value) : null;
 }
 
-/** Returns the commitments Z_1..Z_n, or null if Ha and Hb (`twins`) or the shares do not match the public parameters. */
+/**
+ * Returns the commitments Z_1..Z_n. Returns null if the shares, or the points Ha = h^a and Hb = h^b (`twins`), do not match the public
+ * parameters.
+ */
 export function checkPublishedShares(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -89,7 +95,7 @@ export function checkPublishedShares(
   return checkTwins(engine, parameters, twins) ? checkDeal(engine, deal, parameters.zc) : null;
 }
 
-/** Adds deals that have the same recipients. The result is a deal of the sum of their secrets. */
+/** Adds deals that have the same recipients. The result is a deal whose secret is the sum of the deals' secrets. */
 export function addDeals(engine: PairingEngine, deals: readonly Deal[]): Deal {
   return deals.reduce((sum, deal) => {
     assert(deal.length === sum.length, 'deals must have the same recipients');
@@ -101,8 +107,8 @@ export function addDeals(engine: PairingEngine, deals: readonly Deal[]): Deal {
 }
 
 /**
- * Combines t deals into one deal of the network's secret. Each input deal splits the current share of one authority. `index` is that
- * authority's number, starting at 1.
+ * Combines the deals of t authorities into one deal of the network's secret. In each input deal, one authority has split its current share.
+ * `index` is that authority's number, starting at 1.
  */
 export function combineDeals(engine: PairingEngine, deals: readonly { readonly index: number; readonly deal: Deal }[]): Deal {
   const indices = deals.map(({ index }) => index);
