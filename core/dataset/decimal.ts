@@ -1,6 +1,6 @@
 /**
- * Exact decimal numbers and their fixed-point form. Nothing here uses binary floating point. Rounding changes a value by at most half a
- * unit in the last place, and the error is known exactly.
+ * Exact decimal numbers and their fixed-point form. Nothing here uses binary floating point.
+ * Rounding changes a value by at most half a unit in the last decimal place. The rounding error is known exactly.
  */
 
 /** The value `digits * 10^exponent`. */
@@ -14,7 +14,7 @@ export type DecimalMark = '.' | ',';
 export const DECIMAL_ZERO: Decimal = { digits: 0n, exponent: 0 };
 
 const NUMBER_TEXT_MAX = 256;
-/** No column can hold 10^40, so larger powers are never computed. */
+/** No column can hold a value as large as 10^40, so higher powers of ten are never computed. */
 const POWER_MAX = 40;
 
 const patterns = {
@@ -36,7 +36,7 @@ export function parseDecimal(text: string, mark: DecimalMark): Decimal | null {
 /** A fixed-point integer and its rounding error. */
 export interface FixedPoint {
   readonly integer: bigint;
-  /** The exact rounding error: |value - integer / 10^scale|. */
+  /** The exact rounding error: |value - (integer / 10^scale)|. */
   readonly error: Decimal;
 }
 

@@ -1,4 +1,4 @@
-/** Normalizes and validates keywords. The app also uses this to check input while the user types. */
+/** Normalizes and validates keywords. The app also uses this module to check input while the user types. */
 
 export const KEYWORD_LENGTH_MAX = 64;
 

@@ -1,4 +1,4 @@
-/** The user's answers about a file. They resolve ambiguities and override detected settings. */
+/** The user's answers to questions about how to read a file. The answers resolve ambiguities and override detected settings. */
 import { z } from 'zod';
 import { rangeOf } from './range.ts';
 import { TimeScanner } from './times.ts';
@@ -43,27 +43,33 @@ export const readingAnswers = z.strictObject({
   sensor: texts.exactOptional(),
   /** The column that holds the values, in a table with one row per sensor and time. */
   value: text.exactOptional(),
-  /** Overrides the detected kind. Each key identifies a column or a sensor. */
+  /** Overrides the detected kind (number or text) of a column or sensor. Each key identifies one column or one sensor. */
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
   dateOrder: z.enum(dateOrders).exactOptional(),
   decimalMark: z.enum(['.', ',']).exactOptional(),
-  /** Words and numbers that must not count as missing. */
+  /** Words and numbers that are real readings, and must not count as missing values. */
   readings: texts.exactOptional(),
   /** Words and numbers that count as missing in numeric columns. */
   missing: texts.exactOptional(),
   /** The time zone to use for times without a zone, such as `Europe/Berlin`, `+01:00` or `UTC`. */
   zone: text.refine((zone) => Zone.named(zone) !== null).exactOptional(),
-  /** Reads times as UTC if neither `zone` nor the file specifies a zone. An import sets this, because stored times need a zone. */
+  /**
+   * If true, times are read as UTC when neither `zone` nor the file specifies a zone.
+   * An import sets this option, because stored times need a zone.
+   */
   defaultsToUtc: z.boolean().exactOptional(),
   /**
    * One hour repeats when summer time ends.
-   * If the file contains that hour only once, this answer says whether it is summer or standard time.
+   * If the file contains that hour only once, this answer says whether the hour is in summer time or in standard time.
    */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });
 export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
 
-/** The answers that say where the table is in the file and how it is split into cells. Changing one of them may change the columns. */
+/**
+ * The answers that say where the table is in the file and how it is split into cells.
+ * If one of these answers changes, the table may get different columns.
+ */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
 /** Merges two sets of answers. If they conflict, the second set wins. */

@@ -37,7 +37,7 @@ export class ColumnCells {
   readonly #dates: TimeReader | null;
   readonly #plan: Plan;
   readonly #range: readonly [Decimal, Decimal] | null;
-  /** Caches the first distinct texts, because most columns repeat a few values. */
+  /** Caches the cleaned form of the first `TEXTS_MAX` distinct texts, because most columns repeat a few values. */
   readonly #texts = new Map<string, string>();
   #isRounded = false;
 
@@ -88,7 +88,7 @@ export class ColumnCells {
     const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
     const title = titleOf(name);
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
-    // A unit such as `0.1 °C` becomes `°C` with one more decimal.
+    // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
     const [, zeros, symbol = unit ?? ''] = /^0\.(0*)1 (.+)$/.exec(unit ?? '') ?? [];
     const decimals = this.#decimals + (zeros === undefined ? 0 : zeros.length + 1);
     const column = { unit: cutTo(ucumOf(symbol) ?? symbol, UNIT_BYTES_MAX - 2), decimals };
@@ -124,7 +124,7 @@ export class TimeCells {
     this.#zone = zone;
     this.#title = title;
     const needed = times.decimals;
-    // Add one second if the times have fractions, because `times.gap` counts whole seconds only.
+    // `times.gap` counts whole seconds only. If the times have fractions of a second, the real gap can be up to one second longer.
     const gap = times.gap + (needed > 0 ? 1 : 0);
     let decimals = needed;
     while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
@@ -173,8 +173,8 @@ function decimalOf({ seconds, nanos }: Moment): Decimal {
 }
 
 /**
- * Returns the highest number of decimals, up to `needed`, with which a column can store all values from `least` to `greatest`.
- * Returns null if the values are too large for a number column.
+ * Returns the highest number of decimal places with which a column can store all values from `least` to `greatest`.
+ * The result is at most `needed`. Returns null if the values are too large for a number column.
  */
 function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
   for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {

@@ -94,20 +94,20 @@ function settleNumbers(
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
   const settled = { ...plain, words, sentinels, odd };
   if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
-  // Some cells only look like numbers. The same `60min` in every row is a label. `007` in a column without a unit is a code.
+  // Some cells only look like numbers. The same `60min` in every row is a label. `007` in a column without a unit is an identifier.
   const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
     numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
   if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
   // In a column without numbers, no word counts as missing.
-  // For example, `off` is a value here, even if it marks a missing number in another column.
+  // For example, `off` is a real value in such a column, even if it marks a missing number in another column.
   if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
   explainText(name, column, words, decisions);
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-/** Decides the kind and unit of each sensor in a table with one row per sensor and time. `column` holds the values. */
+/** Decides the kind and unit of each sensor. Applies to a table with one row per sensor and time. `column` holds the values. */
 export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
   const names = sensorNames([...series.keys()]);
   const position = column?.position ?? 0;
@@ -142,7 +142,8 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   const [unitInCells] = column.units;
   const unit =
     layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '') ?? (column.units.size === 1 ? (unitInCells ?? null) : null);
-  // If each sensor becomes a column, the file's own columns are not part of the dataset, so do not report decisions about them.
+  // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
+  // The file's own columns are then not part of the dataset, so do not report decisions about them.
   const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
   return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
 }
@@ -154,7 +155,10 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
     decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
 }
 
-/** Copies the unit from each "Unit" column to the numeric column that it describes, if every row has the same unit, such as `kWh`. */
+/**
+ * Copies the unit from each "Unit" column to the numeric column that the unit describes.
+ * This happens only if every row has the same unit, such as `kWh`.
+ */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];
   for (const { name, kind, position } of columns) {

@@ -5,21 +5,21 @@ import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from '.
 import { ownText } from './records.ts';
 import { Sketch } from './sketch.ts';
 
-/** A non-numeric text, with its count and the first line that contains it. */
+/** A non-numeric text, with the number of cells that hold it and the first line on which it appears. */
 export interface Word {
   readonly text: string;
   readonly line: number;
   count: number;
 }
 
-/** Sentinel values that many programs write for a missing reading. */
+/** Sentinels: special numbers that many programs write in place of a missing reading. */
 const sentinels = new Set([
   -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
   99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
   -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
   -2_147_483_648, 4_294_967_295,
 ]);
-/** Instruments and NetCDF mark overflows and gaps with numbers of at least this size. */
+/** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
 const OVERFLOW = 1e30;
 const WORDS_MAX = 100;
 const CACHE_MAX = 1000;
@@ -87,13 +87,14 @@ export class ColumnSummary {
     return this.texts > this.numbers.count ? [] : [...this.words.values()];
   }
 
-  /** Whether the column uses a sentinel such as 999. */
+  /** Whether the column uses a sentinel that starts with 999, such as 999 or 9999.9. */
   get hasNines(): boolean {
     return [...this.sentinels].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
   }
 
   /**
-   * Returns the sentinels that count as missing, and adds the remaining possible sentinels to `numbers`. Call this only once.
+   * Returns the sentinels that count as missing. The other possible sentinels are real readings, and are added to `numbers`.
+   * Call this method only once.
    * @param hasNines whether any column uses a sentinel such as 999. If no column does, 99 is a normal reading.
    */
   settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
@@ -168,7 +169,8 @@ export function toNumber({ digits, exponent }: Decimal): number {
 }
 
 /**
- * Returns whether `value` is an outlier: its distance from the range `least` to `greatest` is more than the width of that range.
+ * Returns whether `value` is an outlier, given that the other values range from `least` to `greatest`.
+ * A value is an outlier if it lies more than (greatest - least) outside that range.
  * A negative value is also an outlier if it occurs more than once and no other value is negative.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {

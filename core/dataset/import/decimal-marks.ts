@@ -1,4 +1,4 @@
-/** Detects whether a file uses a decimal point or a decimal comma, and which columns differ from the rest of the file. */
+/** Detects whether a file uses a decimal point or a decimal comma. Also finds columns that use a different mark than the rest. */
 import type { DecimalMark } from '../decimal.ts';
 import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
@@ -29,7 +29,7 @@ export function decimalMarkOf(
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
-  // In other files, choose the meaning that is closer to the integers in the same column.
+  // In other files, choose the interpretation whose value is closer to the integers in the same column.
   // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
@@ -60,8 +60,8 @@ export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): Rea
 }
 
 /**
- * Looks for a column in which all cells look like `52.121`. Returns its first cell, or null if there is no such column.
- * The point may be a decimal mark or a thousands separator, even if other columns have decimal commas.
+ * Looks for a column in which all cells look like `52.121`. Returns the column's first cell, or null if there is no such column.
+ * In such a column, the point may be a decimal mark or a thousands separator. This holds even if other columns have decimal commas.
  */
 function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
   return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;

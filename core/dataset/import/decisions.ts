@@ -143,8 +143,8 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
 }
 
 /**
- * Reports the sensor and value columns if the table has one row per sensor and time. Otherwise warns if the last column has numbers but
- * no name.
+ * Reports the sensor column and the value column, if the table has one row per sensor and time.
+ * For other tables, warns if the last column has numbers but no name.
  */
 export function columnDecisions({ layout, series }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;

@@ -13,7 +13,7 @@ import { sensorOf } from './series.ts';
 import type { Moment } from './times.ts';
 
 export interface TableChoices {
-  /** The indexes of the columns or series to record. The default is all of them. */
+  /** The indexes of the columns to record, or of the sensors if the file has one row per sensor and time. The default is all of them. */
   readonly columns?: ReadonlySet<number>;
 }
 
@@ -85,7 +85,10 @@ function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
   return new TimeCells(title, times, zone);
 }
 
-/** Assigns output rows when the file has one row per sensor and time. Readings of different sensors with the same time share a row. */
+/**
+ * Assigns output rows when the file has one row per sensor and time.
+ * Readings that different sensors took at the same time go into the same output row.
+ */
 class SharedRows {
   /** The first row that has the current time. */
   first = 0;
@@ -106,7 +109,7 @@ class SharedRows {
   }
 }
 
-/** The blocks that are being filled. A block is reused after it has been written. */
+/** The blocks of rows that are being filled. A block's memory is reused after the block has been written. */
 class OpenBlocks {
   rows = 0;
   readonly #kinds: readonly ('number' | 'text')[];

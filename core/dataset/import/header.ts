@@ -1,4 +1,4 @@
-/** Finds names and units among the rows above the data. */
+/** Finds the column names and units among the rows above the data. */
 import { type CellClass, classOf, timeName } from './cell-class.ts';
 import type { Row } from './layout.ts';
 import { ALIGNED } from './records.ts';
@@ -9,7 +9,7 @@ const HEADER_ROWS_MAX = 10;
 interface Header {
   readonly names: Row | null;
   readonly units: Row | null;
-  /** A row of group titles above the names. It may contain units. */
+  /** A row above the column names, whose titles each span a group of columns. The titles may contain units. */
   readonly groups: Row | null;
 }
 
@@ -50,8 +50,8 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
     .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
-  // A line with a logger's settings may have as many cells as the table by chance, and then looks like a header.
-  // So also check that the rows between a possible header and the data have about the table's width.
+  // A line with a logger's settings may have as many cells as a table row by chance, and then looks like a header.
+  // So also check the rows between a possible header and the data. They must have about as many cells as a table row.
   const isNear = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
@@ -102,10 +102,10 @@ export function namesOf(
   const upper = above.find(
     (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
   );
-  // A cell that is merged over two rows has its name in the upper row.
+  // If a header cell is merged over two rows, the column's name is in the upper row.
   const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
   let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
-  // A space before a unit or after a comment sign does not separate columns.
+  // In space-aligned text, a space before a unit or after a comment sign does not separate columns.
   if (delimiter === ALIGNED && names.length !== classes.length)
     names = names
       .join(' ')

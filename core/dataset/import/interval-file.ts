@@ -54,7 +54,7 @@ class Unfolder {
     }
     this.end();
     if (cells[0] === '200') {
-      // Channel names such as E1 are unique only within one meter, so append the meter's id for every meter except the first.
+      // Channel names such as E1 are unique only within one meter. So append the meter's id to the name, except for the first meter.
       this.#meter ??= cells[1];
       this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;

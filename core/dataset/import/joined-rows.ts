@@ -20,7 +20,7 @@ export interface NamedSource {
 interface Part extends NamedSource {
   readonly plan: Plan;
   readonly units: readonly (string | null)[];
-  /** Maps each column index of the first file to the index of the same column in this part's file. */
+  /** For each column of the first file, the index of the same column in this file. */
   readonly places: readonly number[];
 }
 
@@ -38,7 +38,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
     ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
-    // A missing header is reported later, once for all files.
+    // If the files have no header, that is reported later, once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */

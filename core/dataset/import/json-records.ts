@@ -1,4 +1,7 @@
-/** Finds the records in a JSON text without parsing all of it. Records are the elements of the longest list, or the lines of JSON Lines. */
+/**
+ * Finds the records in a JSON text without parsing the whole text.
+ * The records are the elements of the longest list, or the lines of a JSON Lines file.
+ */
 
 interface List {
   /** The offset of the first element. */
@@ -18,11 +21,11 @@ export interface RecordPlace {
   readonly start: number;
   /** The keys that lead to the list. */
   readonly path: string;
-  /** If each element has its own list of records, the keys that lead to that list. */
+  /** Set if each element of the list contains its own list of records. Holds the keys that lead from an element to that inner list. */
   readonly inner: readonly string[] | null;
 }
 
-/** Matches JSON that the Python library pandas writes with `orient="split"`, if the rows are indexed by time. */
+/** Matches the JSON that the Python library pandas writes with `orient="split"`, but only if the rows are indexed by time. */
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
 
@@ -161,7 +164,7 @@ export function columnLists(
 
 interface Lists {
   readonly lists: Readonly<Record<string, readonly Json[]>>;
-  /** The unit of each list, from a sibling object with the same keys, such as `hourly_units`. */
+  /** The unit of each list. The units come from a sibling object, such as `hourly_units`, that has the same keys as `lists`. */
   readonly units: Readonly<Record<string, Json>> | null;
 }
 
@@ -186,7 +189,7 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
   return inner.toSorted((left, right) => lengthOf(right) - lengthOf(left))[0] ?? null;
 }
 
-/** Reads the `columns` and `index` formats of pandas, whose rows are keyed by number or time. Returns null for other shapes. */
+/** Reads the `columns` and `index` formats of pandas, in which a row's key is its number or its time. Returns null for other shapes. */
 function indexedLists(value: Json): Lists | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
   const parts = Object.entries(value as Readonly<Record<string, Json>>).filter(

@@ -1,7 +1,7 @@
 /**
  * Reads LabVIEW measurement files, which consist of segments.
  * Each segment's header gives the start time, the units and the sampling interval.
- * If a row has no time, the time is computed from that interval.
+ * If a row has no time, the time is computed from the sampling interval.
  */
 import { say } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
@@ -13,8 +13,8 @@ import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
 /**
- * X0 is the time of a segment's first row, in seconds. Values above this limit count from 1904.
- * Smaller values count from the start of the measurement.
+ * The header field X0 is the time of a segment's first row, in seconds. Values above this limit are seconds since 1904.
+ * Smaller values are seconds since the start of the measurement.
  */
 const RELATIVE_MAX = 1e9;
 const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
@@ -99,7 +99,8 @@ class Segments {
     const [x0 = 0, step = 0] = ['X0', 'Delta_X'].map((name) => toNumber(this.#latest.get(name)?.cells[1]));
     const [first, own] = [this.entries, this.#latest].map((entries) => startOf({ titles: startRows(entries) }, {}, false));
     const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
-    // Make the times relative to the first segment. If X0 is 0, this segment counts from its own start and must be shifted.
+    // Make the times relative to the first segment.
+    // If X0 is 0, this segment's times are relative to its own start, so add the time between the starts of the two segments.
     const shift = x0 > RELATIVE_MAX ? -toNumber(this.entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0;
     this.#segment = { width: names.length, x0, step, shift, rows: 0 };
   }

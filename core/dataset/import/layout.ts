@@ -9,7 +9,7 @@ import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
 import { unitInName } from './units.ts';
 
-/** A row and its first line number. */
+/** A row, and the number of the line on which it starts. */
 export interface Row {
   readonly line: number;
   readonly cells: readonly string[];
@@ -24,7 +24,7 @@ export interface Layout {
   readonly hasNames: boolean;
   /** Null if no row is the header. */
   readonly headerLine: number | null;
-  /** The header consists of numbers, so it could also be a row of data. */
+  /** Set if the header consists of numbers. Such a header could also be a row of data. */
   readonly isHeaderGuessed?: true;
   readonly unitsLine: number | null;
   /** The line of the first row of data. */
@@ -61,7 +61,7 @@ export function delimiterOf(text: string): string {
   const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
   if (declared !== undefined) return declared;
   let best = { delimiter: ',', score: 0 };
-  // Commas and spaces also occur inside cells, so they have a lower weight.
+  // Commas and spaces also occur inside cells, so they get a lower weight than the other delimiters.
   for (const [delimiter, weight] of [
     ['\t', 1],
     [';', 1],
@@ -78,7 +78,7 @@ export function delimiterOf(text: string): string {
   return best.delimiter;
 }
 
-/** Scores rows by how many have the same width, and by their share of numbers and times. */
+/** Scores a sample of rows. The score rises with the proportion of rows of equal width, and with the proportion of numbers and times. */
 function regularity(all: readonly Row[]): number {
   const rows = withoutProse(all);
   const regular = regularRows(rows);
@@ -91,7 +91,10 @@ function regularity(all: readonly Row[]): number {
   return (regular.length / rows.length) * (0.2 + typed);
 }
 
-/** Keeps only the rows that start with a date, if the file is mostly free text and has such rows near its end. Otherwise keeps all rows. */
+/**
+ * Handles a file that is mostly free text, but has rows that start with a date near its end.
+ * For such a file, keeps only the rows that start with a date. For other files, keeps all rows.
+ */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
   return dated.length >= 3 &&
@@ -102,7 +105,10 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
     : rows;
 }
 
-/** Returns the rows of the most common width. Single-cell rows are usually titles, so they are chosen only if no row is wider. */
+/**
+ * Returns the rows that have the most common number of cells.
+ * Single-cell rows are usually titles, so they are chosen only if no row is wider.
+ */
 function regularRows(rows: readonly Row[]): readonly Row[] {
   const counts = new Map<number, number>();
   for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
@@ -189,12 +195,12 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
   };
 }
 
-/** Removes the comment sign from `#YY` and `# STN`. A lone `#` is a name. */
+/** Removes the comment sign from names such as `#YY` and `# STN`. A lone `#` is kept, because it is the column's name. */
 function cleanName(name: string, column: number): string {
   return column === 0 ? name.replace(/^#\s*(?=\S)/, '') : name;
 }
 
-/** Returns the most common class of each column. */
+/** Returns the most common cell class of each column, such as number, time or text. */
 function columnClasses(rows: readonly Row[], width: number): readonly CellClass[] {
   return Array.from({ length: width }, (_, column) => {
     const counts = { empty: 0, number: 0, time: 0, text: 0 };
@@ -207,14 +213,14 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
 }
 
 /**
- * Returns the index of the first data row. That row matches the column classes and has about as many filled cells as the other rows. In
- * a text-only table, data starts after the first row.
+ * Returns the index of the first data row. The cells of that row match the classes of their columns.
+ * The row also has at least half as many filled cells as a typical data row. In a text-only table, data starts after the first row.
  */
 function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
-  // Without a time column, only the width distinguishes data from a title that contains numbers.
+  // Without a time column, only the number of cells distinguishes a data row from a title that contains numbers.
   const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
   const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;

@@ -9,7 +9,7 @@ const MINUS = 0x2d;
 /** A JavaScript number holds integers of up to 15 digits exactly. */
 const DIGITS_MAX = 15;
 
-/** Reads plain numbers such as `-12.50` without allocating anything. */
+/** Reads plain numbers such as `-12.50` without allocating memory. */
 export class NumberReader {
   /** The value is digits / 10^decimals. */
   digits = 0;
@@ -21,8 +21,8 @@ export class NumberReader {
   }
 
   /**
-   * Parses `text` into `digits` and `decimals`. Returns false if the text is not a number, or if its notation needs {@link
-   * parseNumber}.
+   * Parses `text` into `digits` and `decimals`.
+   * Returns false if the text is not a number, or if only {@link parseNumber} can read its notation.
    */
   read(text: string): boolean {
     const length = text.length;
@@ -71,7 +71,7 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
   const [, before = '', whole = '', , fraction = '', power = '', after = '', space = '', unit = sign] = match;
   const isBracketed = before.startsWith('(');
   if (isBracketed !== (after === ')') || (after === '-' && before !== '')) return null;
-  // `12A` is a code, but `12 A` is a current.
+  // `12A` is an identifier, but `12 A` is an electric current.
   if (unit !== '' && unit !== sign && (!isUnit(unit) || (space === '' && /^[a-z]$/i.test(unit)))) return null;
   const value = parseDecimal(`${whole.replaceAll(/\D/g, '')}${fraction}${power}`, mark);
   if (value === null) return null;
@@ -88,12 +88,15 @@ export class NumberSummary {
   decimals = 0;
   #least = Number.POSITIVE_INFINITY;
   #greatest = Number.NEGATIVE_INFINITY;
-  /** Digits and decimals of the minimum and the maximum passed to {@link add}. */
+  /** The minimum and the maximum of the values passed to {@link add}. Each is stored as its digits and its number of decimal places. */
   readonly #ends = [0, 0, 0, 0];
   /** The minimum and maximum passed to {@link addDecimal}. */
   #leastLong: Decimal | null = null;
   #greatestLong: Decimal | null = null;
-  /** Partial sums, indexed by the number of decimals. A sum is moved to `#totals` before it reaches 2^53, where it would lose precision. */
+  /**
+   * Partial sums, indexed by the number of decimal places.
+   * A sum would lose precision at 2^53, so it is moved to `#totals` before it gets there.
+   */
   readonly #parts: number[] = [];
   readonly #totals: bigint[] = [];
   #sumLong: Decimal = { digits: 0n, exponent: 0 };

@@ -6,9 +6,9 @@ export interface Preset {
   /** The column names of the files that the preset applies to. */
   readonly header: readonly string[];
   readonly answers: ReadingAnswers;
-  /** Overrides the file's units, by column or series name. */
+  /** Overrides the file's units. Each key is the name of a column or of a sensor. */
   readonly units: Readonly<Record<string, string>>;
-  /** Names of the columns or series to record, or null for everything. */
+  /** The names of the columns or sensors to record, or null to record all of them. */
   readonly columns: readonly string[] | null;
 }
 

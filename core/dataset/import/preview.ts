@@ -1,4 +1,4 @@
-/** Builds the import preview: the first rows and the problem rows, with the kind of each cell. */
+/** Builds the import preview. It shows the first rows and the rows that have a problem, with the kind of each cell. */
 
 import { isMissingMark } from './cell-class.ts';
 import type { Row } from './layout.ts';
@@ -51,7 +51,7 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   const look = (cells: readonly string[], line: number): void => {
     if (!troubles.includes(line) || found.has(line)) return;
     const row = shown({ cells, line });
-    // If several files are joined, a line number occurs once per file. So check that this row really has the problem.
+    // If several files are joined, the same line number occurs in each of them. So check that this row really has the problem.
     if (row.cells.some(({ text, kind }, place) => kind === 'odd' || columns[place]?.odd.some((word) => word.text === text)))
       found.set(line, row);
   };

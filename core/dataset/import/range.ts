@@ -1,6 +1,6 @@
 /** Parses cell ranges in spreadsheet notation. */
 
-/** Lines count from 1 and columns from 0. All bounds are inclusive. */
+/** Lines are numbered from 1, and columns from 0. All bounds are inclusive. */
 export interface Range {
   readonly top: number;
   readonly bottom: number;

@@ -70,7 +70,7 @@ export interface Reading {
   readonly series: readonly SeriesReading[];
   readonly decisions: readonly Said[];
   readonly questions: readonly Question[];
-  /** The first few lines that have a text among numbers or an invalid time. */
+  /** The numbers of the first few lines that have an invalid time, or a text in a numeric column. */
   readonly troubles: readonly number[];
   readonly recipe: Recipe;
 }
@@ -130,7 +130,7 @@ export async function readTable(
 }
 
 /**
- * Returns a corrected plan if the full file needs a different date order or decimal mark than its sample suggested.
+ * The plan is based on a sample of the file. Returns a corrected plan if the full file needs a different date order or decimal mark.
  * Otherwise returns null.
  */
 function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
@@ -179,7 +179,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
   );
   const { layout, mark, series: seriesColumns } = plan;
   const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), declaredMissing));
-  // Time columns only need a count of missing cells.
+  // For time columns, only count the missing cells.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
   const dates = new Map<number, TimeSummary | null>();
@@ -242,7 +242,8 @@ function seriesNamed(
 async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
   const sorter = new RowSorter(scratch);
   const none: readonly string[] = [];
-  // Reuse one key per sensor. A key taken from a cell is a substring, which would keep a whole chunk of the file in memory.
+  // Reuse one string for each sensor's key. A key taken from a cell is a substring of a large chunk of the file.
+  // Keeping such a key would keep the whole chunk in memory.
   const keys = new Map([...series.keys()].map((key) => [key, [key]]));
   await eachRow(source, plan, (cells, _line, time) => {
     if (time !== null) sorter.add((plan.series && keys.get(sensorOf(cells, plan.series))) ?? none, time);

@@ -1,7 +1,7 @@
 /** Splits text into rows of cells. Supports any delimiter, and columns aligned with spaces. */
 import { rowTooLong, unclosedQuote } from './refusals.ts';
 
-/** Receives each row and its first line number. An empty line is a row without cells. */
+/** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
 
 /** The delimiter value for files whose columns are aligned with spaces. */
@@ -11,7 +11,10 @@ const ROW_LENGTH_MAX = 4_000_000;
 const QUOTE = 0x22;
 const NEWLINE = 0x0a;
 
-/** Copies a cell's text. In V8, keeping the original substring would keep its whole parent string in memory. */
+/**
+ * Copies a cell's text. A cell is a substring of a large chunk of the file.
+ * In V8, keeping the substring would keep the whole chunk in memory.
+ */
 export function ownText(cell: string): string {
   return [...cell].join('');
 }

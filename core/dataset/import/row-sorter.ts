@@ -1,4 +1,7 @@
-/** Sorts rows by time in bounded memory, with an external merge sort. Equal times keep their order, and rows without a time come last. */
+/**
+ * Sorts rows by time in bounded memory, with an external merge sort.
+ * Rows with equal times keep their order, and rows without a time come last.
+ */
 import { utf8 } from '../../base/bytes.ts';
 import type { Scratch } from './scratch.ts';
 import type { Moment } from './times.ts';
@@ -6,10 +9,10 @@ import type { Moment } from './times.ts';
 /** `seconds` is null for a row without a time. */
 type TimedRow = readonly [seconds: number | null, nanos: number, cells: readonly string[]];
 
-/** Memory use is estimated in characters. This is the assumed overhead of each cell and of each row's timestamp. */
+/** Memory use is estimated in characters. Each cell, and each row's timestamp, is assumed to need this many extra characters. */
 const CELL_LENGTH = 32;
 const RUN_LENGTH = 2_000_000;
-/** A run is a sorted batch of rows, stored in pieces of this length. A merge keeps one piece of each run in memory. */
+/** A run is a sorted batch of rows. It is stored in pieces of this many characters. A merge keeps one piece of each run in memory. */
 const PIECE_LENGTH = 24_000;
 const MERGED_RUNS_MAX = 256;
 
@@ -104,7 +107,7 @@ class Run {
   }
 }
 
-/** The next row of a run, and the rest of its piece. */
+/** The next row of a run, and the remaining rows of the run's current piece. */
 interface Head {
   row: TimedRow;
   rest: TimedRow[];

@@ -55,8 +55,8 @@ export interface Plan {
   /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;
   /**
-   * Summer or standard time, as chosen by the user.
-   * It applies to an hour that repeats when summer time ends, but occurs only once in the file.
+   * The user's choice of summer time or standard time, for each ambiguous hour.
+   * An hour is ambiguous if it repeats when summer time ends, but occurs only once in the file.
    */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }
@@ -71,9 +71,9 @@ export interface RowNotes {
   between: number;
   /** The number of rows with an invalid time. */
   misdated: number;
-  /** The number of rows whose time is valid only in the other date order. */
+  /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
   redated: number;
-  /** If the sample's date order was ambiguous: the first date in the file that is valid only in the chosen order. */
+  /** The first date in the file that is valid only in the chosen date order. Set only if the sample left the order ambiguous. */
   settledBy: string | null;
   firstMisdated: { readonly line: number; readonly text: string } | null;
   /** The first few lines with an invalid time. */
@@ -82,10 +82,10 @@ export interface RowNotes {
   clock: ZoneClock | null;
 }
 
-/** Receives each data row and its time, or null if it has none. */
+/** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
 
-/** Rows that do not look like data are held back, because they may be a footer. This limits how many rows are held. */
+/** Rows that do not look like data are held back, because they may be a footer. This is the maximum number of held rows. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };

@@ -8,7 +8,7 @@ import { daysSince1970, isoTime, TimeScanner } from './times.ts';
 const CELL_WIDTH = 11;
 const DAY = 86_400;
 
-/** The time of a row is `start + count * step`, in seconds. `count` is the value in `column`, or the row's index if `column` is null. */
+/** The time of a row is `start + (count * step)`, in seconds. `count` is the value in `column`, or the row's index if `column` is null. */
 interface Clock {
   readonly column: number | null;
   readonly start: number;
@@ -57,7 +57,10 @@ export function seabirdRows(lines: RowSource): RowSource {
   };
 }
 
-/** Splits a line at spaces. If that gives too few cells, splits at fixed widths, because a long number may have no space before it. */
+/**
+ * Splits a line at spaces. If that gives too few cells, splits the line at fixed widths instead.
+ * A long number can fill its whole field and leave no space before it.
+ */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);
   if (cells.length >= width || Math.ceil(text.length / CELL_WIDTH) !== width) return cells;

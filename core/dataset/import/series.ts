@@ -17,7 +17,7 @@ const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';
 const sensorName =
   /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
-/** Columns with these names identify a sensor only if their values differ between rows that have the same time. */
+/** A column with one of these names identifies a sensor only if rows with the same time have different values in that column. */
 const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
@@ -36,7 +36,8 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
   const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
   const named = free.filter((column) => valueName.test(names[column] ?? ''));
-  // If only one column is left, as in `time, sensor, temperature`, it must hold the values, regardless of its name.
+  // Apart from the time, sensor and unit columns, only one column may be left, as in `time, sensor, temperature`.
+  // That column must then hold the values, regardless of its name.
   const others = free.filter((column) => !unitName.test(names[column] ?? ''));
   const isLong =
     sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));
@@ -71,7 +72,10 @@ export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): str
   return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
 }
 
-/** Returns a name for each sensor, taken from its first key column. Further key columns are appended only if they distinguish sensors. */
+/**
+ * Returns a name for each sensor. The name comes from the first of the columns that identify a sensor.
+ * The values of further such columns are appended only if they distinguish sensors.
+ */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
   let names = keys.map(([first = '']) => first);

@@ -6,7 +6,8 @@ import { TimeReader } from './time-reader.ts';
 
 /**
  * Returns a function that tests whether a row without a time holds column sums.
- * The exact sums are not known yet. So a number counts as a sum if it is at least the sum of its column's sampled values.
+ * Only a sample of the rows has been read, so the exact sums are not known yet.
+ * A number therefore counts as a sum if it is at least as large as the sum of the sampled values in its column.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;

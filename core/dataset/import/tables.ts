@@ -8,7 +8,7 @@ import type { RowSink } from './records.ts';
 import { noTable } from './refusals.ts';
 import type { RowSource } from './rows.ts';
 
-/** The lines of a table, with its titles. */
+/** The lines that a table occupies, including its titles. */
 export interface TableLines {
   readonly top: number;
   bottom: number;
@@ -53,8 +53,8 @@ export class TableFinder {
     if (!classes.includes('number') || (classes[0] !== 'number' && !classes.includes('time'))) return;
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
-    // A repeated header usually continues the same table.
-    // It starts a new table if the next data row repeats the table's first time and has no text that could be a sensor name.
+    // A repeated header usually continues the same table. It starts a new table only if the next data row meets two conditions.
+    // The row has the same time as the table's first row, and the row has no text that could be a sensor name.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;

@@ -39,13 +39,13 @@ export interface TimePlan {
   readonly order: DateOrder;
   /** Another possible order of day, month and year, if the dates are ambiguous. */
   readonly otherOrder: DateOrder | null;
-  /** A date from the file. The user sees it when the import reports the date order or asks for it. */
+  /** An example date from the file. The user sees this date when the import reports the date order or asks for the order. */
   readonly example: string;
   /** Minutes east of UTC, or null if the header specifies no offset. */
   readonly offset: number | null;
   /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
   readonly decimals: number;
-  /** The origin of an epoch time or elapsed time. It also supplies the year if no column has one. */
+  /** The moment from which an epoch time or elapsed time is counted. It also supplies the year if no column has a year. */
   readonly start: Moment;
   /** Seconds per unit of elapsed time, such as 60 for minutes. */
   readonly step: number;
@@ -79,7 +79,10 @@ const counts = new Map([
   ['h', { step: 3600 }],
   ['d', { step: 86_400 }],
 ]);
-/** Standard column names. If the user chooses time columns with unknown names, detection is retried with each of these lists. */
+/**
+ * Lists of standard names for time columns. The user may choose time columns whose names the detection does not know.
+ * The detection is then retried with each of these lists in place of the real names.
+ */
 const usualNames = [
   'time',
   'date time',
@@ -181,7 +184,7 @@ function isClock(cells: readonly string[], name: string): boolean {
   return mostly(cells, (cell) => scanner.time(cell) && (isNamed || !/^-?\d+\.\d+$/.test(cell)));
 }
 
-/** Finds the columns with the time of day. `date` is the last column of the date. */
+/** Finds the columns with the time of day. `date` is the index of the last column that holds a part of the date. */
 function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
   const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
     among.find((position) => test(cells[position] ?? [], names[position] ?? ''));
@@ -200,7 +203,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   return packed === undefined ? [] : [[packed, 'hour and minute']];
 }
 
-/** Matches `parts` against consecutive columns from `first`, and stops at the first mismatch. */
+/** Matches `parts` against consecutive columns, starting at column `first`. Stops at the first mismatch. */
 function following(
   { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
   cells: Columns,
@@ -217,7 +220,8 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   if (column.length < (cells[last]?.length ?? 0)) return [];
   if (mostly(column, (cell) => /^[ap]m$/i.test(cell))) return [[last + 1, 'half of the day']];
   const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
-  // A column called `ms` after a full timestamp may hold readings. It counts as the timestamp's milliseconds only if the timestamps repeat.
+  // A column called `ms` after a full timestamp may hold readings.
+  // It counts as the timestamp's milliseconds only if several rows have the same timestamp.
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
     return [[last + 1, 'millisecond']];
@@ -231,7 +235,10 @@ function hasClock(cells: readonly string[]): boolean {
   return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
 }
 
-/** Returns whether nearly all cells are dates. A column that contains only digits must be unnamed, or named like a date. */
+/**
+ * Returns whether nearly all cells are dates.
+ * If the cells contain only digits, the column must also have no name, or a name that suggests a date.
+ */
 function isDates(cells: readonly string[], name: string): boolean {
   if (cells.every((cell) => /^\d+$/.test(cell)) && !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa/i.test(name)) return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
@@ -285,7 +292,10 @@ function inParts(layout: Layout, cells: Columns): PartialPlan | null {
     : null;
 }
 
-/** Identifies the parts of a time by their order, for a file without a header. The day of the year may come before the month. */
+/**
+ * For a file without a header, identifies the parts of a time by the order of their columns.
+ * A column with the day of the year may come before the month.
+ */
 function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
   const hasDayOfYear = layout.sample.every((row) => {
     const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
@@ -301,8 +311,8 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
 }
 
 /**
- * Detects the time in Oregon SRML files. Their header has the station number in the day-of-year column, and the year in the time
- * column.
+ * Detects the time in files of the University of Oregon's Solar Radiation Monitoring Laboratory (SRML). Their header has the station number
+ * above the day-of-year column, and the year above the time column.
  */
 function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
   if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))

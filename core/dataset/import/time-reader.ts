@@ -84,7 +84,7 @@ export class TimeReader {
     }
     if (part === 'epoch') {
       if (this.#plan.start.seconds === 0) this.offset = 0;
-      // Reject times in 1970, because a logger writes 0 or its uptime until its clock is set.
+      // Reject times in 1970. Until a logger's clock is set, the logger writes 0 or its uptime, and both are read as times in 1970.
       return this.#count(cell) && this.seconds > UPTIME_MAX;
     }
     if (part === 'seconds since the start') return this.#count(cell.includes(':') ? secondsIn(cell, this.#mark) : cell);
@@ -121,7 +121,7 @@ export class TimeReader {
 
   #addFractional(cell: string, part: 'days since 1900' | 'fraction of the day' | 'second'): boolean {
     const value = Number(cell.replace(',', '.'));
-    // Spreadsheets count from 30 December 1899 and are accurate to about a millisecond.
+    // Spreadsheets count days from 30 December 1899, and their times are accurate to about a millisecond.
     const [seconds, steps] = part === 'second' ? [value, 1e9] : [(value - (part === 'days since 1900' ? 25_569 : 0)) * 86_400, 1000];
     const rounded = Math.round(seconds * steps);
     const whole = Math.floor(rounded / steps);

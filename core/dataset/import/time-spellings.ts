@@ -1,7 +1,7 @@
 /** Rewrites rare time formats into a format that `TimeScanner` can parse. This runs only after the first attempt to parse has failed. */
 
 const rewrites: readonly (readonly [RegExp, string])[] = [
-  // `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, and the `DT#` of PLCs
+  // `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, and the prefix `DT#` that industrial controllers (PLCs) write
   [/^\[(.*)\]$|^(?:'|L?DTL?#)(.*)$/, '$1$2'],
   // Java, JavaScript and Go add the name of the zone after the offset.
   [/(Z|[+-]\d\d:?\d\d)(?:\[.*\]| \(.*\)| [A-Z]{3,5})$/, '$1'],

@@ -12,8 +12,8 @@ export class TimeSummary {
   /** The largest number of decimal places in the seconds of any timestamp. */
   decimals = 0;
   /**
-   * The number of rows with an earlier time than the previous row. `hoursBack` counts only jumps of up to an hour, as at the end of
-   * summer time.
+   * `stepsBack` is the number of rows whose time is earlier than that of the previous row.
+   * `hoursBack` counts only those rows that jump back by at most an hour, as happens when summer time ends.
    */
   stepsBack = 0;
   hoursBack = 0;

@@ -42,7 +42,9 @@ const weekdays = new Set(
     ' ',
   ),
 );
-/** Minutes east of UTC. Abbreviations without one dominant meaning, such as IST, are left out. */
+/**
+ * The offset of each time zone abbreviation, in minutes east of UTC. Abbreviations without one dominant meaning, such as IST, are left out.
+ */
 const zones: Readonly<Record<string, number>> = {
   z: 0,
   utc: 0,
@@ -140,7 +142,7 @@ export class TimeScanner {
     return this.#tokens(text) && this.#month === 0 && this.#count >= (this.#half < 0 ? 2 : 1) && this.#readClock(0);
   }
 
-  /** Splits a text into numbers and separators. Returns false if it cannot be a time. */
+  /** Splits a text into numbers and separators. Returns false if the text cannot be a time. */
   #tokens(text: string): boolean {
     this.#count = 0;
     this.#month = 0;
@@ -239,7 +241,8 @@ export class TimeScanner {
     }
     if (lengthA === 8) return this.#setDate(Math.floor(a / 10_000), Math.floor(a / 100) % 100, a % 100) ? 1 : 0;
     if (lengthA === 14 || lengthA === 12) return this.#readPacked(lengthA === 14 ? a : a * 100) ? 1 : 0;
-    // `2024013008`. A Unix time also has ten digits, but cannot be confused with this format, because it stays below 1.9e9 until 2030.
+    // A date and hour, such as `2024013008`. A Unix time also has ten digits, but Unix times stay below 1.9e9 until 2030.
+    // So only numbers from 1.9e9 on are read in this format.
     if (lengthA === 10) return a >= 1.9e9 && this.#count === 1 && this.#readPacked(a * 10_000) ? 1 : 0;
     // `2024-01`
     if (this.#count === 2 && lengthA === 4 && lengthB === 2 && (this.#signs[1] === MINUS || this.#signs[1] === SLASH))

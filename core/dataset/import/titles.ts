@@ -49,8 +49,8 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
 }
 
 /**
- * Returns the time zone from the title lines, if it has a form such as `UTC+01:00` or `Europe/Berlin`. Ignores `(UTC+01:00) Berlin`,
- * which does not say whether summer time applies.
+ * Returns the time zone from the title lines, if the zone has a form such as `UTC+01:00` or `Europe/Berlin`.
+ * Ignores `(UTC+01:00) Berlin`, which does not say whether summer time applies.
  */
 export function zoneInTitles(layout: Titled): Zone | null {
   const [text = ''] = entries(layout, /^(time.?zone|zeitzone|utc.offset)$/i);

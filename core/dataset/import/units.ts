@@ -1,4 +1,4 @@
-/** Finds units in headers and converts them to UCUM codes. */
+/** Finds units in headers and converts them to the standard notation UCUM (Unified Code for Units of Measure). */
 
 /** Common spellings that differ from their UCUM code. */
 const spellings: Readonly<Record<string, string>> = {
@@ -129,7 +129,7 @@ export function ucumOf(text: string): string | null {
     const symbol = symbols.has(name) ? name : ((name.length > 1 ? byLowerCase.get(name.toLowerCase()) : undefined) ?? null);
     const code = spellings[name.toLowerCase()];
     if (symbol === null) return code === undefined ? null : code + exponent;
-    // UCUM reads from left to right, so `g/kWh` is `g/kW/h`.
+    // UCUM reads from left to right, so `g/kWh` must become `g/kW/h`. The form `g/kW.h` would mean (g/kW) * h.
     return (inUcum[symbol] ?? symbol).replace('.', exponent + (parts[index - 1] === '/' ? '/' : '.')) + exponent;
   });
   return written.includes(null) ? null : written.join('');

@@ -10,7 +10,7 @@ export type RepeatedHour = 'summer' | 'standard';
 const DAY = 86_400;
 const HALF_HOUR = 1800;
 
-/** A sensor's previous time, and its state within a repeated hour. */
+/** The time of a sensor's previous row, and the sensor's state within the hour that repeats when summer time ends. */
 interface Last {
   clock: number;
   /** The most recent non-zero difference between consecutive times, in seconds. */
@@ -31,7 +31,7 @@ export class ZoneClock {
   readonly #settled: ReadonlyMap<string, RepeatedHour>;
   readonly #sensors = new Map<string, Last>();
 
-  /** @param settled the user's choice for each hour that an earlier pass over the file listed in {@link single} */
+  /** @param settled the user's choice for each ambiguous hour. An earlier pass over the file listed these hours in {@link single}. */
   constructor(zone: Zone, settled: ReadonlyMap<string, RepeatedHour>) {
     this.#zone = zone;
     this.#settled = settled;
@@ -42,7 +42,7 @@ export class ZoneClock {
     return this.#sensors.size > 0;
   }
 
-  /** Returns the offset in seconds. Call it for each row in file order. */
+  /** Returns the UTC offset of a row's local time, in seconds. Call this method for each row, in file order. */
   offsetOf(clock: number, sensor: string): number {
     const possible = this.#zone.offsetsOf(clock);
     let last = this.#sensors.get(sensor);

@@ -1,7 +1,7 @@
 /** Looks up the UTC offsets of time zones. */
 import { readOffset } from './times.ts';
 
-/** Offsets change only on the quarter hour. */
+/** A quarter of an hour, in seconds. Offsets change only at multiples of a quarter of an hour. */
 const QUARTER = 900;
 const DAY = 86_400;
 

@@ -1,7 +1,7 @@
 /**
- * Encodes a number or time column for the commitment, and checks its limits (docs/data-and-proofs.md, "The commitment").
+ * Encodes a number column or time column for the commitment, and checks the column's limits (docs/data-and-proofs.md, "The commitment").
  * Each cell is encoded in 32 bits: an empty cell as 1, and any other cell as `distance + 2`.
- * A number's distance is its difference from the column's minimum. A time's distance is its difference from the previous time.
+ * For a number, the distance is (number - the column's minimum). For a time, the distance is (time - the previous time).
  */
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
@@ -40,7 +40,7 @@ export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, ro
   return { ...collected.finish(), least };
 }
 
-/** Encodes the gaps between neighbouring times. The earliest time has no cell. @throws MalformedTable */
+/** Encodes the gaps between neighbouring times. The earliest time has no gap before it, so it gets no cell. @throws MalformedTable */
 export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows: number): Promise<Cells> {
   const collected = new Collector(rows - 1);
   let earliest: bigint | null = null;

@@ -1,6 +1,7 @@
 /**
- * Computes a table's commitment: a root hash that covers every column's facts, cells and description
- * (docs/data-and-proofs.md, "The commitment").
+ * Computes a table's commitment (docs/data-and-proofs.md, "The commitment").
+ * The commitment is a root hash that covers the cells, the description and the facts of every column.
+ * Facts are the values that conditions can test (facts.ts).
  * Only one column is in memory at a time.
  */
 import { assert } from '../../base/assert.ts';
@@ -35,7 +36,7 @@ export interface Summary {
   readonly salt: bigint;
 }
 
-/** A column's proof inputs, except its cells. Keep them as secret as the readings. */
+/** The inputs that proofs need about a column, apart from its cells. Keep them as secret as the readings. */
 export interface ColumnCommitment {
   readonly description: Description;
   readonly facts: readonly bigint[];
@@ -45,11 +46,11 @@ export interface ColumnCommitment {
   readonly content: bigint;
   readonly salt: bigint;
   readonly leaf: bigint;
-  /** The root of each segment of cells. Empty for a text column. */
+  /** The root hash of each segment. A segment holds the cells that one proof covers. The list is empty for a text column. */
   readonly segments: readonly bigint[];
 }
 
-/** A table's proof inputs, except its cells. */
+/** The inputs that proofs need about a table, apart from its cells. */
 export interface Commitment {
   readonly root: bigint;
   readonly columnsRoot: bigint;
@@ -73,11 +74,11 @@ export interface CommitWatch {
   readonly signal?: AbortSignal | undefined;
   /** Reports the number of hashed cells across all columns. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
-  /** Awaited during long calculations, so the process can handle other calls and cancellation. */
+  /** Long calculations await this function, so that the process can handle other calls and cancellation in between. */
   readonly pause?: (() => Promise<unknown>) | undefined;
 }
 
-/** Commits to a table. If cancelled, throws `signal.reason`. @throws MalformedTable */
+/** Computes the commitment of a table. If cancelled, throws `signal.reason`. @throws MalformedTable */
 export async function commitTable(table: Table, facts: CommittedFacts, hash: FieldHash, watch: CommitWatch = {}): Promise<Commitment> {
   checkColumns(table.columns);
   const columns: ColumnCommitment[] = [];
@@ -204,7 +205,7 @@ function segmentRoot(cells: Uint32Array, hash: FieldHash): bigint {
   return treeRoot(hash, packs);
 }
 
-/** The running totals of the preceding segments. */
+/** The running totals of all segments before a given segment. */
 export interface Totals {
   readonly hash: bigint;
   readonly values: bigint;
@@ -236,7 +237,7 @@ export function runningTotals(cells: Cells['cells'], segments: readonly bigint[]
   return totals;
 }
 
-/** Returns the state that the contract stores between two proofs of a column. */
+/** Returns the hash of the running totals. The contract stores this hash between the proofs of two consecutive segments. */
 export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, empty, sum }: Totals, hash: FieldHash): bigint {
   return hash.hash([TAG_STATE, summary, salt, shown, values, empty, sum]);
 }

@@ -9,13 +9,13 @@ import { EMPTY, type Table } from './table.ts';
 /** A pair of columns, one from each table, with mostly equal values. */
 export interface CommonColumn {
   readonly titles: readonly [string, string];
-  /** The number of rows where both columns have a value, and the number where the values are equal. */
+  /** `compared` counts the rows in which both columns have a value. `equal` counts the rows in which the two values are equal. */
   readonly compared: number;
   readonly equal: number;
 }
 
 export interface Comparison {
-  /** The row counts of the two samples, and the number of rows with matching times. */
+  /** `rows` has the row counts of the two samples. `common` is the number of rows with matching times. */
   readonly rows: readonly [number, number];
   readonly common: number;
   /** Pairs of columns that agree in at least half of the compared rows. The most similar pair comes first. */
@@ -81,6 +81,7 @@ function count(
 }
 
 async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sample> {
+  // Multiplying by `MIXER` scrambles the key.
   // Use the high bits of the product, because the low bits are zero for all times in whole seconds.
   const isSampled = (key: bigint) => (BigInt.asUintN(64, key * MIXER) >> 32n) % step === 0n;
   const indexByKey = new Map<bigint, number>();

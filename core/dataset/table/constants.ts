@@ -14,9 +14,9 @@ export const BLOCK_ROWS = 16_384;
 
 /** Cells per `readings` proof. */
 export const SEGMENT_CELLS = 3024;
-/** Cells in one field element, 32 bits each. */
+/** The number of 32-bit cells that are packed into one field element. */
 export const PACK_CELLS = 7;
-/** The maximum distance between two numbers of a column, or between neighbouring times. A cell stores `distance + 2` in 32 bits. */
+/** The maximum difference between two numbers of a column, or between neighbouring times. A cell stores (difference + 2) in 32 bits. */
 export const SPREAD_MAX = 2 ** 32 - 3;
 /** Levels of the tree over the columns. */
 export const COLUMN_LEVELS = 3;

@@ -6,8 +6,8 @@ import type { Column } from './table.ts';
 import { type UnitInSi, unitInSi } from './units.ts';
 
 /**
- * Converts a stored integer x: (x * numerator + shift) / denominator = SI value * 10^18. The fraction is fully reduced, and the
- * denominator is positive.
+ * Converts a stored integer x to SI: ((x * numerator) + shift) / denominator = (SI value) * 10^18.
+ * The fraction is fully reduced, and the denominator is positive.
  */
 export interface Conversion {
   readonly quantity: bigint;
@@ -24,7 +24,7 @@ export const DENOMINATOR_END = 1n << 32n;
 
 const none: Conversion = { quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n };
 
-/** Returns the conversion of a column, which follows from kind, unit and decimals alone. */
+/** Returns the conversion of a column. It depends only on the column's kind, unit and number of decimal places. */
 export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'unit' | 'decimals'>): Conversion {
   if (kind === 'text') return none;
   const { si, factor, offset } = unitInSi(unit);
@@ -48,7 +48,7 @@ export function quantityOf({ si }: Pick<UnitInSi, 'si'>): bigint {
 
 /**
  * Returns the unit to record for a number column.
- * If the values in SI units would not fit the circuit, returns the unit in braces, which turns off the conversion to SI.
+ * If the values in SI units would be too large for the circuit, returns the unit in braces. A unit in braces is not converted to SI.
  */
 export function recordedUnit(column: Pick<Column, 'unit' | 'decimals'>, least: bigint, greatest: bigint): string {
   const { numerator, denominator, shift } = conversionOf({ ...column, kind: 'number' });

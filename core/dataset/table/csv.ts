@@ -1,6 +1,6 @@
 /**
- * Exports a table as CSV. The default style has ISO times with offsets and a decimal point. The other style suits spreadsheets that use
- * a decimal comma.
+ * Exports a table as CSV. The default style has a decimal point, and ISO times with UTC offsets.
+ * The other style suits spreadsheets that use a decimal comma.
  */
 
 import { utf8 } from '../../base/bytes.ts';
@@ -58,7 +58,7 @@ function isoText(integer: bigint, decimals: number): string {
   return time.toISOString().replace('.000Z', `${decimals > 0 ? `.${String(rest).padStart(decimals, '0')}` : ''}Z`);
 }
 
-/** Quotes a text for CSV if needed. A text that looks like a formula gets a leading space, so spreadsheets do not run it. */
+/** Quotes a text for CSV if needed. A text that looks like a formula gets a leading space, so that spreadsheets do not evaluate it. */
 export function quoted(text: string): string {
   const safe = /^[=+\-@\t\r]/.test(text) ? ` ${text}` : text;
   return /[",;\n\r]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;

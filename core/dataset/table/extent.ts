@@ -1,4 +1,4 @@
-/** A table's row count and date range. Offers and the catalogue state both, but no proof covers them. */
+/** A table's row count and date range. Both appear in offers and in the catalogue, but no proof covers them. */
 import { z } from 'zod';
 import { ROWS_MAX } from './constants.ts';
 import { floorDivide, powerOfTen } from './integers.ts';

@@ -104,7 +104,7 @@ export async function textFacts(
     const number = sorted[first] as bigint;
     while (next < values && sorted[next] === number) next++;
     different++;
-    // If two texts are equally frequent, the text with the smaller hash is chosen, because the hashes are sorted.
+    // The hashes are sorted, so the text with the smaller hash is chosen if two texts are equally frequent.
     if (next - first > mostCount) [most, mostCount] = [number, next - first];
   }
   facts[3] = BigInt(different);
@@ -113,7 +113,7 @@ export async function textFacts(
   return { facts, content: fieldInteger(hash.digest()) };
 }
 
-/** Hashes a text to a 63-bit number, ignoring the case of A to Z. */
+/** Hashes a text to a 63-bit number. The letters A to Z count as a to z. */
 export function textNumber(text: string): bigint {
   const folded = utf8(text);
   // Convert the bytes to lower case in place. A string replacement would need gigabytes of memory for a text of many megabytes.

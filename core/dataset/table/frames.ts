@@ -1,6 +1,7 @@
 /**
- * Encodes one block of a column before compression (docs/data-and-proofs.md, "The payload"). Integers are delta-encoded and split into
- * byte planes, which compress well. Plane n holds byte n of every row.
+ * Encodes one block of a column before compression (docs/data-and-proofs.md, "The payload").
+ * Each integer is stored as its difference from the previous one. The differences are split into byte planes, which compress well.
+ * Plane n holds byte n of every row.
  */
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
@@ -28,7 +29,8 @@ function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   for (let row = 0; row < length; row++) {
     const high = view.getInt32(8 * row + 4, true);
     const low = view.getUint32(8 * row, true);
-    // Compare the two 32-bit halves separately. As a JavaScript number, EMPTY cannot be distinguished from nearby integers.
+    // Compare the two 32-bit halves separately.
+    // If the cell were converted to a JavaScript number first, rounding would make nearby integers look like EMPTY.
     if (high === EMPTY_HIGH && low === 0) continue;
     const value = high * HALF + low;
     if (value >= PLAIN_END || value <= -PLAIN_END) return null;

@@ -1,6 +1,7 @@
 /**
- * The version 2 payload that a buyer receives (docs/data-and-proofs.md, "The payload"). It holds a header, the table in compressed
- * frames, and the original file. Frames are read and written one at a time.
+ * The version 2 payload that a buyer receives (docs/data-and-proofs.md, "The payload").
+ * It holds a manifest, the table in compressed frames, and the original file. A frame is one block of rows of one column.
+ * Frames are read and written one at a time.
  */
 import { z } from 'zod';
 import { concatBytes, type Hex, isHex, utf8 } from '../../base/bytes.ts';
@@ -12,7 +13,7 @@ export const PAYLOAD_VERSION = 2;
 const MAGIC = 'VOUCHSAFEPAYLOAD';
 const PREFIX_BYTES = MAGIC.length + 2 + 4;
 const MANIFEST_BYTES_MAX = 2 ** 20;
-/** Limits the uncompressed size, so a small compressed frame cannot cause unlimited work for the reader. */
+/** Limits the uncompressed size of a text frame. Otherwise a small compressed frame could cause unlimited work for the reader. */
 export const TEXT_FRAME_BYTES_MAX = 2 ** 26;
 export const FRAMES_BYTES_MAX = 2 ** 33;
 
@@ -28,11 +29,11 @@ const manifest = z.strictObject({
   columns: z.array(columnShape).min(1).max(COLUMNS_MAX),
   rows: z.int().min(1).max(ROWS_MAX),
   seed: z.custom<Hex>((value) => isHex(value) && value.length === 66),
-  /** The imported file, or null if the owner does not share it. */
+  /** The imported file, or null if the owner does not include that file in the dataset. */
   original: z.strictObject({ name: z.string().min(1).max(255), size: z.int().min(0) }).nullable(),
 });
 
-/** The header that precedes a payload's frames. */
+/** Describes the table and the original file. The manifest comes before a payload's frames. */
 export interface Manifest {
   readonly columns: readonly Column[];
   readonly rows: number;

@@ -1,4 +1,4 @@
-/** Computes a column's statistics and gaps for display. Proofs use the exact facts instead (facts.ts). */
+/** Computes a column's statistics and gaps for display. Proofs do not use these statistics, but the exact values from facts.ts. */
 
 /** A batch of rows in time order. An empty cell is null. `times` is empty if the table has no time column. */
 export interface Readings {

@@ -1,14 +1,15 @@
 /**
- * Converts UCUM units to SI (docs/data-and-proofs.md, "Units").
+ * Converts units from the standard notation UCUM to SI (docs/data-and-proofs.md, "Units").
  * A unit is converted if it is a product of known symbols, such as `kW.h` or `m3/h`. Any other unit is left unchanged.
- * Do not add, rename or correct symbols within version 2. Each column's hash covers its conversion, so recorded roots would change.
+ * Do not add, rename or correct symbols within version 2. Each column's hash covers the column's conversion, so a recorded dataset would
+ * then fail to match its recorded root hash.
  */
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';
 
 /** An exact fraction with a positive denominator. */
 export type Fraction = readonly [numerator: bigint, denominator: bigint];
 
-/** SI value = value * factor + offset, in the unit `si`. */
+/** SI value = (value * factor) + offset, in the unit `si`. */
 export interface UnitInSi {
   readonly si: string;
   readonly factor: Fraction;
@@ -29,13 +30,13 @@ const ZERO: Fraction = [0n, 1n];
 /**
  * The base units, in the order in which they appear in a product such as `kg.m.s-2`.
  * This list extends SI with base units for angles, light, radiation and information.
- * Otherwise lumens would equal candelas, for example.
+ * Without them, different quantities would have the same unit. For example, lumens would equal candelas.
  */
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 
 /**
- * Symbols that take no prefix, each with its factor and its SI base units. The tonne (`t`) takes no prefix, because people write `kt`
- * for knots and `ft` for feet.
+ * Symbols that take no prefix, each with its factor and its SI base units.
+ * The tonne (`t`) takes no prefix, because `kt` usually means knots and `ft` means feet.
  */
 const plainSymbols: Readonly<Record<string, readonly [factor: string, si: string]>> = {
   '%': ['0.01', ''],
@@ -129,13 +130,16 @@ const prefixes: Readonly<Record<string, number>> = {
 };
 const binaryPrefixes: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40 };
 
-/** Units with an offset. They cannot be part of a product, because there they would mean a temperature difference. */
+/**
+ * Units with an offset, which are the temperature scales.
+ * They cannot be part of a product, because in a product they would mean a temperature difference.
+ */
 const offsetUnits = new Map<string, UnitInSi>([
   ['Cel', { si: 'K', factor: ONE, offset: [5463n, 20n] }],
   ['[degF]', { si: 'K', factor: [5n, 9n], offset: [45967n, 180n] }],
 ]);
 
-/** SI units with a name, by their product of base units. */
+/** Maps a product of base units to the name of that SI unit, such as `s-1` to `Hz`. */
 const names = new Map([
   ['s-1', 'Hz'],
   ['kg.m.s-2', 'N'],
@@ -218,7 +222,7 @@ function allSymbols(): ReadonlyMap<string, Symbol> {
   for (const [name, [text, si]] of Object.entries(metricSymbols)) {
     const factor = fractionOf(text);
     for (const [prefix, exponent] of Object.entries(prefixes)) {
-      // An existing symbol takes precedence over a prefixed symbol with the same spelling.
+      // If a prefix and a symbol together spell another listed symbol, the listed symbol wins.
       if (!(`${prefix}${name}` in plainSymbols || `${prefix}${name}` in metricSymbols))
         add(`${prefix}${name}`, multiplied(factor, powerOfTenOf(exponent)), si);
     }
