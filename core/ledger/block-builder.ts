@@ -1,5 +1,6 @@
 /**
- * Executes a block's transactions and computes its header. Proposers and verifiers both use this code, so they compute identical headers.
+ * Executes a block's transactions and computes the block's header.
+ * Proposers and verifiers both use this module, so they compute identical headers.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type BlockHeader, blockHash } from './block.ts';

@@ -18,8 +18,8 @@ import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
 /**
- * Returns the store writes for a block other than genesis. The writes also remove the block's transactions from the journal of pending
- * transactions.
+ * Returns the store writes for any block except the genesis block.
+ * The writes also remove the block's transactions from the journal of pending transactions.
  */
 export function blockWrites(
   { hash, block, transactions, receipts }: Omit<ExecutedBlock, 'change'>,

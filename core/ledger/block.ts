@@ -36,7 +36,7 @@ export interface Block {
   readonly transactions: readonly Uint8Array[];
 }
 
-/** The proof that a block is final: a protocol name, and votes in that protocol's encoding. */
+/** The proof that a block is final. It consists of the name of a consensus protocol, and the votes in that protocol's encoding. */
 export interface BlockCertificate {
   /** The name of the consensus protocol, or `local` for a single proposer without votes. */
   readonly kind: string;

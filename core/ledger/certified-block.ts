@@ -1,4 +1,4 @@
-/** Verifies that an untrusted block is final, using only its certificate and the validators of its epoch. */
+/** Verifies that an untrusted block is final, using only the block's certificate and the validators of the block's epoch. */
 import { decodeAs } from '../base/binary-format.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';

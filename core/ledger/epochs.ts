@@ -1,6 +1,6 @@
 /**
- * Tracks the validators of the current and past epochs, and their recorded misbehaviour. System transactions are checked against this
- * state.
+ * Tracks the validators of the current and past epochs, and their recorded misbehaviour.
+ * An epoch is a run of blocks with the same validators. System transactions (system-transactions.ts) are checked against this state.
  */
 import { decodeAs } from '../base/binary-format.ts';
 import type { Hex } from '../base/bytes.ts';

@@ -15,7 +15,7 @@ import { type LogFilter, matchesLog } from './log-filter.ts';
 interface Filter {
   /** Null if the filter reports new blocks instead of logs. */
   readonly query: LogQuery | null;
-  /** The last height whose changes were fetched. */
+  /** The height of the last block whose changes the client has fetched. */
   height: number;
   polledMs: number;
 }
@@ -25,7 +25,7 @@ export class LogQueries {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #filters = new Map<string, Filter>();
-  /** The unsubscribe functions of each connection. */
+  /** For each connection, the functions that cancel its subscriptions. */
   readonly #subscriptions = new WeakMap<RpcSession, Map<string, () => void>>();
 
   constructor(ledger: Ledger, clock: Clock, random: Random) {

@@ -1,7 +1,8 @@
 /**
  * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block.
  * Only the latest state is kept, and requests for older state are refused.
- * Calls and gas estimates see the next block's height and the current time, because the last block of an idle chain may be old.
+ * Calls and gas estimates run with the next block's height and the current time.
+ * They do not use the last block's time, because that time may be long past on an idle chain.
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';

@@ -52,7 +52,7 @@ export function method<const Items extends Schemas>(schemas: Items, implementati
   return (params) => implementation(...parsed(schemas, params));
 }
 
-/** Defines a method that also receives the client. */
+/** Defines a method whose handler receives the calling client as well as the parameters. */
 export function methodOf<const Items extends Schemas>(
   schemas: Items,
   implementation: (client: RpcClient, ...params: Parsed<Items>) => unknown,

@@ -1,7 +1,7 @@
 /**
- * The ledger's port to the EVM. A block's state changes are first kept in memory. After the ledger has saved the changes to disk,
- * `adopt` makes them part of the committed state.
- * Execution must be deterministic: it depends only on the state, the block context and the transactions.
+ * The ledger's port to the EVM. A block's state changes are first kept in memory.
+ * After the ledger has saved the changes to disk, `adopt` makes them part of the committed state.
+ * Execution must be deterministic. Its result may depend only on the state, the block context and the transactions.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { GenesisAccount } from './genesis.ts';
@@ -69,7 +69,7 @@ export interface Evm {
   /** Builds the genesis state. The committed state must be empty. */
   genesis(accounts: readonly GenesisAccount[]): StateChange;
   begin(context: BlockContext): BlockExecution;
-  /** Commits the result of `seal`. The caller must make the change's writes durable first. */
+  /** Commits the result of `seal`. The caller must first make `change.writes` durable. */
   adopt(change: StateChange): void;
   call(request: CallRequest, context: BlockContext): Promise<CallOutcome>;
   account(address: Hex): AccountState;

@@ -1,6 +1,6 @@
 /**
- * The genesis document, which all validators share (docs/formats-ledger.md, "Genesis document").
- * The hash of the whole document serves as the genesis block's parent hash. The genesis block's own hash identifies the network.
+ * The genesis document, which is the same on all validators (docs/formats-ledger.md, "Genesis document").
+ * The hash of the whole document serves as the parent hash of the genesis block. The genesis block's own hash identifies the network.
  */
 
 import { RLP } from '@ethereumjs/rlp';
@@ -55,8 +55,9 @@ const schema = z.strictObject({
 });
 
 /**
- * A genesis document. `timestamp` is in Unix seconds. `alloc` maps lower-case addresses to a decimal balance in wei and optional
- * contract code. `development` marks a network whose proving keys come from a single-party set-up.
+ * A genesis document. `timestamp` is in Unix seconds.
+ * `alloc` maps each lower-case address to its balance (a decimal number of wei) and, for a contract, its bytecode.
+ * `development` marks a network whose proving keys were made by a single party.
  */
 export type GenesisDocument = z.infer<typeof schema>;
 

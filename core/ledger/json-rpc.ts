@@ -1,4 +1,4 @@
-/** Dispatches JSON-RPC 2.0 requests and batches. Every failure becomes an error object, so client input never causes a throw. */
+/** Dispatches JSON-RPC 2.0 requests and batches. Every failure is returned as an error object, so no client input causes an exception. */
 import { z } from 'zod';
 import { answerLengthMax, batchCallsAtOnceMax, batchCallsMax } from './limits.ts';
 
@@ -28,7 +28,7 @@ export const rpcErrorCodes = {
 } as const;
 
 export interface RpcClient {
-  /** Null for a local client, which has no time budget. */
+  /** The time budget of a remote client. Null for a local client, whose time is not limited. */
   readonly guest: RpcGuest | null;
   /** Null if the transport cannot push events, as with HTTP. */
   readonly session: RpcSession | null;
@@ -36,7 +36,10 @@ export interface RpcClient {
 
 /** A remote client with a limited budget of processor time. */
 export interface RpcGuest {
-  /** Waits until the client has time left in its budget, then runs `piece`. Only the synchronous running time is charged. */
+  /**
+   * Waits until the client has time left in its budget, then runs `piece`.
+   * Only the time that `piece` runs synchronously is subtracted from the budget.
+   */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
   /** Subtracts the running time of asynchronous work from the budget. */
   spend(ms: number): void;

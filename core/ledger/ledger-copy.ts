@@ -1,7 +1,7 @@
 /**
- * Builds a ledger from an untrusted snapshot without executing its blocks. Each certificate is verified against the validators listed
- * in earlier blocks. Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger until
- * `finish` has run.
+ * Builds a ledger from an untrusted snapshot without executing the snapshot's blocks.
+ * Each certificate is verified against the validators listed in earlier blocks.
+ * Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger until `finish` has run.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs } from '../base/binary-format.ts';
@@ -56,7 +56,10 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   return blocks;
 }
 
-/** Reads state entries of one kind that follow the key `after`, up to the size of one reply. Returns an empty list if none are left. */
+/**
+ * Reads the state entries that follow the key `after`, up to the size of one reply.
+ * The entries are all of one kind: accounts, contract code or storage slots. Returns an empty list if no entries are left.
+ */
 export async function statePart(store: StoreView, after: Uint8Array): Promise<StateEntry[]> {
   return entriesAfter(store, stateRanges, after);
 }
@@ -96,11 +99,12 @@ export class LedgerCopy {
   #committee: Committee;
   /**
    * An upper bound for the state's size, in bytes.
-   * It starts with the genesis state and grows with the gas that each block used, because every new byte of state costs gas.
+   * The bound starts at the size of the genesis state.
+   * It grows with the gas that each block used, because every new byte of state costs gas.
    */
   #stateBytesMax: number;
   #accounts: GrowingTrie;
-  /** The storage trie of the account whose slots are arriving. */
+  /** The storage trie of the account whose storage slots are currently being copied. */
   #slots: { readonly address: Uint8Array; readonly trie: GrowingTrie } | null = null;
   #lastKey: Hex = '0x';
   #stateBytes = 0;
@@ -137,7 +141,7 @@ export class LedgerCopy {
     return this.#head.header.height;
   }
 
-  /** Verifies and adds blocks. Returns false at the first invalid block, and keeps the earlier ones. */
+  /** Verifies and adds blocks. Returns false at the first invalid block, but keeps the blocks before it. */
   async addBlocks(blocks: readonly PastBlock[]): Promise<boolean> {
     const writes: StoreWrite[] = [];
     let holds = true;
@@ -230,7 +234,7 @@ export class LedgerCopy {
       this.#accounts.set(name, value);
       return true;
     }
-    // Code and slots are checked against the accounts, so the accounts must be verified first.
+    // Contract code and storage slots are checked against the accounts, so the accounts must be verified first.
     if (!this.#hasAccounts) return false;
     if (kind === 'c') return equalBytes(keccak256(value), name);
     if (kind !== 's' || name.length !== 52 || value.length > 32 || value[0] === 0) return false;
@@ -272,7 +276,7 @@ export class LedgerCopy {
     }
   }
 
-  /** Writes the head record and the pending transactions, which completes the ledger. */
+  /** Completes the ledger by writing the pending transactions and the head record, which points to the last final block. */
   async finish(waiting: readonly StoreWrite[]): Promise<void> {
     const record = { genesisHash: this.#genesisHash, height: this.height, blockHash: this.#head.hash };
     await this.#options.store.write([...waiting, { key: headKey, value: encodeHeadRecord(record) }]);
@@ -328,7 +332,8 @@ function checkedReceipts(
   if (given.length !== transactions.length) return null;
   const receipts = given.map((receipt, index): Receipt => {
     const { type, to, sender, nonce } = transactions[index] as SignedTransaction;
-    // The receipts root does not cover the gas used or the contract address, so recompute both instead of trusting the snapshot.
+    // The receipts root does not cover a receipt's own gas usage or its contract address.
+    // So recompute both instead of trusting the snapshot.
     const gasBefore = given[index - 1]?.cumulativeGasUsed ?? 0n;
     const created = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
     return { ...receipt, type, gasUsed: receipt.cumulativeGasUsed - gasBefore, contractAddress: created };

@@ -74,7 +74,7 @@ async function beginChain({ genesis, store, keccak256, createEvm }: ChainOptions
   return { genesisHash, header: block.header, blockHashes: new Map([[0, genesisHash]]), evm };
 }
 
-/** Checks that the latest blocks are linked by their hashes, and that the stored state root matches the head. */
+/** Checks that the latest blocks are linked by their hashes, and that the stored state root matches the last final block. */
 function checkChain(store: StoreView, keccak256: Keccak256, record: HeadRecord): Pick<OpenedChain, 'header' | 'blockHashes'> {
   const blockHashes = new Map<number, Hex>();
   let expected = record.blockHash;

@@ -84,9 +84,9 @@ export const nodeKey = (path: Uint8Array): Uint8Array => key('node', path);
 /** Maps a path in an account's storage trie to its node. */
 export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Array => key('storageNode', address, path);
 export const accountRange = range('account');
-/** The ranges of the state, in key order. */
+/** The key ranges that hold the state, in key order. */
 export const stateRanges = [accountRange, range('code'), range('slot')];
-/** The trie nodes, which are derived from the state. */
+/** The key ranges that hold the trie nodes, which are derived from the state. */
 export const trieRanges = [range('node'), range('storageNode')];
-/** The ranges of final blocks and their indexes, in key order. */
+/** The key ranges that hold the final blocks and their indexes, in key order. */
 export const historyRanges = (['block', 'epoch', 'certificate', 'height', 'log', 'receipts', 'transaction'] as const).map(range);

@@ -1,7 +1,7 @@
 /**
- * The ledger: final blocks, the latest state and pending transactions. Every change is durable before it is acknowledged. The store
- * always holds exactly the state after its head block. An acknowledged transaction stays in the pending journal until it is final or
- * dropped.
+ * The ledger: final blocks, the latest state and pending transactions. Every change is durable before it is acknowledged.
+ * The store always holds exactly the state after the last final block, which is called the *head*. An acknowledged transaction stays in the
+ * store's journal of pending transactions until it is final or dropped.
  */
 import { assert } from '../base/assert.ts';
 import { equalBytes, type Hex } from '../base/bytes.ts';
@@ -120,7 +120,7 @@ export class Ledger implements OrderedLedger {
     this.#waiting.onSubmitted(listener);
   }
 
-  /** Submits a signed transaction. If accepted, it is durable when this resolves. Submitting it again is harmless. */
+  /** Submits a signed transaction. An accepted transaction is durable when the promise resolves. Submitting it again is harmless. */
   submit(raw: Uint8Array): Promise<SubmitVerdict> {
     return this.#waiting.submit(raw);
   }
@@ -197,7 +197,7 @@ export class Ledger implements OrderedLedger {
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
     const aheadSeconds = secondsAhead(header, this.#options.clock);
     // A block may reuse its parent's timestamp, even if that time is in the future. This keeps the chain running when clocks are set back.
-    // A leader cannot use this exception to advance the time.
+    // A leader cannot use this exception to advance the chain's time, because the timestamp stays the same.
     return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
       ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
       : null;

@@ -6,7 +6,7 @@
 export const blockTransactionsMax = 200;
 /** Maximum gas that the transactions of one block may use together. */
 export const blockGasMax = 30_000_000n;
-/** Gas limit of one transaction (EIP-7825). It stops a single transaction from delaying a block for long. */
+/** Gas limit of one transaction (EIP-7825). The limit ensures that no single transaction delays a block for long. */
 export const transactionGasMax = 16_777_216n;
 /** Maximum size of one encoded transaction. */
 export const transactionBytesMax = 131_072;
@@ -27,22 +27,22 @@ export const readTransactionsMax = 8_192;
 export const readTransactionBytesMax = 16_777_216;
 /** Maximum number of pending transactions per account. */
 export const accountTransactionsMax = 1_024;
-/** Maximum sum of the gas limits of one funded account's pending transactions. */
+/** Limits the pending transactions of one funded account (see {@link fundedWeiMin}). Their gas limits may add up to at most this value. */
 export const accountWaitingGasMax = 200_000_000n;
 /**
- * The minimum balance of a funded account (0.01 coin).
- * Quotas depend on the balance, because anyone can create any number of empty accounts.
+ * An account counts as *funded* if it has at least this balance (0.01 coin).
+ * Anyone can create any number of empty accounts, so accounts with a lower balance get much smaller quotas.
  */
 export const fundedWeiMin = 10n ** 16n;
 /**
- * Maximum gas of an unfunded account's transaction. This is several times the cost of an enrolment, and takes under a second to
- * execute.
+ * Maximum gas of a transaction from an unfunded account. This is several times the gas that an enrolment needs.
+ * A transaction that uses all of it takes under a second to execute.
  */
 export const unfundedTransactionGasMax = 2_000_000n;
 /** Maximum gas per block for all unfunded accounts together. Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
 /**
- * One funded account's share of the gas in a block. The account may exceed its share only after all other accounts have had a turn.
+ * The gas that one funded account may use in a block at first. The account may use more only after all other accounts have had a turn.
  * Only proposers apply this limit.
  */
 export const accountBlockGasMax = transactionGasMax;
@@ -53,7 +53,7 @@ export const nonceGapMax = 64;
 export const requestBytesMax = 2_097_152;
 /** Maximum number of calls in one JSON-RPC batch. */
 export const batchCallsMax = 500;
-/** The server runs at most this many calls of a batch before it yields to other clients. */
+/** The server runs at most this many calls of a batch, and then lets other clients have a turn. */
 export const batchCallsAtOnceMax = 16;
 /** Maximum total length of the results of one JSON-RPC request, in characters. */
 export const answerLengthMax = 33_554_432;
@@ -66,7 +66,7 @@ export const callGasMax = blockGasMax;
 export const guestCallGasMax = 6_000_000n;
 /** Maximum number of calls that wait for the EVM, across all clients. */
 export const callsWaitingMax = 256;
-/** Maximum number of blocks that one log query without an address may span. */
+/** Maximum number of blocks that a log query may span if it does not filter by address. */
 export const logQueryBlocksMax = 10_000;
 /** Maximum number of logs that one query returns. */
 export const logResultsMax = 10_000;
@@ -93,7 +93,7 @@ export const blockHashesMax = 256;
 export const cachedEntriesMax = 400_000;
 /** Maximum number of bytes of contract code that are kept in memory before the caches are dropped. */
 export const cachedCodeBytesMax = 67_108_864;
-/** The number of recent blocks whose hash chain is checked when a store is opened. */
+/** The number of recent blocks whose parent hashes are checked when a store is opened. */
 export const checkedBlocksMax = 1_024;
 /** The number of recent blocks kept for throughput statistics. The history is trimmed when it reaches twice this size. */
 export const paceBlocksMax = 2_048;

@@ -4,7 +4,7 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { type Log, logsBloom } from './receipt.ts';
 
 /**
- * A log matches if it has one of the `addresses`, and one of the listed topics at each position.
+ * A log matches if its address is one of `addresses`, and each of its topics is one of those listed for that position.
  * An empty address list matches every address. Null in `topics` matches every topic.
  */
 export interface LogFilter {
@@ -18,7 +18,10 @@ export function matchesLog(filter: LogFilter, log: Log): boolean {
   return filter.topics.every((alternatives, position) => alternatives === null || alternatives.includes(log.topics[position] as Hex));
 }
 
-/** Returns a function that tells from a block's Bloom filter whether the block may have a matching log. It never misses a match. */
+/**
+ * Returns a function that tests a block's Bloom filter. The function returns true if the block may have a matching log.
+ * It never misses a match.
+ */
 export function bloomMatcher(filter: LogFilter, keccak256: Keccak256): (bloom: Uint8Array) => boolean {
   // A Bloom filter hashes topics and addresses in the same way, so a topic can be passed as an address here.
   const bitsOf = (entry: Hex): number[] => {

@@ -1,5 +1,5 @@
 /**
- * The pool of pending transactions. The chain has no fees, so quotas prevent spam (docs/consensus.md, "Quotas instead of fees").
+ * The pool of pending transactions. The chain has no fees, so it uses quotas to prevent spam (docs/consensus.md, "Quotas instead of fees").
  * Unfunded accounts, which have less than 0.01 coin, get little room and low priority.
  * A full pool evicts a transaction only if its account is unfunded or an earlier nonce is missing (a nonce gap).
  */
@@ -23,13 +23,16 @@ interface Eviction {
   readonly reason: string;
 }
 
-/** The result of adding a transaction. If `quota` is true, a refused transaction may be accepted later or once its account is funded. */
+/**
+ * The result of adding a transaction. If `quota` is true, a quota caused the refusal.
+ * The transaction may then be accepted later, or once its account is funded.
+ */
 type MempoolVerdict =
   | { readonly kind: 'added'; readonly evicted: readonly Eviction[] }
   | { readonly kind: 'known' }
   | { readonly kind: 'refused'; readonly reason: string; readonly quota: boolean };
 
-/** Each account's usage of the block being built. The proposer updates it while iterating over {@link Mempool.executable}. */
+/** How much of the new block each account has used. The proposer updates these values while it iterates over {@link Mempool.executable}. */
 export interface BlockShares {
   /** Accounts to skip for the rest of the block. */
   readonly skipped: ReadonlySet<Hex>;
@@ -145,9 +148,10 @@ export class Mempool {
   }
 
   /**
-   * Returns the executable transactions of funded accounts that a final block skipped.
-   * A transaction counts as skipped if the block includes a newer transaction. Age is measured in blocks since arrival in the pool.
-   * Accounts that have a transaction in the block are ignored. Call this method before removing the block's transactions.
+   * Returns the executable transactions that a final block skipped. Only funded accounts with no transaction in the block are considered.
+   * A transaction counts as skipped if the block includes a newer transaction.
+   * A transaction's age is the number of blocks since it arrived in the pool.
+   * Call this method before removing the block's transactions from the pool.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {
     this.#blocks++;
@@ -179,12 +183,12 @@ export class Mempool {
   }
 
   /**
-   * Yields executable transactions in the order in which a block should include them, and rereads `shares` before each transaction.
+   * Yields executable transactions in the order in which a block should include them. Reads `shares` again before each transaction.
    * There are four passes, and each pass serves its accounts round-robin:
-   * 1. Funded accounts, each up to its share of gas.
-   * 2. Unfunded accounts, up to their common share.
+   * 1. Funded accounts, each up to `accountBlockGasMax`.
+   * 2. Unfunded accounts, together up to `unfundedBlockGasMax`.
    * 3. The remaining transactions of funded accounts.
-   * 4. Large transactions of accounts that have become unfunded since submitting.
+   * 4. Large transactions from accounts that became unfunded after submitting them.
    */
   *executable(shares: BlockShares): Generator<SignedTransaction> {
     const nonces = new Map<Hex, number>();
@@ -201,7 +205,7 @@ export class Mempool {
       [funded, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
       [unfunded, ({ gasLimit }) => gasOfUnfunded() + gasLimit <= unfundedBlockGasMax],
       [funded, () => true],
-      // These transactions were sent while the account was funded. They would never fit into the gas share of unfunded accounts.
+      // These transactions were sent while the account was funded. They are too large for the second pass, so they need their own.
       [unfunded, ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
@@ -249,9 +253,9 @@ export class Mempool {
 
   /**
    * Yields eviction candidates in the order below. If the new transaction's account is unfunded, yields only the first kind.
-   * 1. Unfunded transactions behind a nonce gap.
-   * 2. Executable unfunded transactions, newest and highest nonce first, so no gap opens.
-   * 3. Funded transactions behind a gap, oldest first.
+   * 1. Transactions of unfunded accounts that wait behind a nonce gap.
+   * 2. Executable transactions of unfunded accounts, newest first. Within an account, the highest nonce goes first, so that no gap opens.
+   * 3. Transactions of funded accounts that wait behind a nonce gap, oldest first.
    */
   *#evictable(forFunded: boolean): Generator<{ victim: SignedTransaction; reason: string }> {
     const senders = new Map<Hex, { funded: boolean; next: number }>();

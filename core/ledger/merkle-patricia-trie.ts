@@ -1,7 +1,7 @@
 /**
  * A Merkle-Patricia trie that computes hashes only on `commit` (Ethereum yellow paper, appendix D).
- * Updates copy the nodes that they change, so tries made by `fork` can share all other nodes.
- * The store is keyed by path instead of by hash, so it holds only the latest trie. A node's hash is checked when the node is read.
+ * An update copies the nodes that it changes, so tries made by `fork` can use the same objects for all other nodes.
+ * Nodes are stored by path instead of by hash, so the store holds only the latest trie. A node's hash is checked when the node is read.
  * No key may be a prefix of another key, because branch nodes carry no values.
  */
 import { RLP } from '@ethereumjs/rlp';
@@ -67,7 +67,7 @@ export class MerklePatriciaTrie {
     this.#root = equalBytes(options.root, emptyTrieRoot) ? null : { kind: 'stored', hash: options.root };
   }
 
-  /** Returns an independent copy. Pass `read` to load nodes from another store with the same trie. */
+  /** Returns an independent copy. Pass `read` to load nodes from another store that holds the same trie. */
   fork(read: NodeReader = this.#read): MerklePatriciaTrie {
     const copy = new MerklePatriciaTrie({ keccak256: this.#keccak256, read, root: emptyTrieRoot });
     copy.#root = this.#root;
@@ -271,7 +271,10 @@ export class MerklePatriciaTrie {
   }
 }
 
-/** Returns the root of the trie that maps each RLP-encoded index to its item. Blocks use such roots for transactions and receipts. */
+/**
+ * Returns the root of a trie that maps the RLP-encoded index of each item to that item.
+ * Blocks use such roots for transactions and receipts.
+ */
 export function orderedTrieRoot(items: readonly Uint8Array[], keccak256: Keccak256): Uint8Array {
   const trie = new MerklePatriciaTrie({ keccak256, read: () => undefined, root: emptyTrieRoot });
   for (const [index, item] of items.entries()) trie.set(RLP.encode(index), item);

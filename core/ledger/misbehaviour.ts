@@ -14,10 +14,10 @@ import type { Verify } from '../consensus/signing.ts';
 
 /** The contract's address, fixed at genesis. */
 export const misbehaviourAddress: Hex = '0x0000000000000000000000000000766f75636802';
-/** The minimum gas limit of a transaction that records a proof. With this limit, the transaction cannot run out of gas. */
+/** The minimum gas limit of a transaction that records a proof. This much gas is always enough for recording. */
 export const recordGasMin = 500_000n;
 
-/** A proof, and the epoch of its signatures. */
+/** A proof of misbehaviour, and the epoch in which its signatures were made. */
 export interface Misbehaviour {
   readonly epoch: number;
   readonly evidence: Evidence;
@@ -32,7 +32,10 @@ const proofFormat = fields<Misbehaviour & { readonly version: number }>({
 });
 const selector = keccak_256(utf8('record(bytes32,uint8,uint64,uint64,uint64,bytes)')).slice(0, 4);
 const wordBytes = 32;
-/** The proof's offset in the call data. Seven ABI words come first: five arguments, and the proof's offset and length. */
+/**
+ * The proof's offset in the call data. The selector and seven 32-byte ABI words come first.
+ * The words hold five arguments, the proof's offset and the proof's length.
+ */
 const proofAt = selector.length + 7 * wordBytes;
 
 /** Returns the call data that records a proof. The proof must be valid. */
@@ -43,12 +46,12 @@ export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviou
   return concatBytes(selector, ...words, proof, padding);
 }
 
-/** Returns the contract's record id. Proofs with the same key, kind, epoch, height and view share one id. */
+/** Returns the id under which the contract records a proof. Proofs with the same key, kind, epoch, height and view have the same id. */
 export function recordIdOf(committee: Committee, misbehaviour: Misbehaviour): Hex {
   return toHex(keccak_256(concatBytes(...recordFields(committee, misbehaviour))));
 }
 
-/** Returns the storage slot that is nonzero once a proof is recorded. It belongs to the mapping at slot 0 of the contract. */
+/** Returns the storage slot that is nonzero once a proof is recorded. The slot belongs to the contract's mapping at slot 0. */
 export function recordSlotOf(id: Hex): Uint8Array {
   return keccak_256(concatBytes(fromHex(id), word(0n)));
 }

@@ -1,6 +1,7 @@
 /**
- * The interface between the ledger and the consensus. The consensus picks the next block. The ledger builds, executes and stores
- * blocks. Execution commits nothing, so several proposals for one height may be executed.
+ * The interface between the ledger and the consensus. The consensus picks the next block. The ledger builds, executes and stores blocks.
+ * The ledger's last final block is called the *head*. Executing a block commits nothing, so several proposals for one height may be
+ * executed.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Sentence } from '../base/sentence.ts';
@@ -70,13 +71,13 @@ export interface OrderedLedger {
   executableTransactions(): Iterable<Uint8Array>;
   readonly chainId: number;
   account(address: Hex): AccountState;
-  /** Submits this node's own transaction in the same way as a client's. */
+  /** Submits a transaction that this node made itself. It is handled like a transaction from a client. */
   submit(raw: Uint8Array): Promise<SubmitVerdict>;
   /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null;
   /**
    * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
-   * Returns false if the transaction is known, final or refused.
+   * Returns false if the transaction is already known, already final, or refused.
    */
   take(raw: Uint8Array): boolean;
   /** Returns whether the transaction is in this node's mempool. */
@@ -85,7 +86,9 @@ export interface OrderedLedger {
 
 /** A running consensus for one ledger. */
 export interface Ordering {
-  /** Whether the ledger is fetching blocks that it has lost from its store. The node must not serve clients meanwhile. */
+  /**
+   * Whether the ledger is fetching blocks that are missing from its store after damage or loss. The node must not serve clients meanwhile.
+   */
   readonly isRefilling?: boolean;
   /** Returns a JSON status for operators. */
   status(): object;

@@ -25,7 +25,7 @@ export interface BlockPace {
 
 /** The statistics of a validator's recent blocks. */
 export interface Pace {
-  /** The history is complete from this time, in Unix milliseconds. */
+  /** The history is complete from this time on. The time is in Unix milliseconds. */
   readonly sinceMs: number;
   readonly blocks: readonly BlockPace[];
 }
@@ -41,7 +41,7 @@ export class PaceHistory {
   readonly #clock: Clock;
   #sinceMs: number;
   #blocks: BlockPace[] = [];
-  /** Submission times, oldest first. Transactions that never become final are eventually evicted. */
+  /** The submission time of each transaction, oldest first. The entries of transactions that never become final are eventually evicted. */
   readonly #submittedAtMs = new Map<Hex, number>();
 
   constructor(ledger: FollowedLedger, clock: Clock, hashOf: (raw: Uint8Array) => Hex) {

@@ -1,6 +1,7 @@
 /**
- * System transactions go to two reserved addresses: one for membership changes and one for proofs of misbehaviour.
- * The ledger checks these transactions when it builds or verifies a block. Calls from contracts never count as system transactions.
+ * System transactions go to two reserved addresses. One is for membership changes, which change the validators.
+ * The other is for proofs of misbehaviour. The ledger checks these transactions when it builds or verifies a block.
+ * Calls from contracts never count as system transactions.
  * A membership change carries the complete new validator list and ends the epoch (docs/formats-ledger.md, "Changes of the members").
  */
 
@@ -27,11 +28,14 @@ export interface LedgerEpoch {
   /** The height of the last block before the epoch. */
   readonly startHeight: number;
   readonly validators: ValidatorList;
-  /** The contract that approves membership changes. Without it, only the operator named in the genesis document can change validators. */
+  /**
+   * The contract that approves membership changes.
+   * If this field is absent, only the operator's account in the genesis document can change the validators.
+   */
   readonly authorities?: Hex;
 }
 
-/** Extends a format by an optional address at the very end, so values without the address keep their encoding. */
+/** Appends an optional address to a format. A value without the address is encoded exactly as in the original format. */
 function withAuthorities<T extends object>(format: Format<T>): Format<T & { readonly authorities?: Hex }> {
   return {
     write: (encoder, value) => {
@@ -49,7 +53,7 @@ export const ledgerEpochFormat: Format<LedgerEpoch> = withAuthorities(
   fields<Omit<LedgerEpoch, 'authorities'>>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat }),
 );
 
-/** A membership change. The code calls it an order, in the sense of a command. */
+/** A membership change. Identifiers call it an *order*, in the sense of a command. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
   /** The epoch that the change ends. The change is invalid in any other epoch. */
@@ -114,7 +118,7 @@ export function endsEpoch({ to }: SignedTransaction): boolean {
 /** The ledger state that system transactions are checked against. */
 export interface SystemState {
   readonly genesisHash: Hex;
-  /** The account that may change the validators until the hand-over, or null if they cannot be changed. */
+  /** The account that may change the validators until the hand-over. Null if the validators cannot be changed. */
   readonly operator: Hex | null;
   /** The epoch of the next block. */
   readonly epoch: LedgerEpoch;

@@ -51,8 +51,9 @@ export type TransactionVerdict =
 export type TransactionDecoder = (raw: Uint8Array) => TransactionVerdict;
 
 /**
- * Returns the ledger's EVM rules: the Cancun fork, plus the Osaka fork's limits and prices for modular exponentiation. Without these
- * limits, one transaction could delay a block by 15 seconds.
+ * Returns the ledger's EVM rules.
+ * These are the rules of the Cancun fork, plus the Osaka fork's limits and prices for modular exponentiation.
+ * Without these limits, one transaction could delay a block by 15 seconds.
  */
 export function ledgerCommon(chainId: number, crypto: TransactionCrypto): Common {
   return createCustomCommon({ chainId, name: 'vouchsafe' }, Mainnet, {
@@ -76,7 +77,7 @@ export function ledgerCommon(chainId: number, crypto: TransactionCrypto): Common
 /** EIP-7823 and EIP-7883: bounds and prices of modular exponentiation. */
 export const ledgerEips: readonly number[] = [7823, 7883];
 
-/** Blob commitments do not exist on this network: the point evaluation precompile always reports failure. */
+/** This network has no blob commitments, so the precompiled contract for point evaluation always reports failure. */
 const blobsUnavailable = {
   blobToKzgCommitment: refuseBlob,
   computeBlobProof: refuseBlob,
@@ -94,7 +95,7 @@ function refuseBlob(): never {
 
 /**
  * Loads the transaction parameters into `common` once, and disables further updates.
- * Otherwise the library would reload the parameters for each transaction, which takes longer than the rest of a transfer.
+ * Otherwise the library would reload the parameters for each transaction. Reloading takes longer than all other work for a coin transfer.
  */
 export function fixParameters(common: Common): void {
   common.updateParams(paramsTx);
@@ -160,7 +161,8 @@ export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak
     if (raw.length > transactionBytesMax) return decode(raw);
     const hash = toHex(keccak256(raw));
     const known = read.get(hash);
-    // Return the caller's `raw` instead of the cached one, because TransactionSpread detects a resubmission by object identity.
+    // Return the caller's `raw` array instead of the cached array.
+    // TransactionSpread compares arrays by object identity, so it would ignore a resubmitted transaction that came with the cached array.
     if (known !== undefined) return { ok: true, transaction: { ...known.transaction, raw } };
     const verdict = decode(raw);
     if (!verdict.ok) return verdict;

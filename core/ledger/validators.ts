@@ -1,6 +1,6 @@
 /**
- * The list of validators by group, with their keys and addresses. The genesis document has the first list, and each membership change
- * replaces it (system-transactions.ts).
+ * The list of validators by group, with their keys and addresses. The genesis document has the first list.
+ * Each membership change replaces the whole list (system-transactions.ts).
  */
 import { z } from 'zod';
 import { type Format, fields, hash, list, uint } from '../base/binary-format.ts';
@@ -67,7 +67,8 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 
 /**
  * Returns why a change is invalid, or null if it is valid. The two lists must differ in exactly one validator.
- * Without this rule, an operator who edited a forged copy of the list would also approve the forged entries.
+ * An operator makes a change by editing a copy of the list, and that copy could be forged.
+ * Without this rule, the operator would approve the forged entries along with the intended change.
  */
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));

@@ -1,6 +1,6 @@
 /**
- * Makes the mempool durable. An acknowledged transaction stays in the store's pending journal until it is final or dropped, so it
- * survives a restart.
+ * Makes the mempool durable. The store has a journal of pending transactions.
+ * An acknowledged transaction stays in that journal until it is final or dropped, so the transaction survives a restart.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
 import { blocksLeftOutMax } from '../consensus/limits.ts';
@@ -27,7 +27,10 @@ export class WaitingTransactions {
   readonly #mempool: Mempool;
   readonly #executableListeners: (() => void)[] = [];
   readonly #submittedListeners: ((raw: Uint8Array) => void)[] = [];
-  /** The hashes of the pending system transactions. They are checked again after each block, because any block can make them invalid. */
+  /**
+   * The hashes of the pending system transactions (system-transactions.ts).
+   * These transactions are checked again after each block, because any block can make them invalid.
+   */
   readonly #systemHashes = new Set<Hex>();
   /** The number of blocks that have skipped each transaction. */
   #passedOver = new Map<Hex, number>();
@@ -72,7 +75,7 @@ export class WaitingTransactions {
     return this.#mempool.executable(shares);
   }
 
-  /** Adds a client's transaction. If it is accepted, it is durable when the promise resolves. */
+  /** Adds a client's transaction. An accepted transaction is durable when the promise resolves. */
   async submit(raw: Uint8Array): Promise<SubmitVerdict> {
     const hash = this.#hashOf(raw);
     if (this.#isFinal(hash)) return { ok: true, hash };
@@ -97,7 +100,7 @@ export class WaitingTransactions {
 
   /**
    * Adds a peer's transaction to the mempool. The transaction is not written to disk, because the peer has already stored it.
-   * Returns false if the transaction is known, final or refused.
+   * Returns false if the transaction is already known, already final, or refused.
    */
   take(raw: Uint8Array): boolean {
     const hash = this.#hashOf(raw);
