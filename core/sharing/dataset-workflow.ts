@@ -1,8 +1,8 @@
 /**
- * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key. The first
- * two steps work offline.
- * Invariants: the data that is encrypted is exactly the data that was committed to. Each encryption attempt uses a fresh key. A
- * recorded header never changes.
+ * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key.
+ * The first two steps work offline.
+ * Invariants: the workflow encrypts exactly the data that the commitment covers. Each attempt to encrypt uses a fresh key.
+ * A recorded header never changes.
  */
 
 import { AppError } from '../base/app-error.ts';
@@ -67,30 +67,18 @@ export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 
 }
 
 /**
- * Decodes the context of an encrypted dataset.
- * If the dataset was encrypted before the PKG was split into several authorities, the context names the old `DataRecords` contract.
+ * Decodes the context of an encrypted dataset, which holds the public facts that the dataset's header is bound to.
+ * If the dataset was encrypted before the split, the context contains the address of the old `DataRecords` contract.
  */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
   return decodeSourceContext(fromHex(context));
 }
 
+type DatasetIn<State extends DatasetState> = Extract<DatasetWork, { state: State }>;
+
 /** Creates the state machine that prepares an imported dataset for offers. */
 export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, DatasetWork> {
-  const { documents, files, network, engine, parameters, chain, outbox, pkg, proxies, keysOf, clock, random, transfer } = ports;
-
-  function sourceContext(work: CommittedDataset): SourceContext {
-    return {
-      chainId: BigInt(network.chain.chainId),
-      contract: network.contracts.dataRecords,
-      datasetId: work.datasetId,
-      owner: work.owner,
-      ownerIdentity: datasetIdentity(network, work),
-      datasetRoot: toHex(toBigEndian(BigInt(work.datasetRoot), 32)),
-      plaintextLength: BigInt(work.payloadBytes),
-      chunkSize: CHUNK_BYTES,
-    };
-  }
-
+  const { documents, files, transfer } = ports;
   return {
     save: (work) => documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work),
     stages: {
@@ -101,103 +89,110 @@ export function datasetMachine(ports: DatasetPorts): Machine<DatasetState, Datas
           return { ...work, state: 'committed', datasetRoot: datasetRoot.toString(), payloadBytes };
         },
       },
-      committed: {
-        waitsFor: 'me',
-        step: async (work) => {
-          if (work.state !== 'committed') return undefined;
-          const context = sourceContext(work);
-          const { header, key } = encapsulate(engine, parameters, context, random);
-          const { sha256, bytes } = await files.encrypt(work, key, fileLabelOf(context), transfer);
-          return {
-            ...work,
-            state: 'encrypted',
-            context: toHex(encodeSourceContext(context)),
-            header: toHex(encodeHeader(engine, header)),
-            headerHash: toHex(headerHash(engine, context, header)),
-            ciphertextHash: sha256,
-            ciphertextBytes: bytes,
-            recordedAt: Math.floor(clock.nowMs() / 1000),
-          };
-        },
-      },
-      encrypted: {
-        waitsFor: 'proxies',
-        step: async (work) => {
-          if (work.state !== 'encrypted') return undefined;
-          const keys = keysOf(work.pseudonymIndex);
-          const file = {
-            ...transfer,
-            path: files.ciphertextPath(work.datasetId),
-            sha256: work.ciphertextHash,
-            bytes: work.ciphertextBytes,
-          };
-          const ports = proxies(keys);
-          const failures: AppError[] = [];
-          const [header, context] = [fromHex(work.header), fromHex(work.context)];
-          // Upload to one proxy at a time, in the order in which they respond.
-          for await (const answer of answersOf(ports, (proxy, _, signal) => proxy.putHeader(work.headerHash, header, context, signal))) {
-            try {
-              if ('failure' in answer) throw answer.failure;
-              await ports[answer.position]?.uploadCiphertext(file);
-            } catch (error) {
-              // Collect the error and continue, because the upload needs to succeed on only `threshold` proxies.
-              if (!(error instanceof AppError)) throw error;
-              failures.push(error);
-            }
-          }
-          const failure = failureToTell(failures);
-          if (failure && ports.length - failures.length < network.threshold) throw failure;
-          return { ...work, state: 'uploaded' };
-        },
-      },
-      uploaded: {
-        waitsFor: 'me',
-        step: async (work) => {
-          if (work.state !== 'uploaded') return undefined;
-          const { account } = keysOf(work.pseudonymIndex);
-          const { datasetId, salt, owner, datasetRoot, headerHash: recordedHeader, ciphertextHash, ciphertextBytes, recordedAt } = work;
-          const signed = {
-            owner,
-            datasetRoot,
-            headerHash: recordedHeader,
-            ciphertextHash,
-            ciphertextSize: ciphertextBytes,
-            recordedAt,
-          };
-          const domain = { chainId: network.chain.chainId, verifyingContract: contextOfDataset(work).contract };
-          const signature = signTypedData(account, domain, dataRecordTypes, { datasetId, ...signed });
-          const isRecorded = async () => {
-            const held = await chain.dataRecord(datasetId);
-            return (
-              held?.owner === owner &&
-              held.datasetRoot === BigInt(datasetRoot) &&
-              held.headerHash === recordedHeader &&
-              held.ciphertextHash === ciphertextHash
-            );
-          };
-          const sent = await bring(isRecorded, () =>
-            outbox.perform(`record-${datasetId.slice(2)}`, account, {
-              contract: 'dataRecords',
-              address: domain.verifyingContract,
-              method: 'record',
-              arguments: [salt, ...Object.values(signed), signature],
-            }),
-          );
-          return { ...work, state: 'recorded', recordedInBlock: sent?.blockNumber ?? null };
-        },
-      },
-      recorded: {
-        waitsFor: 'pkg',
-        step: async (work) => {
-          if (work.state !== 'recorded') return undefined;
-          const identity = contextOfDataset(work).ownerIdentity;
-          const key = await pkg.identityKey(keysOf(work.pseudonymIndex), identity);
-          return { ...work, state: 'ready', identityKey: toHex(encodeIdentityKey(engine, key)) };
-        },
-      },
+      committed: { waitsFor: 'me', step: async (work) => (work.state === 'committed' ? encryptDataset(ports, work) : undefined) },
+      encrypted: { waitsFor: 'proxies', step: async (work) => (work.state === 'encrypted' ? uploadDataset(ports, work) : undefined) },
+      uploaded: { waitsFor: 'me', step: async (work) => (work.state === 'uploaded' ? recordDataset(ports, work) : undefined) },
+      recorded: { waitsFor: 'pkg', step: async (work) => (work.state === 'recorded' ? fetchIdentityKey(ports, work) : undefined) },
       ready: { waitsFor: 'nobody' },
     },
   };
+}
+
+function sourceContext(network: Network, work: CommittedDataset): SourceContext {
+  return {
+    chainId: BigInt(network.chain.chainId),
+    contract: network.contracts.dataRecords,
+    datasetId: work.datasetId,
+    owner: work.owner,
+    ownerIdentity: datasetIdentity(network, work),
+    datasetRoot: toHex(toBigEndian(BigInt(work.datasetRoot), 32)),
+    plaintextLength: BigInt(work.payloadBytes),
+    chunkSize: CHUNK_BYTES,
+  };
+}
+
+async function encryptDataset(ports: DatasetPorts, work: DatasetIn<'committed'>): Promise<DatasetWork> {
+  const { files, network, engine, parameters, clock, random, transfer } = ports;
+  const context = sourceContext(network, work);
+  const { header, key } = encapsulate(engine, parameters, context, random);
+  const { sha256, bytes } = await files.encrypt(work, key, fileLabelOf(context), transfer);
+  return {
+    ...work,
+    state: 'encrypted',
+    context: toHex(encodeSourceContext(context)),
+    header: toHex(encodeHeader(engine, header)),
+    headerHash: toHex(headerHash(engine, context, header)),
+    ciphertextHash: sha256,
+    ciphertextBytes: bytes,
+    recordedAt: Math.floor(clock.nowMs() / 1000),
+  };
+}
+
+async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>): Promise<DatasetWork> {
+  const { files, network, proxies, keysOf, transfer } = ports;
+  const keys = keysOf(work.pseudonymIndex);
+  const file = {
+    ...transfer,
+    path: files.ciphertextPath(work.datasetId),
+    sha256: work.ciphertextHash,
+    bytes: work.ciphertextBytes,
+  };
+  const clients = proxies(keys);
+  const failures: AppError[] = [];
+  const [header, context] = [fromHex(work.header), fromHex(work.context)];
+  // Upload to one proxy at a time, in the order in which they respond.
+  for await (const answer of answersOf(clients, (proxy, _, signal) => proxy.putHeader(work.headerHash, header, context, signal))) {
+    try {
+      if ('failure' in answer) throw answer.failure;
+      await clients[answer.position]?.uploadCiphertext(file);
+    } catch (error) {
+      // Collect the error and continue, because the upload needs to succeed on only `threshold` proxies.
+      if (!(error instanceof AppError)) throw error;
+      failures.push(error);
+    }
+  }
+  const failure = failureToTell(failures);
+  if (failure && clients.length - failures.length < network.threshold) throw failure;
+  return { ...work, state: 'uploaded' };
+}
+
+async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, work: DatasetIn<'uploaded'>): Promise<DatasetWork> {
+  const { account } = keysOf(work.pseudonymIndex);
+  const { datasetId, salt, owner, datasetRoot, headerHash: recordedHeader, ciphertextHash, ciphertextBytes, recordedAt } = work;
+  const signed = {
+    owner,
+    datasetRoot,
+    headerHash: recordedHeader,
+    ciphertextHash,
+    ciphertextSize: ciphertextBytes,
+    recordedAt,
+  };
+  const domain = { chainId: network.chain.chainId, verifyingContract: contextOfDataset(work).contract };
+  const signature = signTypedData(account, domain, dataRecordTypes, { datasetId, ...signed });
+  const isRecorded = async () => {
+    const held = await chain.dataRecord(datasetId);
+    return (
+      held?.owner === owner &&
+      held.datasetRoot === BigInt(datasetRoot) &&
+      held.headerHash === recordedHeader &&
+      held.ciphertextHash === ciphertextHash
+    );
+  };
+  const sent = await bring(isRecorded, () =>
+    outbox.perform(`record-${datasetId.slice(2)}`, account, {
+      contract: 'dataRecords',
+      address: domain.verifyingContract,
+      method: 'record',
+      arguments: [salt, ...Object.values(signed), signature],
+    }),
+  );
+  return { ...work, state: 'recorded', recordedInBlock: sent?.blockNumber ?? null };
+}
+
+async function fetchIdentityKey({ engine, pkg, keysOf }: DatasetPorts, work: DatasetIn<'recorded'>): Promise<DatasetWork> {
+  const identity = contextOfDataset(work).ownerIdentity;
+  const key = await pkg.identityKey(keysOf(work.pseudonymIndex), identity);
+  return { ...work, state: 'ready', identityKey: toHex(encodeIdentityKey(engine, key)) };
 }
 
 /** Decodes the dataset's identity key. */

@@ -1,8 +1,8 @@
 /**
- * The owner's side of a trade of version 1: grant re-encryption once the buyer has accepted. An unproved offer is revoked, which
- * returns its deposit.
+ * The owner's side of a version 1 trade. Once the buyer has accepted the offer, the owner lets the proxies re-encrypt the header.
+ * An offer without a proof is revoked, and the owner gets the deposit back.
  * Invariants: the grant is stored before its hash is sent to the chain, so a retry uses the same grant.
- * Proxies get their shares only after that transaction is final.
+ * Proxies get their shares only after the transaction with that hash is final.
  */
 
 import { z } from 'zod';
@@ -96,7 +96,7 @@ export function offerDocument(offerId: string): string {
   return `offer-${offerId}`;
 }
 
-/** Returns the buyer's identity that the data is re-encrypted to. Each offer has a separate identity. */
+/** Returns the identity for which the proxies re-encrypt the header. The buyer has a separate identity for each offer. */
 export function receivingIdentity(network: Network, consumer: Hex, offerId: bigint): string {
   return formatIdentity({
     kind: 'receive',
@@ -107,101 +107,12 @@ export function receivingIdentity(network: Network, consumer: Hex, offerId: bigi
   });
 }
 
+type OfferIn<State extends OfferWorkState> = Extract<OfferWork, { state: State }>;
+
 /** Creates the state machine for an owner's offer. */
-export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWork> {
-  const { documents, network, engine, parameters, market, outbox, proxies, dataset, keysOf, random, signal } = needs;
-  const domain = { chainId: network.chain.chainId, verifyingContract: network.contracts.sharingMarket };
-
-  async function offerOnChain(work: OfferWork) {
-    const offer = await market.marketOffer(BigInt(work.offerId));
-    assert(offer !== null, 'a submitted offer must exist on the chain');
-    return offer;
-  }
-
-  function ended(work: OfferWork, outcome: OfferOutcome): OfferWork {
-    const { version, offerId, requestId, datasetId, pseudonymIndex, bond } = work;
-    return { version, offerId, requestId, datasetId, pseudonymIndex, bond, state: 'ended', outcome };
-  }
-
-  /** Returns `work` in the state `ended` if the offer has ended on the chain, regardless of the local state. */
-  async function endOf(work: OfferWork): Promise<OfferWork | undefined> {
-    const outcome = outcomeOf((await offerOnChain(work)).state);
-    return outcome && ended(work, outcome);
-  }
-
-  function send(work: OfferWork, step: string, method: string, values: readonly unknown[]) {
-    const { account } = keysOf(work.pseudonymIndex);
-    return outbox.perform(`${step}-${work.offerId}`, account, { contract: 'sharingMarket', method, arguments: values }, signal);
-  }
-
-  async function termsOf(work: OfferWork): Promise<MarketTerms> {
-    const requirement = await market.requirement(work.requestId);
-    assert(requirement !== null, "the offer's requirement must exist");
-    return requirement.terms;
-  }
-
-  /**
-   * Returns whether the owner must post the delivery on the chain.
-   * That is the case if the buyer has reported that nothing was delivered, or if half of the delivery window has passed.
-   */
-  async function mustPost(work: OfferWork, offer: MarketOffer): Promise<boolean> {
-    if (offer.state !== 'granted') return false;
-    if (offer.consumerBond > 0n) return true;
-    return (await market.timeSeconds()) > offer.dueAt - (await termsOf(work)).deliverWindow / 2n;
-  }
-
-  /**
-   * Posts the delivery on the chain, which starts the buyer's confirmation window. Without this, a buyer could take the data, stay
-   * silent and get a refund.
-   */
-  function post(work: Extract<OfferWork, { state: 'granted' | 'grant-recorded' }>) {
-    return send(work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
-  }
-
-  /** Uploads the header only if the proxy lacks it. An unnecessary upload would fail for an owner whose enrolment has expired. */
-  async function ensureHeader(proxy: ProxyPort, stop: AbortSignal): Promise<void> {
-    try {
-      await proxy.getHeader(dataset.headerHash, stop);
-    } catch (error) {
-      if (!isAppError(error, 'PROXY_HEADER_UNKNOWN')) throw error;
-      await proxy.putHeader(dataset.headerHash, fromHex(dataset.header), fromHex(dataset.context), stop);
-    }
-  }
-
-  function grantContextOf(consumer: Hex): (work: OfferWork) => GrantContext {
-    return (work) => ({
-      chainId: BigInt(network.chain.chainId),
-      contract: network.contracts.sharingMarket,
-      offerId: BigInt(work.offerId),
-      ownerIdentity: formatIdentity({
-        kind: 'dataset',
-        chainId: BigInt(network.chain.chainId),
-        contract: firstRecords(network.contracts),
-        pseudonym: dataset.owner,
-        datasetId: dataset.datasetId,
-      }),
-      receiverIdentity: receivingIdentity(network, consumer, BigInt(work.offerId)),
-      headerHash: dataset.headerHash,
-    });
-  }
-
-  /** Revokes an unproved offer, which returns its deposit. The offer cannot continue, because this program cannot make version 1 proofs. */
-  const unproved = {
-    waitsFor: 'me' as const,
-    step: async (work: OfferWork): Promise<OfferWork> => {
-      // The offer's transaction may still be pending.
-      await outbox.finish(signal);
-      const offer = await market.marketOffer(BigInt(work.offerId));
-      if (offer === null) return ended(work, 'revoked');
-      if (offer.state !== 'proving') {
-        const outcome = outcomeOf(offer.state);
-        return outcome === undefined ? ({ ...work, state: 'verified' } as OfferWork) : ended(work, outcome);
-      }
-      await send(work, 'revoke', 'revoke', [work.offerId]);
-      return ended(work, 'revoked');
-    },
-  };
-
+export function offerMachine(ports: OfferPorts): Machine<OfferWorkState, OfferWork> {
+  const { documents } = ports;
+  const unproved = { waitsFor: 'me' as const, step: (work: OfferWork) => revokeUnproved(ports, work) };
   return {
     save: (work) => documents.save(offerDocument(work.offerId), offerWorkSchema, work),
     stages: {
@@ -212,110 +123,206 @@ export function offerMachine(needs: OfferPorts): Machine<OfferWorkState, OfferWo
       verified: {
         waitsFor: 'consumer',
         step: async (work) => {
-          const { state } = await offerOnChain(work);
+          const { state } = await offerOnChain(ports, work);
           const outcome = outcomeOf(state);
           if (outcome) return ended(work, outcome);
           return state === 'verified' ? undefined : ({ ...work, state: 'accepted' } as OfferWork);
         },
       },
-      accepted: {
-        waitsFor: 'me',
-        step: async (work) => {
-          const { consumer, state, dueAt } = await offerOnChain(work);
-          const outcome = outcomeOf(state);
-          if (outcome) return ended(work, outcome);
-          const context = grantContextOf(consumer)(work);
-          const { deliverWindow } = await termsOf(work);
-          const key = generateReEncryptionKey(engine, parameters, datasetKeyOf(engine, dataset), context, random);
-          const signingKeys = network.proxies.map((proxy) => fromHex(proxy.signingKey));
-          const { grant, shares } = shareReEncryptionKey(engine, key, network.threshold, signingKeys, random);
-          const shareBoxes: Hex[] = [];
-          for (const [position, proxy] of network.proxies.entries()) {
-            const share = shares[position];
-            assert(share !== undefined, 'every proxy must have a share');
-            shareBoxes.push(
-              toHex(await sealBox(random, fromHex(proxy.messageKey), proxyShareLabel(context), encodeProxyShare(engine, share))),
-            );
-          }
-          return {
-            ...work,
-            state: 'grant-made',
-            context: toHex(encodeGrantContext(context)),
-            grant: toHex(encodeGrant(engine, grant)),
-            grantHash: toHex(grantHash(engine, context, grant)),
-            // The grant must outlive the latest possible delivery.
-            // The owner records the grant no later than `dueAt`, and then has one delivery window.
-            // A second window starts if the buyer reports that nothing was delivered.
-            liveUntil: Number(dueAt + 2n * deliverWindow + GRANT_LIFE_SECONDS),
-            shareBoxes,
-            shares: shares.map((share) => toHex(encodeProxyShare(engine, share))),
-          } as OfferWork;
-        },
-      },
-      'grant-made': {
-        waitsFor: 'me',
-        step: async (work) => {
-          if (work.state !== 'grant-made') return undefined;
-          const { account } = keysOf(work.pseudonymIndex);
-          const { offerId, liveUntil } = work;
-          const grant = { offerId, grantHash: work.grantHash, threshold: network.threshold, proxies: network.proxies.length, liveUntil };
-          const signature = signTypedData(account, domain, grantTypes, grant);
-          await bring(
-            async () => (await offerOnChain(work)).state !== 'accepted',
-            () => send(work, 'grant', 'grant', [...Object.values(grant), signature]),
-          );
-          return { ...work, state: 'grant-recorded' };
-        },
-      },
+      accepted: { waitsFor: 'me', step: (work) => makeGrant(ports, work) },
+      'grant-made': { waitsFor: 'me', step: async (work) => (work.state === 'grant-made' ? recordGrant(ports, work) : undefined) },
       'grant-recorded': {
         waitsFor: 'proxies',
-        step: async (work) => {
-          if (work.state !== 'grant-recorded') return undefined;
-          const offer = await offerOnChain(work);
-          const outcome = outcomeOf(offer.state);
-          if (outcome) return ended(work, outcome);
-          const ports = proxies(keysOf(work.pseudonymIndex));
-          const [grant, context] = [fromHex(work.grant), fromHex(work.context)];
-          const deliver = async (proxy: ProxyPort, position: number, stop: AbortSignal): Promise<void> => {
-            const shareBox = work.shareBoxes[position];
-            assert(shareBox !== undefined, 'every proxy must have an encrypted share');
-            await ensureHeader(proxy, stop);
-            await proxy.putGrant(BigInt(work.offerId), grant, context, fromHex(shareBox), stop);
-          };
-          // Only `threshold` proxies need to succeed. One failing proxy must not stop delivery to the others.
-          const failures: AppError[] = [];
-          for await (const answer of answersOf(ports, deliver)) if ('failure' in answer) failures.push(answer.failure);
-          const failure = failureToTell(failures);
-          if (failure && ports.length - failures.length < network.threshold) {
-            if (!(await mustPost(work, offer))) throw failure;
-            await post(work);
-          }
-          return { ...work, state: 'granted' };
-        },
+        step: async (work) => (work.state === 'grant-recorded' ? sendShares(ports, work) : undefined),
       },
       granted: {
         waitsFor: 'consumer',
         step: async (work) => {
           if (work.state !== 'granted') return undefined;
-          const offer = await offerOnChain(work);
+          const offer = await offerOnChain(ports, work);
           const outcome = outcomeOf(offer.state);
           if (outcome) return ended(work, outcome);
-          if (await mustPost(work, offer)) await post(work);
+          if (await mustPost(ports, work, offer)) await post(ports, work);
           return undefined;
         },
       },
-      'granted-without-shares': { waitsFor: 'consumer', step: endOf },
+      'granted-without-shares': { waitsFor: 'consumer', step: (work) => endOf(ports, work) },
       ended: { waitsFor: 'nobody' },
     },
   };
 }
 
-/** Builds the delivery to post on the chain: the preimages of the recorded hashes, and `threshold` fragments from the owner's shares. */
+/**
+ * Revokes an offer that has no proof, and so gets the owner's deposit back.
+ * Such an offer cannot continue, because this program cannot make version 1 proofs.
+ */
+async function revokeUnproved(ports: OfferPorts, work: OfferWork): Promise<OfferWork> {
+  const { market, outbox, signal } = ports;
+  // The offer's transaction may still be pending.
+  await outbox.finish(signal);
+  const offer = await market.marketOffer(BigInt(work.offerId));
+  if (offer === null) return ended(work, 'revoked');
+  if (offer.state !== 'proving') {
+    const outcome = outcomeOf(offer.state);
+    return outcome === undefined ? ({ ...work, state: 'verified' } as OfferWork) : ended(work, outcome);
+  }
+  await send(ports, work, 'revoke', 'revoke', [work.offerId]);
+  return ended(work, 'revoked');
+}
+
+async function makeGrant(ports: OfferPorts, work: OfferWork): Promise<OfferWork> {
+  const { network, engine, parameters, dataset, random } = ports;
+  const { consumer, state, dueAt } = await offerOnChain(ports, work);
+  const outcome = outcomeOf(state);
+  if (outcome) return ended(work, outcome);
+  const context = grantContextOf(ports, work, consumer);
+  const { deliverWindow } = await termsOf(ports, work);
+  const key = generateReEncryptionKey(engine, parameters, datasetKeyOf(engine, dataset), context, random);
+  const signingKeys = network.proxies.map((proxy) => fromHex(proxy.signingKey));
+  const { grant, shares } = shareReEncryptionKey(engine, key, network.threshold, signingKeys, random);
+  const shareBoxes: Hex[] = [];
+  for (const [position, proxy] of network.proxies.entries()) {
+    const share = shares[position];
+    assert(share !== undefined, 'every proxy must have a share');
+    shareBoxes.push(toHex(await sealBox(random, fromHex(proxy.messageKey), proxyShareLabel(context), encodeProxyShare(engine, share))));
+  }
+  return {
+    ...work,
+    state: 'grant-made',
+    context: toHex(encodeGrantContext(context)),
+    grant: toHex(encodeGrant(engine, grant)),
+    grantHash: toHex(grantHash(engine, context, grant)),
+    // The grant must outlive the latest possible delivery.
+    // The owner records the grant no later than `dueAt`, and then has one delivery window.
+    // A second window starts if the buyer reports that nothing was delivered.
+    liveUntil: Number(dueAt + 2n * deliverWindow + GRANT_LIFE_SECONDS),
+    shareBoxes,
+    shares: shares.map((share) => toHex(encodeProxyShare(engine, share))),
+  } as OfferWork;
+}
+
+async function recordGrant(ports: OfferPorts, work: OfferIn<'grant-made'>): Promise<OfferWork> {
+  const { network, keysOf } = ports;
+  const domain = { chainId: network.chain.chainId, verifyingContract: network.contracts.sharingMarket };
+  const { account } = keysOf(work.pseudonymIndex);
+  const { offerId, liveUntil } = work;
+  const grant = { offerId, grantHash: work.grantHash, threshold: network.threshold, proxies: network.proxies.length, liveUntil };
+  const signature = signTypedData(account, domain, grantTypes, grant);
+  await bring(
+    async () => (await offerOnChain(ports, work)).state !== 'accepted',
+    () => send(ports, work, 'grant', 'grant', [...Object.values(grant), signature]),
+  );
+  return { ...work, state: 'grant-recorded' };
+}
+
+async function sendShares(ports: OfferPorts, work: OfferIn<'grant-recorded'>): Promise<OfferWork> {
+  const { network, proxies, keysOf } = ports;
+  const offer = await offerOnChain(ports, work);
+  const outcome = outcomeOf(offer.state);
+  if (outcome) return ended(work, outcome);
+  const clients = proxies(keysOf(work.pseudonymIndex));
+  const [grant, context] = [fromHex(work.grant), fromHex(work.context)];
+  const deliver = async (proxy: ProxyPort, position: number, stop: AbortSignal): Promise<void> => {
+    const shareBox = work.shareBoxes[position];
+    assert(shareBox !== undefined, 'every proxy must have an encrypted share');
+    await ensureHeader(ports, proxy, stop);
+    await proxy.putGrant(BigInt(work.offerId), grant, context, fromHex(shareBox), stop);
+  };
+  // Only `threshold` proxies need to succeed. One failing proxy must not stop delivery to the others.
+  const failures: AppError[] = [];
+  for await (const answer of answersOf(clients, deliver)) if ('failure' in answer) failures.push(answer.failure);
+  const failure = failureToTell(failures);
+  if (failure && clients.length - failures.length < network.threshold) {
+    if (!(await mustPost(ports, work, offer))) throw failure;
+    await post(ports, work);
+  }
+  return { ...work, state: 'granted' };
+}
+
+async function offerOnChain({ market }: OfferPorts, work: OfferWork) {
+  const offer = await market.marketOffer(BigInt(work.offerId));
+  assert(offer !== null, 'a submitted offer must exist on the chain');
+  return offer;
+}
+
+function ended(work: OfferWork, outcome: OfferOutcome): OfferWork {
+  const { version, offerId, requestId, datasetId, pseudonymIndex, bond } = work;
+  return { version, offerId, requestId, datasetId, pseudonymIndex, bond, state: 'ended', outcome };
+}
+
+/** Returns `work` in the state `ended` if the offer has ended on the chain, regardless of the local state. */
+async function endOf(ports: OfferPorts, work: OfferWork): Promise<OfferWork | undefined> {
+  const outcome = outcomeOf((await offerOnChain(ports, work)).state);
+  return outcome && ended(work, outcome);
+}
+
+function send({ outbox, keysOf, signal }: OfferPorts, work: OfferWork, step: string, method: string, values: readonly unknown[]) {
+  const { account } = keysOf(work.pseudonymIndex);
+  return outbox.perform(`${step}-${work.offerId}`, account, { contract: 'sharingMarket', method, arguments: values }, signal);
+}
+
+async function termsOf({ market }: OfferPorts, work: OfferWork): Promise<MarketTerms> {
+  const requirement = await market.requirement(work.requestId);
+  assert(requirement !== null, "the offer's requirement must exist");
+  return requirement.terms;
+}
+
+/**
+ * Returns whether the owner must post the delivery on the chain.
+ * That is the case if the buyer has reported that nothing was delivered, or if half of the delivery window has passed.
+ */
+async function mustPost(ports: OfferPorts, work: OfferWork, offer: MarketOffer): Promise<boolean> {
+  if (offer.state !== 'granted') return false;
+  if (offer.consumerBond > 0n) return true;
+  return (await ports.market.timeSeconds()) > offer.dueAt - (await termsOf(ports, work)).deliverWindow / 2n;
+}
+
+/**
+ * Posts the delivery on the chain. The posting starts the period in which the buyer must confirm.
+ * Without the posting, a buyer could take the data, stay silent and get a refund.
+ */
+function post(ports: OfferPorts, work: OfferIn<'granted' | 'grant-recorded'>) {
+  const { engine, parameters, dataset, random } = ports;
+  return send(ports, work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
+}
+
+/** Uploads the header only if the proxy lacks it. An unnecessary upload would fail for an owner whose enrolment has expired. */
+async function ensureHeader({ dataset }: OfferPorts, proxy: ProxyPort, stop: AbortSignal): Promise<void> {
+  try {
+    await proxy.getHeader(dataset.headerHash, stop);
+  } catch (error) {
+    if (!isAppError(error, 'PROXY_HEADER_UNKNOWN')) throw error;
+    await proxy.putHeader(dataset.headerHash, fromHex(dataset.header), fromHex(dataset.context), stop);
+  }
+}
+
+function grantContextOf({ network, dataset }: OfferPorts, work: OfferWork, consumer: Hex): GrantContext {
+  return {
+    chainId: BigInt(network.chain.chainId),
+    contract: network.contracts.sharingMarket,
+    offerId: BigInt(work.offerId),
+    ownerIdentity: formatIdentity({
+      kind: 'dataset',
+      chainId: BigInt(network.chain.chainId),
+      contract: firstRecords(network.contracts),
+      pseudonym: dataset.owner,
+      datasetId: dataset.datasetId,
+    }),
+    receiverIdentity: receivingIdentity(network, consumer, BigInt(work.offerId)),
+    headerHash: dataset.headerHash,
+  };
+}
+
+/**
+ * Builds the delivery to post on the chain.
+ * The delivery contains the header and the grant, in the encodings whose hashes the chain has recorded.
+ * It also contains `threshold` fragments, which the owner makes from the stored shares.
+ */
 export function deliveryToPost(
   engine: PairingEngine,
   parameters: PublicParameters,
   dataset: ReadyDataset,
-  work: Extract<OfferWork, { state: 'granted' | 'grant-recorded' }>,
+  work: OfferIn<'granted' | 'grant-recorded'>,
   random: Random,
 ): PostedDelivery {
   const header = decodeHeader(engine, fromHex(dataset.header));

@@ -1,7 +1,7 @@
 /**
- * The buyer's side of a trade of version 1 (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
- * Invariants: the buyer has the recorded ciphertext, the header and a checked key before the price is locked. The buyer confirms
- * only if the decrypted data matches its record on the chain.
+ * The buyer's side of a version 1 trade (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
+ * Invariants: before the price is locked, the buyer has the recorded ciphertext, the header and a verified identity key.
+ * The buyer confirms only if the decrypted data matches its record on the chain.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -43,7 +43,7 @@ const fetched = facts.extend({
 });
 const keyed = fetched.extend({ identityKey: hexUpTo(1024) });
 const opened = keyed.extend({
-  /** The data-encryption key. It can be stored here because the whole record is encrypted on disk. */
+  /** The key that decrypts the data. The key can be stored here, because the whole record is encrypted on disk. */
   key: hexOfLength(32),
 });
 
@@ -64,7 +64,10 @@ export type PurchaseState = PurchaseWork['state'];
 /** The received dataset's files. */
 export interface ReceivedFiles {
   ciphertextPath(datasetId: Hex): string;
-  /** Decrypts and unpacks the payload, and checks its root and file hash. A refused payload leaves nothing behind. Idempotent. */
+  /**
+   * Decrypts and unpacks the payload. Checks the dataset's root and the hash of the original file.
+   * If the payload is refused, no files remain. Idempotent.
+   */
   unpack(
     work: Pick<PurchaseWork, 'offerId' | 'datasetId'>,
     key: Uint8Array,
@@ -87,7 +90,9 @@ export interface PurchasePorts {
   readonly proxies: Proxies;
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly transfer: TransferOptions;
-  /** The user's decisions. `accept` allows locking the price. `confirm` allows paying the owner once the data is checked. */
+  /**
+   * The user's decisions. With `accept`, the workflow may lock the price. With `confirm`, it may pay the owner once the data is checked.
+   */
   readonly decided: { readonly accept: boolean; readonly confirm: boolean };
 }
 
@@ -96,135 +101,32 @@ export function purchaseDocument(offerId: string): string {
   return `purchase-${offerId}`;
 }
 
+type PurchaseIn<State extends PurchaseState> = Extract<PurchaseWork, { state: State }>;
+
 /** Creates the state machine for a purchase, from the verified offer to the payment. */
 export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, PurchaseWork> {
-  const { documents, files, network, engine, chain, market, outbox, pkg, proxies, keysOf, transfer, decided } = ports;
-
-  async function onChain(work: PurchaseWork): Promise<{ offer: MarketOffer; record: ChainDataRecord }> {
-    const offer = await market.marketOffer(BigInt(work.offerId));
-    assert(offer !== null, 'the purchased offer must exist on the chain');
-    const record = await chain.dataRecord(offer.datasetId);
-    assert(record !== null, 'an offered dataset must be recorded');
-    return { offer, record };
-  }
-
-  /**
-   * Returns `work` in the state `closed` if the offer ended unpaid.
-   * A paid purchase stays open, because the owner may claim the price before the buyer collects the data.
-   */
-  function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefined {
-    const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
-    const outcome = offer.state;
-    if (outcome !== 'refunded' && outcome !== 'expired' && outcome !== 'revoked') return undefined;
-    return { version, offerId, requestId, datasetId, pseudonymIndex, state: 'closed', outcome };
-  }
-
-  function send(work: PurchaseWork, step: string, values: readonly unknown[]) {
-    const { account } = keysOf(work.pseudonymIndex);
-    return outbox.perform(
-      `${step}-${work.offerId}`,
-      account,
-      { contract: 'sharingMarket', method: step, arguments: values },
-      transfer.signal,
-    );
-  }
-
+  const { documents, files, network, engine, pkg, keysOf, transfer, decided } = ports;
   return {
     save: (work) => documents.save(purchaseDocument(work.offerId), purchaseWorkSchema, work),
     stages: {
-      found: {
-        waitsFor: 'proxies',
-        step: async (work) => {
-          const { offer, record } = await onChain(work);
-          const end = closed(work, offer);
-          if (end) return end;
-          const destination = files.ciphertextPath(work.datasetId);
-          const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
-          const faultyProxies: number[] = [];
-          let failure: AppError | undefined;
-          const asked = proxies(keysOf(work.pseudonymIndex));
-          // Download from the proxy that responds first.
-          for await (const answer of answersOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
-            const { position } = answer;
-            try {
-              if ('failure' in answer) throw answer.failure;
-              const { header, context } = answer.value;
-              checkHeader(ports, record, position + 1, header, context);
-              await asked[position]?.downloadCiphertext(file);
-              return { ...work, state: 'fetched', header: toHex(header), context: toHex(context), faultyProxies } as PurchaseWork;
-            } catch (error) {
-              if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
-              const lied = error.code === 'HEADER_NOT_RECORDED' || error.code === 'DOWNLOAD_HASH_MISMATCH';
-              if (lied) faultyProxies.push(position + 1);
-              // Prefer reporting a wrong answer over an outage, which may be temporary.
-              if (lied || faultyProxies.length === 0) failure = error;
-            }
-          }
-          assert(failure !== undefined, 'a network must have at least one proxy');
-          throw failure;
-        },
-      },
+      found: { waitsFor: 'proxies', step: (work) => fetchFile(ports, work) },
       fetched: {
         waitsFor: 'pkg',
         step: async (work) => {
           if (work.state !== 'fetched') return undefined;
-          const { offer } = await onChain(work);
+          const { offer } = await onChain(ports, work);
           const identity = receivingIdentity(network, offer.consumer, offer.offerId);
           const key = await pkg.identityKey(keysOf(work.pseudonymIndex), identity);
           return { ...work, state: 'keyed', identityKey: toHex(encodeIdentityKey(engine, key)) };
         },
       },
-      keyed: {
-        waitsFor: 'me',
-        step: async (work) => {
-          if (work.state !== 'keyed') return undefined;
-          const { offer, record } = await onChain(work);
-          const end = closed(work, offer);
-          if (end) return end;
-          if (offer.state !== 'proving' && offer.state !== 'verified') return { ...work, state: 'accepted' };
-          if (offer.state === 'proving' || !decided.accept) return undefined;
-          const requirement = await market.requirement(offer.requestId);
-          assert(requirement !== null, "the offer's requirement must exist");
-          const acceptance = {
-            recordHash: await market.recordHash(offer.datasetId),
-            headerHash: record.headerHash,
-            ciphertextHash: record.ciphertextHash,
-            price: requirement.terms.price,
-            arbitersHash: requirement.terms.arbitersHash,
-          };
-          await send(work, 'accept', [work.offerId, acceptance]).catch((error: unknown) => {
-            throw escrowUsedUp(error);
-          });
-          return { ...work, state: 'accepted' };
-        },
-      },
-      accepted: {
-        waitsFor: 'owner',
-        step: async (work) => {
-          if (work.state !== 'accepted') return undefined;
-          const { offer, record } = await onChain(work);
-          const end = closed(work, offer);
-          if (end) return end;
-          const recorded = await chain.grant(offer.offerId);
-          if (recorded === null) return undefined;
-          const verdict = await collect(ports, work, {
-            headerHash: record.headerHash,
-            grantHash: recorded.grantHash,
-            threshold: recorded.threshold,
-            proxies: recorded.proxies,
-            receiverIdentity: receivingIdentity(network, offer.consumer, offer.offerId),
-          });
-          if (verdict === undefined) return undefined;
-          if (!verdict.opened) throw deliveryRefused(verdict);
-          const faultyProxies = [...new Set([...work.faultyProxies, ...verdict.faultyProxies])].sort((left, right) => left - right);
-          return { ...work, state: 'opened', key: toHex(verdict.key), faultyProxies };
-        },
-      },
+      keyed: { waitsFor: 'me', step: async (work) => (work.state === 'keyed' ? acceptOffer(ports, work) : undefined) },
+      accepted: { waitsFor: 'owner', step: async (work) => (work.state === 'accepted' ? openDelivery(ports, work) : undefined) },
       opened: {
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'opened') return undefined;
-          const { record } = await onChain(work);
+          const { record } = await onChain(ports, work);
           const label = fileLabelOf(decodeSourceContext(fromHex(work.context)));
           const { datasetRoot, owner, datasetId } = record;
           await files.unpack(work, fromHex(work.key), label, { datasetRoot, owner, datasetId }, transfer);
@@ -235,10 +137,10 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'received') return undefined;
-          const { state } = (await onChain(work)).offer;
+          const { state } = (await onChain(ports, work)).offer;
           if (state === 'paid' || state === 'refunded' || state === 'revoked') return { ...work, state: 'ended', outcome: state };
           if (!decided.confirm) return undefined;
-          await send(work, 'confirm', [work.offerId]);
+          await send(ports, work, 'confirm', [work.offerId]);
           return { ...work, state: 'ended', outcome: 'paid' };
         },
       },
@@ -246,6 +148,108 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
       closed: { waitsFor: 'nobody' },
     },
   };
+}
+
+async function fetchFile(ports: PurchasePorts, work: PurchaseWork): Promise<PurchaseWork> {
+  const { files, proxies, keysOf, transfer } = ports;
+  const { offer, record } = await onChain(ports, work);
+  const end = closed(work, offer);
+  if (end) return end;
+  const destination = files.ciphertextPath(work.datasetId);
+  const file = { ...transfer, sha256: record.ciphertextHash, bytes: Number(record.ciphertextSize), destination };
+  const faultyProxies: number[] = [];
+  let failure: AppError | undefined;
+  const asked = proxies(keysOf(work.pseudonymIndex));
+  // Download from the proxy that responds first.
+  for await (const answer of answersOf(asked, (proxy, _, signal) => proxy.getHeader(record.headerHash, signal))) {
+    const { position } = answer;
+    try {
+      if ('failure' in answer) throw answer.failure;
+      const { header, context } = answer.value;
+      checkHeader(ports, record, position + 1, header, context);
+      await asked[position]?.downloadCiphertext(file);
+      return { ...work, state: 'fetched', header: toHex(header), context: toHex(context), faultyProxies } as PurchaseWork;
+    } catch (error) {
+      if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
+      const lied = error.code === 'HEADER_NOT_RECORDED' || error.code === 'DOWNLOAD_HASH_MISMATCH';
+      if (lied) faultyProxies.push(position + 1);
+      // Report a wrong answer rather than an outage, because an outage may be temporary.
+      if (lied || faultyProxies.length === 0) failure = error;
+    }
+  }
+  assert(failure !== undefined, 'a network must have at least one proxy');
+  throw failure;
+}
+
+async function acceptOffer(ports: PurchasePorts, work: PurchaseIn<'keyed'>): Promise<PurchaseWork | undefined> {
+  const { market, decided } = ports;
+  const { offer, record } = await onChain(ports, work);
+  const end = closed(work, offer);
+  if (end) return end;
+  if (offer.state !== 'proving' && offer.state !== 'verified') return { ...work, state: 'accepted' };
+  if (offer.state === 'proving' || !decided.accept) return undefined;
+  const requirement = await market.requirement(offer.requestId);
+  assert(requirement !== null, "the offer's requirement must exist");
+  const acceptance = {
+    recordHash: await market.recordHash(offer.datasetId),
+    headerHash: record.headerHash,
+    ciphertextHash: record.ciphertextHash,
+    price: requirement.terms.price,
+    arbitersHash: requirement.terms.arbitersHash,
+  };
+  await send(ports, work, 'accept', [work.offerId, acceptance]).catch((error: unknown) => {
+    throw escrowUsedUp(error);
+  });
+  return { ...work, state: 'accepted' };
+}
+
+async function openDelivery(ports: PurchasePorts, work: PurchaseIn<'accepted'>): Promise<PurchaseWork | undefined> {
+  const { network, chain } = ports;
+  const { offer, record } = await onChain(ports, work);
+  const end = closed(work, offer);
+  if (end) return end;
+  const recorded = await chain.grant(offer.offerId);
+  if (recorded === null) return undefined;
+  const verdict = await collect(ports, work, {
+    headerHash: record.headerHash,
+    grantHash: recorded.grantHash,
+    threshold: recorded.threshold,
+    proxies: recorded.proxies,
+    receiverIdentity: receivingIdentity(network, offer.consumer, offer.offerId),
+  });
+  if (verdict === undefined) return undefined;
+  if (!verdict.opened) throw deliveryRefused(verdict);
+  const faultyProxies = [...new Set([...work.faultyProxies, ...verdict.faultyProxies])].sort((left, right) => left - right);
+  return { ...work, state: 'opened', key: toHex(verdict.key), faultyProxies };
+}
+
+async function onChain({ chain, market }: PurchasePorts, work: PurchaseWork): Promise<{ offer: MarketOffer; record: ChainDataRecord }> {
+  const offer = await market.marketOffer(BigInt(work.offerId));
+  assert(offer !== null, 'the purchased offer must exist on the chain');
+  const record = await chain.dataRecord(offer.datasetId);
+  assert(record !== null, 'an offered dataset must be recorded');
+  return { offer, record };
+}
+
+/**
+ * Returns `work` in the state `closed` if the offer ended without a payment to the owner. If the owner was paid, the purchase stays open.
+ * The owner may have claimed the price before the buyer collected the data.
+ */
+function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefined {
+  const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
+  const outcome = offer.state;
+  if (outcome !== 'refunded' && outcome !== 'expired' && outcome !== 'revoked') return undefined;
+  return { version, offerId, requestId, datasetId, pseudonymIndex, state: 'closed', outcome };
+}
+
+function send({ outbox, keysOf, transfer }: PurchasePorts, work: PurchaseWork, step: string, values: readonly unknown[]) {
+  const { account } = keysOf(work.pseudonymIndex);
+  return outbox.perform(
+    `${step}-${work.offerId}`,
+    account,
+    { contract: 'sharingMarket', method: step, arguments: values },
+    transfer.signal,
+  );
 }
 
 /** Converts the contract's error for insufficient escrow to a readable one. Returns other errors unchanged. */
@@ -263,8 +267,8 @@ function escrowUsedUp(error: unknown): unknown {
 }
 
 /**
- * Checks header and context against the record. A wrong hash is the proxy's fault. Wrong content with the right hash is the owner's
- * fault.
+ * Checks a header and its context against the dataset's record on the chain. If the hash is wrong, the proxy is at fault.
+ * If the hash is right but the content is wrong, the owner is at fault.
  */
 function checkHeader(
   { engine, network }: PurchasePorts,
@@ -324,7 +328,7 @@ function checkHeader(
  */
 async function collect(
   ports: PurchasePorts,
-  work: Extract<PurchaseWork, { state: 'accepted' }>,
+  work: PurchaseIn<'accepted'>,
   recorded: Delivery['recorded'],
 ): Promise<OpenVerdict | undefined> {
   const { engine, parameters, proxies, keysOf, market } = ports;
@@ -338,12 +342,13 @@ async function collect(
   let last: OpenVerdict | undefined;
   const tryToOpen = (): OpenVerdict | undefined => {
     if (granted === undefined) return undefined;
-    // Wait for more fragments only if the grant matches its record on the chain. Otherwise decryption can never succeed.
+    // Wait for more fragments only if the grant has the threshold and the number of proxies that the chain has recorded.
+    // With any other grant, decryption can never succeed.
     if (isOfRecordedSize(granted.grant, recorded) && fragments.length < granted.grant.threshold) return undefined;
     const verdict = open(engine, parameters, receiverKey, { ...granted, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
     last = { ...verdict, faultyProxies: [...faulty].sort((left, right) => left - right) };
-    // More fragments can make up for a faulty proxy, but not for a faulty owner or receiver.
+    // If a proxy is at fault, the fragments of other proxies can still succeed. In all other cases, more fragments do not help.
     return last.opened || last.party !== 'proxies' ? last : undefined;
   };
 

@@ -1,7 +1,7 @@
 /**
  * The buyer's side of a trade: fetch the encrypted data, buy, decrypt, compare with the chain, confirm.
  * Invariants: the buyer has the recorded ciphertext and header before paying.
- * The buyer confirms only if the data is on disk and matches the chain. Without a confirmation, the operator's judge decides the trade.
+ * The buyer confirms only if the data is on disk and matches the chain. Without a confirmation, the judge decides the trade.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,7 @@ const facts = z.strictObject({
   pseudonymIndex: z.int().min(0),
 });
 const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
-/** `key` decrypts the data. It can be stored here because the whole record is encrypted on disk. */
+/** `key` decrypts the data. The key can be stored here, because the whole record is encrypted on disk. */
 const opened = fetched.extend({ key: hexOfLength(32) });
 
 /** A buyer's purchase in each state of its workflow. */
@@ -45,7 +45,7 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
-  /** The data differs from the record or cannot be decrypted. The judge decides. */
+  /** The data differs from its record on the chain, or cannot be decrypted. The judge decides the trade. */
   facts.extend({ state: z.literal('refused'), reason: z.string() }),
   facts.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
@@ -62,7 +62,10 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   hasCiphertext(): boolean;
   /** Decrypts the data and compares it with the record on the chain. Returns null if the data matches, and the problem otherwise. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
-  /** Returns the offer's `describedHash`. Throws if the offer has changed or the buyer has not agreed to its terms of use. */
+  /**
+   * Returns the hash of the offer's description (`describedHash`).
+   * Throws if the offer has changed since the buyer read it, or if the buyer has not agreed to the offer's terms of use.
+   */
   requireAgreed(): Promise<Hex>;
   /** The user's choices: whether to buy, and whether to confirm the purchase once the data is checked. */
   readonly decided: { readonly buy: boolean; readonly confirm: boolean };
@@ -70,43 +73,17 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
 
 /** Creates the state machine of a purchase. */
 export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<BoughtWork['state'], BoughtWork> {
-  const { documents, chain, trade, outbox, keysOf, transfer } = tools;
+  const { documents } = tools;
   const { decided } = ports;
-  const accountOf = ({ pseudonymIndex }: BoughtWork) => keysOf(pseudonymIndex).account;
-
-  async function onChain(work: BoughtWork): Promise<{ offer: TradeOffer; record: ChainDataRecord }> {
-    const offer = await trade.offer(BigInt(work.offerId));
-    assert(offer !== null, 'a purchase must begin with an offer on chain');
-    const record = await chain.dataRecord(offer.datasetId);
-    assert(record !== null, 'an offered dataset must be recorded');
-    return { offer, record };
-  }
-  function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex }: BoughtWork) {
-    return { version, offerId, requestId, datasetId, pseudonymIndex };
-  }
-  async function ended(work: BoughtWork, received: boolean): Promise<BoughtWork | undefined> {
-    const outcome = await endOf(tools, BigInt(work.offerId), accountOf(work));
-    return outcome && { ...factsOf(work), state: 'ended', outcome, received };
-  }
-
-  /**
-   * Returns the purchase in state `ended` if the offer has ended without a payment to the owner.
-   * Steps call this before their own work, so a step that keeps failing cannot block a refund.
-   */
-  async function refunded(work: BoughtWork): Promise<BoughtWork | undefined> {
-    const end = await ended(work, false);
-    return end?.state === 'ended' && end.outcome === 'paid' ? undefined : end;
-  }
-
   return {
     save: (work) => documents.save(boughtDocument(work.offerId), boughtWorkSchema, work),
     stages: {
       found: {
         waitsFor: 'proxies',
         step: async (work) => {
-          const end = await refunded(work);
+          const end = await refunded(tools, work);
           if (end !== undefined) return end;
-          const { record } = await onChain(work);
+          const { record } = await onChain(tools, work);
           return { ...factsOf(work), state: 'fetched', ...(await fetchFile(tools, ports, work, record)) };
         },
       },
@@ -114,9 +91,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'fetched') return undefined;
-          const { offer } = await onChain(work);
+          const { offer } = await onChain(tools, work);
           if (offer.state === 'sold' || offer.state === 'paid') return { ...work, state: 'bought' };
-          const end = await ended(work, false);
+          const end = await ended(tools, work, false);
           if (end !== undefined) return end;
           if (!decided.buy) return undefined;
           await buy(tools, work, offer, await ports.requireAgreed());
@@ -127,9 +104,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'proxies',
         step: async (work) => {
           if (work.state !== 'bought') return undefined;
-          const end = await refunded(work);
+          const end = await refunded(tools, work);
           if (end !== undefined) return end;
-          const { offer, record } = await onChain(work);
+          const { offer, record } = await onChain(tools, work);
           const key = await openHeader(tools, ports, work, offer, record);
           if (key === null) return { ...factsOf(work), state: 'refused', reason: 'the header does not open' };
           return { ...work, state: 'opened', key: toHex(key) };
@@ -139,9 +116,9 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
         waitsFor: 'me',
         step: async (work) => {
           if (work.state !== 'opened') return undefined;
-          const end = await refunded(work);
+          const end = await refunded(tools, work);
           if (end !== undefined) return end;
-          const { record } = await onChain(work);
+          const { record } = await onChain(tools, work);
           if (!ports.hasCiphertext()) await fetchFile(tools, ports, work, record);
           const label = fileLabelOf(decodeSourceContext(fromHex(work.context)));
           const reason = await ports.unpack(work, fromHex(work.key), label, record);
@@ -151,19 +128,43 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
       received: {
         waitsFor: 'me',
         step: async (work) => {
-          const end = await ended(work, true);
+          const end = await ended(tools, work, true);
           if (end !== undefined) return end;
           if (!decided.confirm) return undefined;
-          const { offerId } = work;
-          const call = { contract: 'tradeMarket', method: 'confirm', arguments: [offerId] } as const;
-          await outbox.perform(`confirm-${offerId}`, accountOf(work), call, transfer.signal);
+          await confirm(tools, work);
           return { ...factsOf(work), state: 'ended', outcome: 'paid', received: true };
         },
       },
-      refused: { waitsFor: 'pkg', step: (work) => ended(work, false) },
+      refused: { waitsFor: 'pkg', step: (work) => ended(tools, work, false) },
       ended: { waitsFor: 'nobody' },
     },
   };
+}
+
+async function onChain({ chain, trade }: TradeTools, work: BoughtWork): Promise<{ offer: TradeOffer; record: ChainDataRecord }> {
+  const offer = await trade.offer(BigInt(work.offerId));
+  assert(offer !== null, 'a purchase must begin with an offer on chain');
+  const record = await chain.dataRecord(offer.datasetId);
+  assert(record !== null, 'an offered dataset must be recorded');
+  return { offer, record };
+}
+
+function factsOf({ version, offerId, requestId, datasetId, pseudonymIndex }: BoughtWork) {
+  return { version, offerId, requestId, datasetId, pseudonymIndex };
+}
+
+async function ended(tools: TradeTools, work: BoughtWork, received: boolean): Promise<BoughtWork | undefined> {
+  const outcome = await endOf(tools, BigInt(work.offerId), tools.keysOf(work.pseudonymIndex).account);
+  return outcome && { ...factsOf(work), state: 'ended', outcome, received };
+}
+
+/**
+ * Returns the purchase in state `ended` if the offer has ended without a payment to the owner.
+ * A step calls this function before it does its own work. That way, a step that keeps failing cannot block a refund.
+ */
+async function refunded(tools: TradeTools, work: BoughtWork): Promise<BoughtWork | undefined> {
+  const end = await ended(tools, work, false);
+  return end?.state === 'ended' && end.outcome === 'paid' ? undefined : end;
 }
 
 /**
@@ -228,6 +229,11 @@ async function buy({ trade, outbox, keysOf, transfer }: TradeTools, work: Bought
   });
 }
 
+async function confirm({ outbox, keysOf, transfer }: TradeTools, { offerId, pseudonymIndex }: BoughtWork): Promise<void> {
+  const call = { contract: 'tradeMarket', method: 'confirm', arguments: [offerId] } as const;
+  await outbox.perform(`confirm-${offerId}`, keysOf(pseudonymIndex).account, call, transfer.signal);
+}
+
 export function offerChanged(cause?: unknown): AppError {
   return new AppError(
     'OFFER_CHANGED',
@@ -241,8 +247,8 @@ export function offerChanged(cause?: unknown): AppError {
 }
 
 /**
- * Recovers the data-encryption key from the fragments of t proxies. If that fails, asks the authorities for the dataset's identity key.
- * Returns null if that key does not decrypt the header either.
+ * Recovers the key of the data from the fragments of t proxies.
+ * If that fails, asks the authorities for the dataset's identity key, and decrypts the header directly. Returns null if both ways fail.
  */
 async function openHeader(
   tools: TradeTools,
@@ -298,7 +304,7 @@ async function openWithFragments(
     const verdict = open(engine, parameters, key, { grant, grantContext, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
     if (verdict.opened) return verdict.key;
-    // More fragments can make up for a faulty proxy, but not for a faulty owner.
+    // If a proxy is at fault, the fragments of other proxies can still succeed. In all other cases, more fragments do not help.
     if (verdict.party !== 'proxies') return null;
   }
   return null;
