@@ -36,7 +36,10 @@ import { renewedNetwork } from './network-renewal.ts';
 const JOIN_MS = 30_000;
 const POLL_MS = 500;
 
-/** Stores the operator's last proposal. A repeated command uses it to see that its `remove` or `renew` has already taken effect. */
+/**
+ * The name of the document that stores the operator's last proposal.
+ * If the operator repeats a command, this document shows whether the command's `remove` or `renew` has already taken effect.
+ */
 const lastDocument = 'authorities-change';
 const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
 
@@ -55,7 +58,7 @@ export interface ChangedAuthorities {
   readonly network: Network;
   /** False if the change was final before this call. */
   readonly isNew: boolean;
-  /** The companies that sent an invalid answer in a round of the change. */
+  /** The companies that sent an invalid answer while the authorities carried out the change. */
   readonly faulty: readonly string[];
   /** The authorities that have no coins for fees. */
   readonly unfunded: readonly AuthorityCard[];
@@ -78,7 +81,7 @@ export async function changeAuthorities(
   }
 }
 
-/** Completes the hand-over after a change that became final while no command was running. Safe to repeat. */
+/** Completes the hand-over if a change of the authorities became final while no command was running. Safe to repeat. */
 export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
   const { network } = await renewedNetwork(home);
   if (network.authorities === undefined) return;
@@ -127,7 +130,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
-    // The operator needs its own copy, because all authorities in the known file may be gone after the change.
+    // Store a copy of the proposed file for the operator.
+    // The change may remove every authority that the current file lists, and the operator could then not fetch the new file.
     await storeNetworkFile(home, file);
     ({ faulty } = await runChange({ home, keys, proposal: { kind: 'change', number, file }, signal }));
   }

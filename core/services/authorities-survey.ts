@@ -1,4 +1,4 @@
-/** Asks a network's authorities whether they can make keys. It needs no passphrase. */
+/** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { authorityConnection } from '../adapters/http/authority-client.ts';
 import { isAppError } from '../base/app-error.ts';
@@ -25,7 +25,10 @@ export interface AuthoritiesSurvey {
   readonly threshold: number;
   /** How many more authorities can fail while a majority still works. Negative if no majority works now. */
   readonly mayFail: number;
-  /** Whether the first operator has yet to pass the treasury or the validators to the majority. Null if the chain does not answer. */
+  /**
+   * Whether the first operator still has to hand over control of the treasury or of the validators to the authorities.
+   * Null if the chain does not answer.
+   */
   readonly handOverPending: boolean | null;
   readonly members: readonly SurveyedAuthority[];
 }

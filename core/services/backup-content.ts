@@ -1,6 +1,6 @@
 /**
- * Selects the files for the backup of a home, or of all homes of a network. Files that can change are copied first, so the backup is
- * consistent.
+ * Selects the files for the backup of a home, or of all homes of a network.
+ * Files that can change during the backup are copied first, so that the backup is consistent.
  */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -35,8 +35,9 @@ export interface OpenNetwork {
 }
 
 /**
- * Asks a running validator to copy its ledger to a new folder, because no other process can open the database. Returns false if no
- * validator is running.
+ * Asks a running validator to copy its ledger to a new folder.
+ * The validator must make the copy itself, because no other process can open its database while it runs.
+ * Returns false if no validator is running.
  */
 export type CopyRunning = (folder: string) => Promise<boolean>;
 
@@ -62,15 +63,15 @@ const serviceShape = z.looseObject({
   artifactsFolder: z.string().optional(),
   card: z.unknown().optional(),
 });
-/** Time allowed for a finished import to rename its folder. */
+/** How long to wait for a finished import to rename the dataset's folder. */
 const settleMs = 100;
 const settleAttempts = 50;
 /** Suffix of a dataset's folder during the import. */
 const importSuffix = '.import';
 
 /**
- * Lists the files to save. Files that can change are copied to the new folder `staging`. @throws AppError `BACKUP_OF_RUNNING_NETWORK`,
- * `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
+ * Lists the files to save. Files that can change are copied to the new folder `staging`.
+ * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
  */
 export function contentOf(opened: OpenHome | OpenNetwork, staging: string): Promise<Content> {
   return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
@@ -193,7 +194,8 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
-      // An interrupted import is complete if its document was saved. Its folder is renamed the next time the home is used.
+      // An interrupted import counts as complete if the dataset's document was saved.
+      // The dataset's folder then gets its final name the next time that the home is used.
       const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
       if (name !== folder && !documents.has(`dataset-${name}`)) continue;
       for (const file of await namesIn(join(home, kind, folder)))
@@ -203,8 +205,8 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
 }
 
 /**
- * Lists the files of an operator's or service's home, excluding the sealed documents. Files that can change are first copied to the new
- * folder `staging`.
+ * Lists the files of an operator's or service's home, excluding the sealed documents.
+ * Files that can change are first copied to the new folder `staging`.
  */
 async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
   // The operator's home has only documents. The network's files are in the folder that contains the home.

@@ -1,7 +1,8 @@
 /**
- * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups. Vote logs are never saved,
- * because a validator with an old log could vote twice. A restored validator fetches its votes from its peers.
- * Invariant: a restored home appears under its final name only after all of it is verified.
+ * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups.
+ * A validator's log of its votes is never saved, because a validator with an outdated log could vote twice.
+ * A restored validator fetches its earlier votes from its peers.
+ * Invariant: a restored home appears under its final name only after all of its content is verified.
  */
 
 import { createHash, randomUUID } from 'node:crypto';
@@ -77,8 +78,8 @@ export interface BackupSummary {
 const spareBytes = 64 << 20;
 
 /**
- * Opens a home, or all homes in a network's folder. Other processes may be using them. @throws the errors of {@link
- * HomeStore.openForBackup}
+ * Opens a home, or all homes in a network's folder. Other processes may be using them.
+ * @throws the errors of {@link HomeStore.openForBackup}
  */
 export async function openForBackup(
   folder: string,
@@ -118,7 +119,7 @@ export async function saveBackup(
     const { kind } = owner;
     if (kind === 'validator') throw ofValidator();
     if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
-    // Skip files that `isBackupPath` rejects. They are incomplete or do not belong to Vouchsafe.
+    // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
     const sources = found.filter(
       (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
     );
@@ -261,7 +262,10 @@ async function beginVotes(home: string, key: Uint8Array): Promise<void> {
   }
 }
 
-/** Copies the network's files to the parent folder of the home, where the operator's commands expect them. Existing files are kept. */
+/**
+ * Copies the network's files to the parent folder of the home, where the operator's commands expect them.
+ * Does not overwrite existing files.
+ */
 async function placeNetworkFiles(home: string): Promise<void> {
   for (const name of networkFiles) {
     const place = join(dirname(home), name);
@@ -303,7 +307,10 @@ async function digestOf(path: string, onRead: (bytes: number) => void): Promise<
   return { size, sha256: toHex(hash.digest()) };
 }
 
-/** Yields the bytes of a file. Documents and the network file are validated at the end, so an unusable backup is refused. */
+/**
+ * Yields the bytes of a file. If the file is a sealed document or the network file, also validates its content after the last byte.
+ * A backup with unusable content is therefore refused.
+ */
 async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): AsyncGenerator<Uint8Array> {
   const document = documentAt(path);
   if (document === null && basename(path) !== networkFile) {

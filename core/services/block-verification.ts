@@ -1,6 +1,6 @@
 /**
- * Verifies that a block is final, trusting only the network's genesis document. Block and certificate may come from any source.
- * docs/formats-ledger.md describes their layout.
+ * Verifies that a block is final, trusting only the network's genesis document.
+ * The block and its certificate (the validators' signatures) may come from any source. docs/formats-ledger.md describes the layout of both.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { rememberingVerifier } from '../adapters/system/node-ed25519.ts';
@@ -27,8 +27,9 @@ export interface VerifiedBlock {
 }
 
 /**
- * Derives the committee of each epoch, starting from the genesis document. The last block of an epoch defines the next committee.
- * `lastBlocks` must be sorted by epoch. @throws AppError `BLOCK_NOT_VERIFIED`
+ * Derives the committee (the validators) of each epoch, starting from the genesis document.
+ * The last block of an epoch defines the committee of the next epoch. `lastBlocks` must be sorted by epoch.
+ * @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function committeesOf(document: GenesisDocument, lastBlocks: readonly CertifiedBytes[]): Committee[] {
   const genesis = genesisHash(document);
@@ -50,13 +51,13 @@ export interface BlockSource {
   epochStart(epoch: number): Promise<number | null>;
 }
 
-/** Fetches the last block of each epoch that ended before `height`. {@link committeesOf} verifies them. */
+/** Fetches the last block of each epoch that ended before `height`. {@link committeesOf} verifies these blocks. */
 export async function lastBlocksBefore(source: BlockSource, height: number): Promise<CertifiedBytes[]> {
   const blocks: CertifiedBytes[] = [];
   let reached = 0;
   for (let epoch = 1; ; epoch++) {
     const start = await source.epochStart(epoch);
-    // Stop if the start heights do not increase, because a dishonest source could otherwise keep this loop running forever.
+    // Stop if an epoch does not start higher than the epoch before it. Otherwise a dishonest source could keep this loop running forever.
     if (start === null || start <= reached || start >= height) return blocks;
     const last = await source.certifiedBlock(start);
     if (last === null) return blocks;
@@ -66,8 +67,8 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
 }
 
 /**
- * Verifies a block against the committee of its epoch. For blocks after epoch 0, pass the result of {@link committeesOf}. @throws
- * AppError `BLOCK_NOT_VERIFIED`
+ * Verifies a block against the committee of its epoch. For blocks after epoch 0, pass the result of {@link committeesOf}.
+ * @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function verifyBlock(
   document: GenesisDocument,

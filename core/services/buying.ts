@@ -73,7 +73,8 @@ export async function askFor(
 export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
-  // The request id includes the market's address, so publish on the market that was current when the request was drafted.
+  // The request's id is derived from the market's address.
+  // So publish the request on the market that was current when the request was drafted.
   const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
   const prove = async () => {
     const hash = await loadPoseidon();
@@ -92,7 +93,7 @@ function marketOfRequest({ network: { markets, chain } }: Participant, { request
   return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
 }
 
-/** Whether the request is on a market from before the split, where it gets no more offers. Works offline. */
+/** Whether the request is on a market from before the split. A request on such a market gets no more offers. Works offline. */
 export function isMarketClosed(participant: Participant, work: RequestWork): boolean {
   const market = marketOfRequest(participant, work);
   return market !== undefined && isEarlierMarket(participant.network, market);
@@ -167,8 +168,9 @@ export function boughtOffers(participant: Participant): Promise<BoughtWork[]> {
 }
 
 /**
- * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm. Unless `decided.buy` is set, it stops after fetching
- * the encrypted data. @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
+ * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm.
+ * Unless `decided.buy` is set, a new purchase stops after the encrypted data is fetched.
+ * @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
  */
 export async function advanceBuying(
   participant: Participant,
@@ -181,8 +183,8 @@ export async function advanceBuying(
   const { request, requirement } = await requestNamed(participant, work.requestId);
   const { words, answer: proved } = await participant.trade.offerWords(offerId);
   const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
-  // Check the description on every attempt while the offer is open, because the owner can still change it. Once the offer is bought, a
-  // wrong description must not block delivery.
+  // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
+  // Once the offer is bought, a wrong description must not block delivery.
   if (answer === null && (await participant.trade.offer(offerId))?.state === 'open')
     throw new AppError('OFFER_WORDS_WRONG', {
       what: 'The columns that the owner describes differ from those that were proved.',
@@ -238,7 +240,10 @@ export async function checkBought(
   ];
 }
 
-/** Writes received data to a new file: the owner's original, or the table as CSV. @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*` */
+/**
+ * Writes received data to a new file. The new file is either the owner's original file or the table as CSV.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*`
+ */
 export async function saveBought(
   participant: Participant,
   offerId: string,

@@ -1,4 +1,4 @@
-/** Reads the catalogue from all proxies. A single proxy can neither forge an entry nor revive a withdrawn one. */
+/** Reads the catalogue from all proxies. A single proxy can neither forge an entry nor bring back an entry that its owner has withdrawn. */
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
@@ -20,7 +20,10 @@ import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
-  /** Proxies of older markets. They may hold entries that the current proxies lack. Reading succeeds even if they are offline. */
+  /**
+   * Proxies of older markets. They may hold entries that the current proxies lack.
+   * The catalogue can be read even if these older proxies are offline.
+   */
   readonly retired?: readonly CatalogueProxy[];
   /** The number of proxies that must accept each change. */
   readonly quorum: number;
@@ -34,7 +37,10 @@ const READING_MS = 60_000;
 const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
 
-/** Returns the newest valid entries, keyed by `entryName`. `only` limits them to one dataset. @throws AppError `CATALOGUE_UNREACHABLE` */
+/**
+ * Returns the newest valid entries, keyed by `entryName`. If `only` is set, returns only the entries of that dataset.
+ * @throws AppError `CATALOGUE_UNREACHABLE`
+ */
 export async function readEntries(
   { proxies, retired = [], quorum, place, documents }: CatalogueSources,
   only?: Hex,
@@ -54,7 +60,8 @@ export async function readEntries(
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
-  // A change may have reached only `quorum` proxies. Require enough answers to include at least one of those proxies.
+  // A change of the catalogue may have reached only `quorum` proxies.
+  // So enough proxies must answer that at least one of them is sure to have the change.
   if (answered <= proxies.length - quorum)
     throw new AppError(
       'CATALOGUE_UNREACHABLE',
@@ -70,7 +77,7 @@ export async function readEntries(
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
   if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
     await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
-  // Failures are ignored here. If a proxy refuses a withdrawal, the next member who reads the catalogue sends it again.
+  // Failures are ignored here. If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
 }

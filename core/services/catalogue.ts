@@ -1,6 +1,6 @@
 /**
- * A member's catalogue actions: read it, list a dataset, withdraw an entry. The proxies hold the state, so every action is safe to
- * repeat.
+ * Implements a member's actions on the catalogue: read the catalogue, add a dataset to it, and withdraw an entry.
+ * The proxies hold all of the state, so every action is safe to repeat.
  */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -92,8 +92,9 @@ async function ownEntry(participant: Participant, dataset: DatasetWork): Promise
 async function replaceEntry(participant: Participant, dataset: DatasetWork, words: string): Promise<void> {
   const { datasetId, pseudonymIndex } = dataset;
   const sources = catalogueSources(participant, pseudonymIndex);
-  // The entry with the highest serial wins. Adding 1 is not enough, because an offline proxy may hold a higher serial from an
-  // interrupted change. So the serial is at least the current time.
+  // The entry with the highest serial number wins.
+  // After an interrupted change, an offline proxy may hold a higher number than the proxies that answer.
+  // Adding 1 to the highest known number is then not enough, so the new number is at least the current time.
   const serial = Math.max(Math.floor(participant.clock.nowMs()), ((await ownEntry(participant, dataset))?.serial ?? 0) + 1);
   const entry = signEntry(participant.keysOf(pseudonymIndex).account, sources.place, { datasetId, serial, words });
   const failure = await leaveAtProxies(sources, (proxy) => proxy.putEntry(entry));

@@ -12,7 +12,8 @@ import { networkIn, renewedNetwork } from './network-renewal.ts';
 import { requireUpgraded } from './trade-tools.ts';
 
 export async function listNodes(home: string): Promise<string[]> {
-  // A member's file may change only while the home is unlocked, because the home pins that file.
+  // Update the network file only for an operator. A member's home stores the hash of its network file in a sealed document.
+  // So a member's network file may change only while the home is unlocked.
   const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home, await ownNode(home)) : await networkIn(home);
   return network.chain.rpcUrls;
 }
@@ -43,7 +44,9 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
   }
 }
 
-/** The company's own node still answers after all listed nodes are lost. */
+/**
+ * Returns the URL of the company's own chain node, if there is one. That node can answer even if all nodes in the network file are lost.
+ */
 async function ownNode(home: string): Promise<string | undefined> {
   return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;
 }

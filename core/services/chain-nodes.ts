@@ -11,7 +11,7 @@ export interface NodeChange {
   readonly remove: readonly string[];
 }
 
-/** Returns the remaining nodes in their present order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
+/** Returns the remaining nodes in their current order, followed by the added nodes. @throws AppError `NETWORK_PLAN_INVALID` */
 export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add, remove }: NodeChange): string[] {
   if ([...add, ...remove].some((url) => !serviceUrl.safeParse(url).success || /[\s\p{C}]/u.test(url)))
     refuse(say`The address of a node must begin with https://, or with http:// for a node on this machine.`);
@@ -27,7 +27,10 @@ export function nextNodes({ chain, pkg }: Pick<Network, 'chain' | 'pkg'>, { add,
   return next;
 }
 
-/** Every added node must serve this chain. If no node is added, a remaining node must. @throws AppError `NETWORK_PLAN_INVALID` */
+/**
+ * Checks that every added node serves this network's chain. If no node is added, at least one of the remaining nodes must serve it.
+ * @throws AppError `NETWORK_PLAN_INVALID`
+ */
 export async function requireServingNodes(network: Network, next: string[]): Promise<void> {
   const added = next.filter((url) => !network.chain.rpcUrls.includes(url));
   for (const rpcUrls of added.length > 0 ? added.map((url) => [url]) : [next]) {

@@ -1,4 +1,7 @@
-/** This worker thread decrypts two datasets and compares them for the judge. It parses untrusted data, so its memory is limited. */
+/**
+ * This worker thread decrypts two datasets and compares them for the judge.
+ * The thread has a memory limit, because it parses untrusted data.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { openTable } from '../adapters/datasets/received-table.ts';
 import { withTable } from '../adapters/datasets/table-folder.ts';

@@ -1,4 +1,7 @@
-/** Adds missing units to a dataset. The commitment covers units, so the result is a new dataset with its own id and seed. */
+/**
+ * Adds missing units to a dataset. A dataset's commitment covers its units, so the units cannot be changed in place.
+ * The result is a new dataset with its own id and seed.
+ */
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { copyTable } from '../adapters/datasets/table-copy.ts';
 import { AppError } from '../base/app-error.ts';
@@ -13,8 +16,9 @@ import type { Participant } from './participant.ts';
 import { attachedDocument, termsChoiceSchema, termsOfDataset } from './terms-of-use.ts';
 
 /**
- * Copies a dataset and adds the units that `requirement` asks for. The copy keeps the readings, the original file, the pseudonym and
- * the terms of use. Works offline. @throws AppError `OFFER_NOT_MET`
+ * Copies a dataset and adds the units that `requirement` asks for.
+ * The copy keeps the readings, the original file, the pseudonym and the terms of use. Works offline.
+ * @throws AppError `OFFER_NOT_MET`
  */
 export async function copyWithUnits(
   participant: Participant,
@@ -47,7 +51,7 @@ export async function copyWithUnits(
     createdAtMs: clock.nowMs(),
   };
   await copyTable(datasetPaths.own(home, source.datasetId), datasetPaths.imported(home, datasetId), columns);
-  // The terms are saved first. Otherwise a crash could leave a copy that is sold without them.
+  // Save the terms of use before the copy. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(participant, source.datasetId);
   if (terms !== null) await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
   await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);

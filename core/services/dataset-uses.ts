@@ -1,6 +1,6 @@
 /**
- * Finds exclusivity conflicts between a new offer and the user's earlier offers. Datasets imported from the same file count as one
- * dataset.
+ * Finds conflicts between a new offer and the user's earlier offers. Two offers of one dataset conflict if either offer is exclusive.
+ * Datasets that were imported from the same file count as one dataset.
  */
 import type { Hex } from '../base/bytes.ts';
 import { tradeOfferId } from '../proofs/conditions/identifiers.ts';
@@ -34,7 +34,8 @@ export async function conflictFinder(participant: Participant): Promise<Conflict
 async function datasetsByFile(participant: Participant): Promise<Hex[][]> {
   const tables = await participant.tables;
   const ids = (await datasets(participant)).filter(({ version }) => version === 2).map(({ datasetId }) => datasetId);
-  // A damaged dataset forms its own group, because its source file is unknown. The matcher reports it as unreadable.
+  // Datasets are grouped by their source file. A damaged dataset forms its own group, because its source file is unknown.
+  // The matcher (matcher.ts) reports such a dataset as unreadable.
   const documents = await Promise.allSettled(ids.map((datasetId) => tables.document(datasetId)));
   const files = documents.map((document) => (document.status === 'fulfilled' ? document.value.original?.sha256 : undefined));
   return [...Map.groupBy(ids, (datasetId, place) => files[place] ?? datasetId).values()];

@@ -15,7 +15,10 @@ export async function datasetNamed({ documents }: Participant, datasetId: Hex): 
   return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
 }
 
-/** Deletes a dataset that is not recorded. `stop` cancels its background work. @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN` */
+/**
+ * Deletes a dataset that is not recorded. `stop` must cancel any background work on the dataset.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
+ */
 export async function removeDataset(
   participant: Participant,
   datasetId: Hex,
@@ -29,7 +32,10 @@ export async function removeDataset(
   await participant.removeDocument(datasetDocument(datasetId));
 }
 
-/** Returns whether a dataset can be deleted. It must not be recorded on the chain or have a pending transaction that records it. */
+/**
+ * Returns whether a dataset can be deleted.
+ * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
+ */
 export async function isRemovable({ documents }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
   return state !== 'recorded' && state !== 'ready' && (await documents.list(`outbox-record-${datasetId.slice(2)}`)).length === 0;
 }

@@ -1,4 +1,4 @@
-/** Passes the validators, the treasury and the network file from the operator's keys to the contract `Authorities`. */
+/** Passes control of the validators, the treasury and the network file from the operator's keys to the contract `Authorities`. */
 
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../adapters/chain/call-effects.ts';
@@ -69,7 +69,8 @@ export const isHandOverPending = asking(async (provider: ChainProvider, network:
   if (chain.genesisHash !== null && (await askValidators(provider, network)).authorities !== authorities.contract) return true;
   const creation = await creationOf(provider, 'authorities', authorities.contract);
   const kept = creation === null ? 0n : await provider.getBalance(creation.from);
-  // The majority may send the operator coins for fees later. Those coins are not the treasury.
+  // The operator may get coins for fees from the authorities later. Such coins must not be mistaken for the treasury.
+  // So the operator's balance counts as the treasury only if it exceeds the contract's balance.
   return kept > 2n * KEPT_WEI && kept > (await provider.getBalance(authorities.contract));
 });
 
@@ -79,8 +80,9 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
 }
 
 /**
- * Checks that all reachable validators support authorities. A validator with an older release would refuse the block that contains the
- * hand-over, and all later blocks. @throws AppError `VALIDATORS_OUTDATED`
+ * Checks that all reachable validators support authorities.
+ * A validator with an older release would refuse the block that contains the hand-over, and all later blocks.
+ * @throws AppError `VALIDATORS_OUTDATED`
  */
 export async function requireUpdatedValidators({ chain, authority }: Network): Promise<void> {
   if (chain.genesisHash === null) return;
@@ -89,7 +91,8 @@ export async function requireUpdatedValidators({ chain, authority }: Network): P
       const { orderVersion = 1 } = await new ValidatorClient(url, VALIDATOR_MS, authority).status();
       return orderVersion >= orderVersionMax ? [] : [url];
     } catch (error) {
-      // The network file still lists removed validators, so an unreachable validator must not block the hand-over.
+      // A validator that was removed is still listed in the network file.
+      // So skip validators that do not answer, or a removed one would block the hand-over.
       if (isAppError(error, 'SERVICE_UNREACHABLE')) return [];
       throw error;
     }

@@ -1,7 +1,8 @@
 /**
  * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
- * Invariant: an owner loses only if the same step fails twice, each time on a fresh download with the recorded hash. After any other
- * failure the judge retries until the sale's deadline.
+ * Invariant: an owner loses only if the same step of the check fails twice.
+ * Each attempt must use a fresh download that matches the hash recorded on the chain.
+ * After any other failure, the judge retries until the sale's deadline.
  */
 
 import { mkdir, rm } from 'node:fs/promises';
@@ -45,8 +46,9 @@ export interface JudgeOptions extends Pick<AuthorityContext, 'engine' | 'applica
 
 const LOOK_MS = 10 * 60 * 1000;
 /**
- * Returns the download timeout per proxy: five minutes plus the transfer time at 250 kB/s. The transfer time is capped at a day, so two
- * stalling proxies cannot make the judge miss the deadline. The result is rounded because timers need whole milliseconds.
+ * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s.
+ * The transfer time is capped at a day, so that two proxies that stall cannot make the judge miss the sale's deadline.
+ * The result is rounded, because timers need whole milliseconds.
  */
 const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 /** The maximum number of owners whose sales are judged at the same time. */
@@ -66,11 +68,13 @@ export class Judge {
    * the judge with many or huge sales.
    */
   readonly #atWork = new Map<string, Promise<void>>();
-  /** Owners in the order in which they were last served. The least recently served owner goes next. */
+  /** The owners, ordered by when the judge last worked on one of their sales. The owner who has waited longest goes next. */
   readonly #served = new Set<string>();
   /** Sales that could not be judged at the last attempt. The judge retries them at the next poll. */
   readonly #postponed = new Set<bigint>();
-  /** Caches the checks that passed, keyed by {@link judgedOf}. Further offers with the same key need no new download. */
+  /**
+   * Caches the checks that passed, keyed by the result of {@link judgedOf}. Another offer with the same cache key needs no new download.
+   */
   readonly #passed = new Set<string>();
   #looking: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
@@ -208,7 +212,10 @@ export class Judge {
     }
   }
 
-  /** Downloads a recorded file into its own folder. Returns the file's key, or the reason why the header cannot be decrypted. */
+  /**
+   * Downloads a recorded file into its own folder.
+   * Returns the key that decrypts the file, or the reason why the header cannot be decrypted.
+   */
   async #open(
     record: ChainDataRecord,
     identityKey: IdentityKey,
@@ -228,8 +235,8 @@ export class Judge {
   }
 
   /**
-   * Returns the requirement and the offered columns. Returns null if their published descriptions do not match the proof.
-   * The judge ignores such a mismatch, because the buyer could see it before buying.
+   * Returns the requirement and the offered columns. Returns null if the published description of either one does not match the proof.
+   * The judge ignores such a mismatch, because the buyer was able to see the mismatch before buying.
    */
   async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
     const { trade } = this.#options;
@@ -244,7 +251,8 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // A dependency of Poseidon treats every thread as its own worker and runs the script in `mod`, so give it an empty script.
+      // A dependency of the Poseidon library treats every thread as one of its own workers, and runs the script that `mod` points to.
+      // So pass an empty script.
       workerData: { ...data, mod: 'data:,' },
       resourceLimits: JUDGE_LIMITS,
     });

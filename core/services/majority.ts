@@ -1,4 +1,4 @@
-/** Asks the authorities to approve a contract call. The operator sends the proposal through the authority of the operator's company. */
+/** Asks the authorities to approve a contract call. The operator sends the proposal through the operator's own authority. */
 import { type CallEffect, isSameEffect } from '../adapters/chain/call-effects.ts';
 import { createAuthoritiesReader } from '../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../adapters/chain/ethers-provider.ts';
@@ -43,7 +43,10 @@ export class Majority {
     if (!isMade) throw approvalsMissing(missing);
   }
 
-  /** Returns the latest proposed call with this effect, even if it has been executed. If no unexpired call exists, returns a new one. */
+  /**
+   * Returns the latest unexpired call that was proposed with this effect, even if that call has been executed.
+   * If there is no such call, returns a new call.
+   */
   async callFor(effect: CallEffect): Promise<AuthoritiesCall> {
     const now = await this.#nowSeconds();
     const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
@@ -57,7 +60,7 @@ export class Majority {
   }
 
   /**
-   * Returns the later of the local time and the last block's time.
+   * Returns the local time or the time of the last block, whichever is later.
    * The last block of an idle chain can be old, and a test chain can be ahead of the local clock.
    */
   async #nowSeconds(): Promise<number> {

@@ -1,7 +1,4 @@
-/**
- * Matches requests against the user's datasets, without sending any data. Requests and datasets are immutable, so each result is
- * cached.
- */
+/** Matches requests against the user's datasets, without sending any data. Requests and datasets never change, so each result is cached. */
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type KnownColumn, type Match, matchOf } from '../proofs/conditions/matching.ts';
@@ -27,7 +24,10 @@ export class Matcher {
     this.#participant = participant;
   }
 
-  /** Matches each dataset against the request. Skips datasets whose files are missing, and version 1 datasets that were recorded again. */
+  /**
+   * Matches each dataset against the request. Skips datasets whose files are missing.
+   * Also skips version 1 datasets that were recorded again as version 2.
+   */
   async matches(known: KnownRequest, datasets: readonly DatasetWork[]): Promise<DatasetMatch[]> {
     const tables = await this.#participant.tables;
     const found: DatasetMatch[] = [];
@@ -41,7 +41,7 @@ export class Matcher {
     return found;
   }
 
-  /** Returns the columns of a dataset with the facts that can be proved about each column. Failures are not cached. */
+  /** Returns the columns of a dataset, each with the statistics (facts) that can be proved about it. Failures are not cached. */
   columnsOf(work: DatasetWork): Promise<KnownColumn[]> {
     const read = async () => {
       const tables = await this.#participant.tables;
@@ -56,7 +56,8 @@ export class Matcher {
   }
 
   async #match({ request, requirement }: KnownRequest, work: DatasetWork): Promise<Pick<DatasetMatch, 'verdict' | 'columns'>> {
-    // One damaged dataset must not hide all requests. A dry run on that dataset reports the error.
+    // Do not throw, because one damaged dataset would then hide all requests from the user.
+    // The user sees the error when trying a request on that dataset (a dry run).
     const [columns] = await Promise.allSettled([this.columnsOf(work)]);
     if (columns.status === 'rejected') return { verdict: 'unreadable', columns: [] };
     const pair = `${request.requestId} ${work.datasetId}`;

@@ -16,7 +16,10 @@ import { type Running, readServiceDescription } from './service-home.ts';
 
 const answersChannel = 'http.server.response.finish';
 
-/** Each gauge has a name, a help text and a reader. The reader returns undefined if the gauge does not apply to the service. */
+/**
+ * Each gauge has a name, a help text and a function that reads the value.
+ * The function returns undefined if the gauge does not apply to the service.
+ */
 const gauges: readonly [string, string, (service: Running, home: string) => number | undefined | Promise<number | undefined>][] = [
   ['height', 'Height of the last final block.', ({ status }) => status?.().height],
   ['lag_blocks', 'Number of blocks behind the highest height that a peer reports.', ({ status }) => status?.().lag],
@@ -146,7 +149,7 @@ async function bytesIn(path: string): Promise<number> {
     for (const name of await readdir(path)) bytes += await bytesIn(join(path, name));
     return bytes;
   } catch (error) {
-    // Services delete files during the scan, and `lost+found` is not readable.
+    // Both errors are normal. A service may delete a file during the scan, and the folder `lost+found` is not readable.
     if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0;
     throw error;
   }

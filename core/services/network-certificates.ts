@@ -1,6 +1,6 @@
 /**
- * Issues and loads a network's own TLS certificates. Each certificate is sealed with its key in the service's home, so backups include
- * it.
+ * Issues and loads a network's own TLS certificates.
+ * Each certificate and its private key are sealed in the service's home, so backups include both.
  */
 import { z } from 'zod';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -19,8 +19,9 @@ const schema = z.strictObject({
 });
 
 /**
- * Creates a certificate authority (CA) and issues each service a certificate for `host`. The CA's key is discarded, so nobody can
- * steal it. A repeated call keeps the existing certificates, because the founders may already have approved that CA.
+ * Creates a certificate authority (CA) and issues each service a certificate for `host`.
+ * The CA's private key is discarded, so nobody can steal it.
+ * A repeated call keeps the existing certificates, because the companies that found the network may already have approved the first CA.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
   const stored = await Promise.all(services.map((home) => homeDocuments(home).load(certificateDocument, schema)));

@@ -60,7 +60,7 @@ export interface NetworkPlan {
   /** The passphrase or key that protects all new homes. */
   readonly lock: DocumentLock;
   readonly name: string;
-  /** An existing chain's JSON-RPC address; without it the network gets a chain of its own. */
+  /** The JSON-RPC address of an existing chain. If it is absent, the network gets a chain of its own. */
   readonly externalChain?: { readonly rpcUrl: string; readonly confirmations: number };
   readonly chainId: number;
   /** The number of validators in each group. The minimum is four groups of three. Ignored on an external chain. */
@@ -68,17 +68,17 @@ export interface NetworkPlan {
   readonly proxies: number;
   readonly threshold: number;
   /**
-   * The public host of the services. If it is absent, they serve only this machine. If `tls` is absent, the network creates its own
-   * certificate authority.
+   * The public host of the services. If `reach` is absent, the services accept connections only from this machine.
+   * If `tls` is absent, the network creates its own certificate authority.
    */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
   /** The first port of the range for the PKG, the proxies and the validators. Each validator needs two ports. Pass 0 to pick free ports. */
   readonly firstPort: number;
-  /** Present if other companies are co-founders of the network. */
+  /** Set if other companies are co-founders of the network. */
   readonly founding?: Founding;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
-  /** Reports progress while a source checkout builds missing proving keys, which takes minutes. */
+  /** Reports progress while missing proving keys are built. This happens only in a source checkout, and takes minutes. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
   /** Cancels the wait for the proving keys or for the founders' approvals. */
   readonly signal?: AbortSignal;
@@ -167,12 +167,13 @@ function enter({ onStage }: NetworkPlan, stage: CreationStage): void {
 }
 
 /**
- * Restores a lost network file from the PKG's copy. Returns null if the network was never completed. Without this step, `createNetwork`
- * would deploy new contracts, and members would lose access to their data and money.
+ * Restores a lost network file from the PKG's copy. Returns null if the creation of the network was never completed.
+ * Without this step, `createNetwork` would deploy new contracts, and members would lose access to their data and money.
  */
 async function restoreNetworkFile({ founding }: NetworkPlan, folders: Folders): Promise<Network | null> {
   const hasCopy = (folder: string) => existsSync(join(folder, 'network.json'));
-  // With several founders, the PKG gets its copy first. The network is then complete only if every proxy has a copy too.
+  // With several founders, the PKG gets its copy of the network file before the proxies do.
+  // So in that case, the network is complete only if every proxy has a copy too.
   if (!hasCopy(folders.pkg) || (founding && !folders.proxies.every(hasCopy))) return null;
   const text = await textFile(join(folders.pkg, 'network.json'), say`the file of the network`);
   const { network } = readNetworkFile(text);
@@ -213,7 +214,7 @@ async function prepareSite(
   const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
   const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
   const validators = groups.flat();
-  // A founder's authority already has a certificate, which its card pins.
+  // With several founders, the PKG needs no new certificate. It already has one, which its entry in the list of authorities pins.
   const services = [...(plan.founding ? [] : [pkg]), ...proxyHomes, ...validators];
   const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
 
@@ -236,7 +237,10 @@ async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item
   return results;
 }
 
-/** Writes the files that the PKG and the proxies need to start. Uses the ports in `file`, because an earlier run may have chosen them. */
+/**
+ * Writes the files that the PKG and the proxies need to start.
+ * Takes the ports from the network file `file`, because an earlier run may have chosen those ports.
+ */
 async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
   const { network } = readNetworkFile(file);
   const { proxies } = firstProxies(network);
@@ -248,7 +252,7 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
     await writeFileAtomically(join(folder, 'network.json'), utf8(file));
   }
   if (plan.founding) return;
-  // The PKG's files are written last, because its copy of the network file marks the network as complete.
+  // The PKG's files are written last, because the PKG's copy of the network file marks the network as complete.
   const operatorKey = toHex(requestKeyFrom(fromHex(keys.decisionKey)).publicKey);
   await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: listenAt(network.pkg.url), operatorKey });
   await writeFileAtomically(join(folders.pkg, 'network.json'), utf8(file));
@@ -259,8 +263,8 @@ function refuse(what: Sentence): never {
 }
 
 /**
- * Refuses a plan that differs from the existing genesis document. The chain is never recreated, because it may belong to a live network
- * whose network file was lost.
+ * Refuses a plan that differs from the existing genesis document.
+ * An existing chain is never created again, because it may belong to a live network whose network file was lost.
  */
 function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
   if (begun === null) return;
@@ -362,7 +366,8 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
   const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
-  // Additional proxies get the last ports, so that adding them does not move the first validator's port.
+  // Only the first proxies get ports before the validators. Further proxies get the last ports of the range.
+  // That way, a plan with more proxies does not move the first validator's port.
   const before = Math.min(plan.proxies, PROXIES_BEFORE_VALIDATORS);
   const forValidators = others.slice(before, others.length - (plan.proxies - before));
   const half = forValidators.length / 2;
@@ -378,7 +383,7 @@ function hostOf({ reach }: NetworkPlan): string {
   return reach?.host ?? '127.0.0.1';
 }
 
-/** Returns the host in its normalized URL form, which clients compare with the certificate. */
+/** Returns the host in the normalized form that it has in a URL. Clients compare this form with the name in the certificate. */
 function certifiedHost(plan: NetworkPlan): string {
   return new URL(`https://${hostOf(plan)}`).hostname;
 }
@@ -431,8 +436,8 @@ async function withServices<Result>(services: readonly HomeStore[], provider: Ch
 }
 
 /**
- * Funds the treasury from the unlocked account of a development chain (anvil, hardhat). On other chains the treasury must already hold
- * coins.
+ * Funds the treasury from the unlocked account of a development chain (anvil, hardhat).
+ * On other chains the treasury must already hold coins.
  */
 async function fundFromUnlockedAccount(provider: ChainProvider, treasury: Hex): Promise<void> {
   if ((await provider.getBalance(treasury)) > 0n) return;

@@ -29,8 +29,9 @@ export function networkFolders(home: string, { proxies, groups }: NetworkShape) 
 }
 
 /**
- * Resolves the folder of the proving keys, which is stored relative to the proxy's home. A path stored by an older version may be
- * stale. If that path does not exist, this looks for a folder of the same name next to the home.
+ * Returns the folder of the proving keys. `stored` is the path of that folder, relative to the proxy's home.
+ * A path that an older version stored may be out of date.
+ * If the stored path does not exist, looks for a folder of the same name next to the home.
  */
 export function artifactsOf(home: string, stored: string): string {
   const folder = resolve(home, stored);

@@ -3,7 +3,7 @@ import type { ServiceLog } from '../adapters/http/http-service.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { type HeldNetwork, networkIn, renewNetworkFile } from './network-renewal.ts';
 
-/** Polling interval for a newer file. */
+/** The interval at which a service looks for a newer network file. */
 export const FOLLOW_MS = 10_000;
 
 export class FollowedNetwork {
@@ -31,7 +31,8 @@ export class FollowedNetwork {
   }
 
   start(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): void {
-    // A service in a version 1 network does not poll. It needs a restart anyway to get the version 2 routes.
+    // A service in a version 1 network does not poll.
+    // After an upgrade of the network, the service needs a restart anyway, to add the HTTP routes of version 2.
     if (this.network.markets.length === 0) return;
     const look = () => {
       this.#looking ??= this.#look(service, log, onRenewed)

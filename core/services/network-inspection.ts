@@ -1,4 +1,7 @@
-/** Inspects a network without keys. It queries all validators and verifies their blocks against the genesis document. */
+/**
+ * Inspects a network without needing any private key.
+ * The inspection queries all validators and verifies their blocks against the genesis document.
+ */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Transaction } from 'ethers';
 import { type GenesisContractName, loadContractArtifact } from '../adapters/chain/contract-artifacts.ts';
@@ -19,7 +22,10 @@ import { answerMs, type NetworkSurvey, surveyNetwork } from './network-survey.ts
 /** Timeout for fetching the parts of a block. */
 const blockAnswerMs = 10_000;
 
-/** The target of a transaction, decoded with our contracts' interfaces. `membership` is the reserved address for validator changes. */
+/**
+ * The target of a transaction, decoded with the interfaces of our contracts.
+ * `membership` stands for the reserved address that receives changes to the list of validators.
+ */
 interface TransactionCall {
   readonly kind: 'transfer' | 'creation' | 'call';
   readonly contract: ContractName | GenesisContractName | 'membership' | null;
@@ -64,7 +70,7 @@ export function inspectNetwork(network: Network, document: GenesisDocument): Net
         failures.push(error);
       }
     }
-    // If any validator answered, report the missing block instead of a connection error.
+    // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
     throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
   };
   const certified = (height: number) => first(height, (validator) => validator.certifiedBlock(height));

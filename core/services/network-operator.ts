@@ -1,7 +1,7 @@
 /**
- * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks. A revocation
- * takes effect only on the chain, so revoking also submits the PKG's signed revocations there. After an interruption, revoking again
- * submits the remaining revocations.
+ * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks.
+ * A revocation takes effect only once it is on the chain. So revoking a member also submits the PKG's signed revocations to the chain.
+ * If this step is interrupted, revoking the member again submits the remaining revocations.
  */
 
 import { join } from 'node:path';
@@ -79,7 +79,10 @@ export type ValidatorChange =
   /** The replacement `by` may have the same key. In that case only the connection details change. */
   | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
-/** After the hand-over, `fund`, `changeValidators` and a revocation throw `AUTHORITIES_WAITING` until a majority approves. */
+/**
+ * After the hand-over, `fund`, `changeValidators` and a revocation need the approval of a majority of the authorities.
+ * Until that majority has approved, they throw `AUTHORITIES_WAITING`.
+ */
 export interface NetworkOperator {
   /** The company's own authority, which holds the proposals. */
   readonly authority: AuthorityOperatorClient;
@@ -90,8 +93,8 @@ export interface NetworkOperator {
   /** Lists all applications, including the applicants' real names. */
   applications(): Promise<OperatedApplication[]>;
   /**
-   * Approves, refuses or revokes an application with all its roles, and returns the updated application. @throws AppError
-   * `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
+   * Approves, refuses or revokes an application with all its roles, and returns the updated application.
+   * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
    */
   decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
   /** Asks the judge to check an offer. With `decide`, the judge also sends its verdict now. */
@@ -204,7 +207,7 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
   return applications.map((application) => ({ ...application, addresses: pseudonyms[application.applicationId] ?? [] }));
 }
 
-/** Creates the operator's bookkeeping for starting coins and settlements. */
+/** Creates the operator's bookkeeping: the starting coins of new members, and the monthly statements. */
 function booksOf(
   store: HomeStore,
   network: Network,
@@ -229,7 +232,8 @@ async function changeValidators(
   powers: OperatorPowers,
   change: ValidatorChange,
 ): Promise<LedgerEpoch> {
-  // `powers.majority` completes an interrupted hand-over, which starts a new epoch. So call it before reading the epoch.
+  // `powers.majority` completes an interrupted hand-over, and the hand-over starts a new epoch.
+  // So call `powers.majority` before reading the epoch.
   await powers.inTurn(powers.majority);
   const now = await askValidators(provider, network);
   const { number: epoch, validators: present, authorities } = now;
@@ -263,7 +267,7 @@ async function blocksBelow(provider: ChainProvider, before: number | null, count
   }
 }
 
-/** Whether the change is already in effect. The operator may repeat it after an interruption. */
+/** Whether the change is already in effect. This can happen, because the operator may repeat a change after an interruption. */
 function isDone(present: ValidatorList, change: ValidatorChange): boolean {
   if (change.kind !== 'replace' || change.key === change.by.key) return false;
   const [gone, come] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
@@ -271,8 +275,9 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 }
 
 /**
- * Refuses a change that makes the quorum depend on the new validator. If that validator failed, the chain would halt, and the operator
- * could not undo the change. The check is skipped if the survey finds no quorum even before the change.
+ * Refuses a change if the running validators could not form a quorum afterwards without the new validator.
+ * If the new validator then failed, the chain would halt, and the operator could not undo the change.
+ * The check is skipped if the running validators form no quorum even before the change.
  */
 async function requireBlocksAfter(
   network: Network,

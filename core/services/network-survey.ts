@@ -1,6 +1,6 @@
 /**
- * Combines the validators' status reports. The result shows which validators lead, lag or are offline, and how many more failures the
- * network tolerates. In this file, a member is a validator in a group.
+ * Combines the validators' status reports. The result shows which validators are leaders, which are behind and which are offline.
+ * It also shows how many more failures the network tolerates. In this file, a member is a validator in a group.
  */
 
 import { type ToldFault, toldFault, ValidatorClient, type ValidatorStatus } from '../adapters/chain/validator-client.ts';
@@ -17,7 +17,7 @@ export const lagMax = 5;
 /** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
 
-/** A queried validator. `key` comes from the genesis document, and is null if it is unknown. */
+/** A queried validator. `key` comes from the genesis document, and is null if the validator's key is unknown. */
 export interface AskedValidator {
   readonly key: Hex | null;
   readonly url: string;
@@ -62,11 +62,11 @@ interface MemberStanding {
   /** The offset of the validator's clock from ours. Null if the offset is within the allowed clock drift. */
   readonly clockAheadSeconds: number | null;
   readonly peers: readonly MemberPeer[];
-  /** Refused connections from callers that are not validators of this network. */
+  /** The number of connections that were refused because the caller is not a validator of this network. */
   readonly strangersRefused: number;
   /**
-   * The reason why the validator does not answer, or an error on one of its connections. If several connections have errors, a
-   * connection to a reachable peer is preferred.
+   * The reason why the validator does not answer, or an error on one of its connections.
+   * If several connections have errors, the error of a connection to a reachable peer is reported first.
    */
   readonly fault: ToldFault | null;
 }
@@ -84,7 +84,7 @@ export interface NetworkSurvey {
   readonly resilience: Resilience;
 }
 
-/** Queries all validators in the network file. `members` are the genesis validators by group, if available. */
+/** Queries all validators in the network file. `members` lists the validators of the genesis document by group, if available. */
 export async function surveyNetwork(
   { chain: { rpcUrls }, authority }: Network,
   members: readonly (readonly Hex[])[] = [],
@@ -102,7 +102,11 @@ export async function surveyNetwork(
   return surveyOf(members, withGenesisKeys(asked, members.flat()), systemClock.nowMs());
 }
 
-/** A new network lists its validators on one host, in genesis order. A changed list gets no keys, because its positions mean nothing. */
+/**
+ * Assigns the keys of the genesis document to the queried validators, by position.
+ * This works for a new network, whose file lists all validators on one host and in the order of the genesis document.
+ * If the list has changed since then, the positions mean nothing, and no keys are assigned.
+ */
 export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
   const isOriginal =
     asked.length === keys.length &&
@@ -118,13 +122,16 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
   return groups.length === 0 ? null : resilience.makesBlocks;
 }
 
-/** Combines the answers. `members` are the genesis validators by group. They are used only if no answer lists the current validators. */
+/**
+ * Combines the validators' answers. `members` lists the validators of the genesis document by group.
+ * That list is used only if no answer lists the current validators.
+ */
 export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));
   const newest = statuses.toSorted((left, right) => right.epoch - left.epoch || right.height - left.height)[0];
   const epoch = newest?.epoch ?? 0;
   const height = Math.max(0, ...statuses.map((status) => status.height));
-  // Use the most common view, because a single validator may be ahead or stuck.
+  // Use the view number that most validators report, because a single validator may be ahead or stuck.
   const view = commonest(statuses.filter((status) => status.epoch === epoch).map((status) => status.view));
   const answering = new Set(statuses.map(({ key }) => key));
   const groups = (newest?.groups ?? members).map((group) => {

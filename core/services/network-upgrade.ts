@@ -39,7 +39,7 @@ interface Upgrade {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly onStep?: (step: Sentence) => void;
-  /** Reports progress while a source checkout builds missing proving keys. */
+  /** Reports progress while missing proving keys are built. This happens only in a source checkout. */
   readonly onProvingKeys?: (text: string) => void;
 }
 
@@ -54,7 +54,7 @@ async function networkOf(home: string): Promise<{ readonly network: Network; rea
 }
 
 /**
- * Upgrades the network, whose chain must be running. Safe to repeat. PKG and proxies read the new file when they start.
+ * Upgrades the network, whose chain must be running. Safe to repeat. The PKG and the proxies read the new network file at their next start.
  * @throws AppError `NETWORK_PROXIES_FEW`, `CHAIN_*`, `SERVICE_*`
  */
 export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () => undefined }: Upgrade): Promise<Network> {
@@ -111,7 +111,10 @@ export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () =>
   }
 }
 
-/** Writes the network file to all local services. The copy in the network's own folder comes last, because it marks the upgrade as done. */
+/**
+ * Writes the network file to all local services.
+ * The copy in the network's own folder is written last, because that copy marks the upgrade as done.
+ */
 async function writeEverywhere(home: string, proxies: number, text: string): Promise<void> {
   const services = ['pkg', ...Array.from({ length: proxies }, (_, position) => `proxy-${position + 1}`)];
   for (const service of services)
@@ -120,8 +123,9 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
 }
 
 /**
- * Returns the proxies with their chain accounts. If all proxies have their homes in `home`, also creates more proxies as needed.
- * The goal is twice the threshold, because offers then still work while one proxy is offline.
+ * Returns the proxies with their chain accounts.
+ * If all proxies have their homes in `home`, also creates more proxies, until there are (2 * threshold) of them.
+ * An offer needs receipts from (2 * threshold - 1) proxies, so offers then still work while one proxy is offline.
  */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
@@ -133,7 +137,7 @@ async function proxiesOf(home: string, lock: DocumentLock, network: Network): Pr
   return proxies;
 }
 
-/** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks it over HTTP instead. */
+/** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks the proxy over HTTP instead. */
 async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
   const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
   if (store !== undefined) {
@@ -151,7 +155,7 @@ function inUse(error: unknown): undefined {
   if (!isAppError(error, 'HOME_IN_USE')) throw error;
 }
 
-/** Creates the home of an additional proxy on the same host as the first. */
+/** Creates the home of an additional proxy on the same host as the first proxy. */
 async function anotherProxy(first: string, folder: string, lock: DocumentLock, index: number): Promise<MarketProxy> {
   const { listen } = await readServiceDescription(first);
   const [port] = await freePorts(1);

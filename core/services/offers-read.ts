@@ -17,8 +17,9 @@ export function noteOfferRead({ documents }: Participant, offerId: string, descr
 }
 
 /**
- * Checks that an offer has not changed since the user saw it. An offer that was never shown passes, because a script may buy by id
- * alone. @throws AppError `OFFER_CHANGED`
+ * Checks that an offer has not changed since the user saw it.
+ * If the offer was never shown to the user, the check succeeds, because a script may buy an offer by its id alone.
+ * @throws AppError `OFFER_CHANGED`
  */
 export async function requireOfferAsRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
   const read = await documents.load(readDocument(offerId), readSchema);

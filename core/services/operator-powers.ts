@@ -1,6 +1,6 @@
 /**
- * Sends an operator's payments, revocations and validator changes. Before the hand-over the operator's account sends them.
- * Afterwards they are proposals to the authorities, and the methods throw `AUTHORITIES_WAITING` while approvals are missing.
+ * Sends an operator's payments, revocations and validator changes. Before the hand-over, the operator's account sends them.
+ * After the hand-over, they are proposals to the authorities. The methods then throw `AUTHORITIES_WAITING` while approvals are missing.
  */
 import { type TransactionRequest, Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../adapters/chain/call-effects.ts';
@@ -37,7 +37,9 @@ export class OperatorPowers {
     this.wallet = new Wallet(parts.treasuryKey, parts.provider);
   }
 
-  /** Returns null before the hand-over. Call it inside {@link inTurn}, because it may send transactions to finish a hand-over. */
+  /**
+   * Returns null before the hand-over. Call this function inside {@link inTurn}, because it may send transactions to finish a hand-over.
+   */
   readonly majority = async (): Promise<Majority | null> => {
     const { provider, network, treasuryKey, authority } = this.#parts;
     const majority = await majorityOf(provider, network, authority);

@@ -1,6 +1,6 @@
 /**
- * Records the origin of bought data, and writes it as a note next to a saved file. The origin is stored in the home, so saving works
- * offline.
+ * Records where bought data came from, and writes this origin as a note next to a saved file.
+ * The origin is stored in the home, so a file can be saved with its note while offline.
  */
 import { basename } from 'node:path';
 import { z } from 'zod';
@@ -35,7 +35,7 @@ export interface Origin extends KeptOrigin, KnownRequest {
   readonly isAsStated: boolean | null;
 }
 
-/** Stores the details of a sold offer, which cannot change after the sale. */
+/** Stores the details of a sold offer. These details cannot change after the sale. */
 export function keepOrigin(
   { documents, clock }: Participant,
   offerId: string,
@@ -60,7 +60,7 @@ export interface NoteWords {
   readonly conditions: (origin: Origin) => string;
 }
 
-/** Writes the note next to a saved file, and returns its path. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+/** Writes the note next to a saved file, and returns the path of the note. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function writeOriginNote(participant: Participant, offerId: string, file: string, words: NoteWords): Promise<string> {
   const origin = await originOf(participant, offerId);
   const paragraphs = [
@@ -95,7 +95,8 @@ function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, exte
 async function termsLines(participant: Participant, terms: Hex | null): Promise<Said[]> {
   if (terms === null) return [say`The owner attached no terms of use.`];
   const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
-    // A restored home has to fetch the text. If that fails, the buyer still gets the data, and the note has the hash.
+    // A home that was restored must first fetch the text of the terms. If the fetch fails, the buyer still gets the data.
+    // The note then has the hash of the terms, but not their text.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;
   });

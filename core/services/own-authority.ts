@@ -1,4 +1,7 @@
-/** Connects an operator to its company's authority, to decide on proposals and to propose contract calls. */
+/**
+ * Connects an operator to the operator's own authority.
+ * Through this connection, the operator decides on proposals and proposes contract calls.
+ */
 
 import { AuthorityOperatorClient } from '../adapters/http/authority-client.ts';
 import { keySigner } from '../adapters/http/request-signature.ts';

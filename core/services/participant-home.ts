@@ -1,6 +1,7 @@
 /**
- * Creates and opens a person's home. Opening checks the signer of the network file and the hash of the public parameters,
- * before anything is encrypted or paid.
+ * Creates and opens a person's home.
+ * When a home is opened, this module checks who signed the network file, and checks the hash of the public parameters.
+ * Both checks happen before anything is encrypted or paid.
  */
 import { join } from 'node:path';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -24,8 +25,8 @@ interface JoiningConfig extends ParticipantConfig {
 }
 
 /**
- * Opens the home left by an interrupted attempt to join. Returns undefined if there is no such home, or if its user has already applied
- * to the PKG.
+ * Opens the home left by an interrupted attempt to join.
+ * Returns undefined if there is no such home, or if its user has already applied to the PKG.
  */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;
@@ -42,7 +43,8 @@ export async function openUnfinishedParticipant(config: JoiningConfig): Promise<
 }
 
 /**
- * Creates a home for a network file, or resumes an interrupted attempt. Returns the recovery phrase to show to the user.
+ * Creates a home for the network that a network file describes, or resumes an interrupted attempt.
+ * Returns the recovery phrase to show to the user.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */
 export async function createParticipant(config: JoiningConfig): Promise<{ participant: Participant; phrase: string }> {

@@ -1,6 +1,6 @@
 /**
- * Reads a person's home without loading the code for chain, services and proofs. Use it where possible instead of participant-home.ts,
- * which takes ten times as long to load.
+ * Reads a person's home without loading the modules for the chain, the services and the proofs.
+ * Where possible, use this module instead of participant-home.ts, which takes ten times as long to load.
  */
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -19,7 +19,10 @@ export const identityDocument = 'identity';
 export const identitySchema = z.strictObject({
   version: z.literal(1),
   phrase: z.string(),
-  /** The Ed25519 key that had signed the network file when the user joined. Files of other signers need {@link pinNetworkFiles}. */
+  /**
+   * The Ed25519 key that had signed the network file when the user joined.
+   * A network file with another signer is accepted only if {@link pinNetworkFiles} has stored its hash.
+   */
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
   roles: z.int(),
@@ -44,8 +47,8 @@ export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
   const documents = homeDocuments(store);
-  // Joining a network writes the identity document last. If it is missing, either joining was interrupted or the home belongs to a
-  // service.
+  // The identity document is written last when a user joins a network.
+  // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.
   const identity = await documents.load(identityDocument, identitySchema);
   if (identity === undefined)
     throw new AppError('HOME_NOT_A_PARTICIPANT', {

@@ -23,7 +23,7 @@ const listIn = (pkgHome: string): string => join(pkgHome, 'backups.txt');
 export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBackup): Promise<void> {
   if (!existsSync(join(pkgHome, networkFileName))) return;
   if (((await networkIn(pkgHome)).network.authorities?.members.length ?? 1) > 1) return;
-  // The backup must succeed even if the home's disk is full or read-only.
+  // Ignore a failure to write the list. The backup must succeed even if the home's disk is full or read-only.
   await ifWritable(() => appendFile(listIn(pkgHome), `${savedAtMs} ${resolve(path)}\n`, { mode: 0o600 }));
 }
 

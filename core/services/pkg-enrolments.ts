@@ -41,7 +41,7 @@ export interface EnrolmentLimits {
   /** The maximum number of pseudonyms per person. */
   readonly pseudonymsMax: number;
   readonly enrolmentSeconds: number;
-  /** Limits new applications by IP address, because an applicant has no identity yet. */
+  /** Limits the rate of new applications per IP address, because an applicant has no pseudonym yet. */
   readonly applicationRate: RateLimit;
 }
 
@@ -225,8 +225,9 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Check the approval before the proofs of possession, which take a millisecond each to verify. Otherwise anybody could keep the PKG
-    // busy.
+    // Check the approval first.
+    // Each pseudonym comes with a signature by its key (a proof of possession), which takes a millisecond to verify.
+    // If the signatures were verified first, anybody could keep the PKG busy.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
@@ -239,7 +240,8 @@ export class PkgEnrolments {
         const [nowMs, seconds] = [clock.nowMs(), limits.enrolmentSeconds];
         const own = reusable(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ?? nextExpiry(earlier, nowMs, seconds);
         const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
-        // Always sign again. A stored signature may be for an old registry, because splitting the PKG (pkg-split.ts) deploys a new one.
+        // Always sign the enrolment again.
+        // A stored signature may be for an old `EntityRegistry`, because the split (pkg-split.ts) deploys a new registry.
         const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
         kept.set(pseudonym.pseudonym, entry);
         answer.push(entry);
@@ -304,8 +306,8 @@ export class PkgEnrolments {
   }
 
   /**
-   * Signs a revocation for each pseudonym of every revoked member. Only the operator may see the list, because it links a person's
-   * pseudonyms.
+   * Signs a revocation for each pseudonym of every revoked member.
+   * Only the operator may see the revocations, because they reveal which pseudonyms belong to the same person.
    */
   async #signRevocations(): Promise<RevocationList> {
     const { applications, account, domain } = this.#options;
@@ -340,7 +342,10 @@ function unknownKey(reason: Sentence): AppError {
   });
 }
 
-/** Returns the earlier enrolment if it matches and has at least half of its lifetime left. This makes the request idempotent. */
+/**
+ * Returns the earlier enrolment if it matches the request and has at least half of its lifetime left.
+ * A repeated request therefore gets the same enrolment.
+ */
 function reusable(
   earlier: SignedEnrolment | undefined,
   wanted: Pseudonym,
@@ -354,8 +359,9 @@ function reusable(
 }
 
 /**
- * Returns the expiry of a new enrolment. All enrolments in a calendar quarter (UTC) get the same expiry, so the expiry does not reveal
- * which pseudonyms belong to the same person. A renewal always gets a later expiry, as the registry requires.
+ * Returns the expiry of a new enrolment. All enrolments that are made in one calendar quarter (UTC) get the same expiry.
+ * So the expiry does not reveal which pseudonyms belong to the same person.
+ * A renewed enrolment always gets a later expiry than the one before, because `EntityRegistry` requires that.
  */
 function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));
@@ -364,8 +370,8 @@ function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolme
 }
 
 /**
- * Returns whether `expiry` is the standard expiry of enrolments made in this calendar quarter or an earlier one.
- * More than half of the enrolment's lifetime must also be left.
+ * Returns whether {@link nextExpiry} gives `expiry` to enrolments that are made in this calendar quarter, or in an earlier one.
+ * In addition, more than half of the enrolment's lifetime must be left.
  */
 function isRecentExpiry(expiry: number, nowMs: number, enrolmentSeconds: number): boolean {
   const expiryAt = (atMs: number) => nextExpiry(undefined, atMs, enrolmentSeconds);

@@ -20,7 +20,7 @@ import { Judge } from './judge.ts';
 /** A finished answer is cached for this long. */
 const CACHE_MS = 10 * 60 * 1000;
 
-/** Creates the authority's judge, and adds its routes and its signing policy. */
+/** Creates the authority's judge and adds the judge's routes. Also adds the rule by which this authority signs verdicts. */
 export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer: KeyIssuer, signatures: Signatures): Judge {
   const { chain, contracts, authority } = context.followed.network;
   const verdicts = new Verdicts(context, signatures);

@@ -38,7 +38,8 @@ export function needsSplit({ authorities, earlier }: Network): boolean {
 }
 
 /**
- * Returns once the split is final. Safe to repeat. The operator must then destroy the returned `backups`.
+ * Returns once the split is final. Safe to repeat.
+ * The operator must then destroy the backups that the result lists, because each one holds the whole master secret.
  * @throws AppError `NETWORK_NOT_UPGRADED`, `SPLIT_PKG_BEHIND`, and the errors of {@link changeAuthorities}
  */
 export async function splitPkg(
@@ -50,7 +51,8 @@ export async function splitPkg(
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
   const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
-  // Once the old PKG is gone, members with an older file can learn the new authorities only from the proxies.
+  // Wait until the services have the new network file.
+  // Once the old PKG is gone, members with an older file can learn about the new authorities only from the proxies.
   await servicesBehind(await distributeNetworkFile(home, (await networkIn(home)).text));
   return { ...changed, backups: await knownBackups(join(home, 'pkg')) };
 }
@@ -79,7 +81,8 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
       await distributeNetworkFile(home, known.text);
     }
     await servicesBehind(network);
-    // The PKG enrols members in the old registry until it loads the new file. Wait for that, then copy the remaining members.
+    // The PKG keeps enrolling members in the old `EntityRegistry` until the PKG loads the new network file. Wait until it has done so.
+    // Then copy the remaining members to the new registry.
     await untilPkgServes(network, signal);
     await adoptMembers(deployer, network.contracts.entityRegistry);
   } finally {
@@ -102,7 +105,10 @@ async function checkedPkgCard(home: string, network: Network, split: PkgSplit, s
   return pkg;
 }
 
-/** Deploys the new contracts and returns the network file's next content. The market keeps its verifier, so stored proofs stay valid. */
+/**
+ * Deploys the new contracts and returns the network file's next content.
+ * The new market uses the same verifier contract as the old market, so stored proofs stay valid.
+ */
 async function deployContent(deployer: Deployer, content: Content, pkg: AuthorityCard): Promise<Content> {
   const { entityRegistry, dataRecords, markets } = content.contracts;
   const { parametersHash, enrolmentAddress } = content.pkg;

@@ -15,7 +15,10 @@ const applicationPrefix = 'pkg-application-';
 const applicationSchema = z.strictObject({
   version: z.literal(1),
   applicationId: hexOfLength(16),
-  /** The Ed25519 key with which the applicant signs. It differs from the request keys of the applicant's pseudonyms. */
+  /**
+   * The Ed25519 key with which the applicant signs.
+   * This key differs from the keys with which the applicant's pseudonyms sign their HTTP requests.
+   */
   applicantKey: hexOfLength(32),
   name: z.string(),
   contact: z.string(),
@@ -74,7 +77,7 @@ export class Applications {
     return id === undefined ? undefined : this.#byId.get(id);
   }
 
-  /** Runs `change` with exclusive access to the list. */
+  /** Runs `change` with exclusive access to the applications. */
   exclusively<Result>(change: () => Promise<Result>): Promise<Result> {
     const run = this.#last.then(change);
     this.#last = run.catch(() => undefined); // the failure reaches the caller through `run`

@@ -1,4 +1,7 @@
-/** Stores and serves the catalogue and the owners' terms of use at a proxy (docs/catalogue-and-terms.md). Only members can read them. */
+/**
+ * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/catalogue-and-terms.md).
+ * Only members can read the catalogue and the terms.
+ */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../adapters/http/http-service.ts';
@@ -84,7 +87,8 @@ export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptio
 }
 
 /**
- * Parses and authorizes the entry in a request. Only the owner can add a dataset to the catalogue.
+ * Parses the catalogue entry in an HTTP request, and checks that the sender may store it.
+ * Only the owner can add a dataset to the catalogue.
  * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
  */
 async function entryIn(

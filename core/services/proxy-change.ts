@@ -1,6 +1,6 @@
 /**
- * Changes the proxies of a network (docs/storage-nodes.md). A deployed market's proxies cannot change, so this deploys an additional
- * market.
+ * Changes the proxies of a network (docs/storage-nodes.md).
+ * The proxies of a deployed market cannot change, so each change deploys an additional market.
  */
 
 import { join } from 'node:path';
@@ -34,8 +34,8 @@ export interface ProxyChange {
 type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
 
 /**
- * Applies the change and distributes the new network file. Safe to repeat. @throws AppError `NETWORK_PLAN_INVALID`,
- * `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
+ * Applies the change and distributes the new network file. Safe to repeat.
+ * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
  */
 export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
@@ -102,7 +102,10 @@ async function requireAnswering(network: Network, { proxies }: ProxyGroup, chang
   }
 }
 
-/** Deploys a market and returns its entry. The verifier and circuits are reused, so owners' stored proofs of readings stay valid. */
+/**
+ * Deploys a market and returns its entry for the network file. The new market reuses the verifier contract and the circuits.
+ * So the proofs of readings that owners have stored stay valid.
+ */
 async function addMarket(network: Network, group: ProxyGroup, operator: HomeStore): Promise<TradeMarket> {
   const newest = network.markets.at(-1);
   assert(newest !== undefined, 'the network must have a version 2 market');
@@ -121,8 +124,8 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
 }
 
 /**
- * Waits until the running services have loaded the new network file. Returns the URLs of services that are offline or still have an
- * older file.
+ * Waits until the running services have loaded the new network file.
+ * Returns the URLs of services that are offline or still have an older file.
  */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);

@@ -1,4 +1,4 @@
-/** Creates the home of a new proxy, and the `proxy.json` with which the operator adds it to a network. */
+/** Creates the home of a new proxy. Also writes `proxy.json`, the file that the operator needs to add the proxy to a network. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,10 @@ import { requireUpgraded } from './trade-tools.ts';
 export const proxyFileSchema = z.object({
   version: z.literal(1),
   networkSigner: hexOfLength(32),
-  /** Identifies the network. `networkSigner` is not enough for that, because any operator may sign an approved network file. */
+  /**
+   * Identifies the network.
+   * `networkSigner` cannot do that, because after the hand-over the operator of any company may sign the network file.
+   */
   parametersHash: hexOfLength(32),
   proxy: marketProxy.omit({ index: true }),
 });
@@ -40,8 +43,8 @@ interface ProxyPlan extends PlacePlan {
 }
 
 /**
- * Creates the proxy's home, or resumes an interrupted attempt. @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`,
- * `SERVICE_*`
+ * Creates the proxy's home, or resumes an interrupted attempt.
+ * @throws AppError `PROXY_PLAN_INVALID`, `NETWORK_*`, `HOME_*`, `SERVICE_*`
  */
 export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   const { home, lock, networkFile } = plan;

@@ -1,7 +1,8 @@
 /**
- * Grants and fragments of version 1 at a proxy (paper, section 6.8).
- * Invariants: a share is stored only if it matches the grant in a final block. A fragment is made only for the offer's buyer, from
- * the recorded header, while the grant is live. After the grant ends, the proxy deletes the share and signs a receipt.
+ * Handles the grants and fragments of version 1 at a proxy (paper, section 6.8).
+ * Invariants: a share is stored only if it matches a grant that a final block has recorded.
+ * A fragment is made only for the offer's buyer, only from the recorded header, and only while the grant is valid (live).
+ * After the grant ends, the proxy deletes the share and signs a receipt for the deletion.
  */
 
 import type { DatabaseSync } from 'node:sqlite';
@@ -100,7 +101,9 @@ export class ProxyGrants {
     app.post('/v1/fragments', async (request) => this.#fragment(request));
   }
 
-  /** Lists the stored grants without asking the chain. A revoked grant therefore looks live until it expires or its share is deleted. */
+  /**
+   * Lists the stored grants without asking the chain. A revoked grant therefore looks live until the grant expires or its share is deleted.
+   */
   storage(): GrantStorage {
     const { database, clock } = this.#options;
     const nowSeconds = Math.floor(clock.nowMs() / 1000);
@@ -150,8 +153,8 @@ export class ProxyGrants {
     if (context.offerId.toString() !== offerName) throw grantRefused(say`its id differs from the id in the URL`);
     const offer = await this.#requireOffer(context.offerId);
     await this.#requireContext(context, offer, owner);
-    // Decode the grant only after the ownership check. Decoding takes about 100 ms, which other members could abuse to overload the
-    // proxy.
+    // Decode the grant only after checking that the signer owns the offer.
+    // Decoding takes about 100 ms, so other members could otherwise overload the proxy with it.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
@@ -166,7 +169,8 @@ export class ProxyGrants {
         offerName,
         owner.pseudonym,
         recorded.grantHash,
-        // Cap the contract's value, because it could overflow a SQLite integer. The cap is too far in the future to matter.
+        // Cap the expiry time from the contract, because it could overflow a SQLite integer.
+        // The cap is so far in the future that it has no practical effect.
         Math.min(Number(recorded.liveUntil), Number.MAX_SAFE_INTEGER),
         fromHex(body.grant),
         fromHex(body.context),
@@ -187,7 +191,7 @@ export class ProxyGrants {
     return offer;
   }
 
-  /** Checks owner, dataset, header and receiver of the grant context against the chain. */
+  /** Compares the grant's context with the chain. The owner, the dataset, the header and the receiver must match. */
   async #requireContext(context: GrantContext, offer: ChainOffer, owner: ChainEntity): Promise<void> {
     const { chain, network } = this.#options;
     const { chainId, sharingMarket } = network;

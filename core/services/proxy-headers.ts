@@ -1,4 +1,4 @@
-/** Stores dataset headers at a proxy, by hash and owner. A receiver needs the header to decrypt a dataset. */
+/** Stores dataset headers at a proxy, keyed by the header's hash and its owner. A receiver needs the header to decrypt a dataset. */
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';

@@ -1,7 +1,7 @@
 /**
- * Handles version 2 offers at a proxy (docs/trade.md). Before offering, the owner sends header, file and key share, and gets a receipt.
- * Invariants: the proxy signs the receipt only when all three are stored and match the chain's final state. It keeps all three until the
- * receipt expires by the chain's clock. It makes fragments only for the buyer, and only after the sale is final.
+ * Handles version 2 offers at a proxy (docs/trade.md). Before making an offer, the owner sends the header, the encrypted file and a key
+ * share, and gets a receipt. Invariants: the proxy signs the receipt only when all three are stored and match the chain's final state. It
+ * keeps all three until the receipt expires by the chain's clock. It makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -46,7 +46,7 @@ interface SalesOptions extends SaleMarket {
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Accepts expired and revoked pseudonyms too, because a sold offer must still be delivered. */
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Limits each signer's CPU-heavy requests. */
+  /** Limits the rate at which each signer may send requests that need much CPU time. */
   readonly heavyLimiter: RateLimiter;
 }
 
@@ -134,20 +134,21 @@ export class ProxySales {
   }
 
   /**
-   * Returns the chain time until which the proxy must keep an offer's data. A sale can move this time further ahead.
+   * Returns the chain time until which the proxy must keep an offer's data. If the offer is sold, this time can become later.
    * Returns null if the obligation has ended.
    */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
-    // Read the time first and the offer second. In the opposite order, a sale just before the deadline could be missed, and its data
-    // deleted.
+    // Read the time first and the offer second.
+    // In the opposite order, the offer could be sold between the two reads, just before the deadline.
+    // The proxy would then see an unsold offer after its deadline, and would delete the data.
     const now = await trade.blockSeconds();
     const offer = await trade.offer(BigInt(offer_id));
     if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
     if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
-    // The request was final when the proxy signed the receipt.
-    // If the request is unknown now, our network file or chain node is out of date, so keep the data.
+    // The buyer's request was final on the chain when the proxy signed the receipt.
+    // If that request is unknown now, our network file or our chain node is out of date. Keep the data in that case.
     const deadline = (await trade.request(request_id))?.deadline ?? now;
     return now <= deadline ? deadline : null;
   }
@@ -163,8 +164,8 @@ export class ProxySales {
     const asked = await this.#openRequest(body.requestId);
     const record = await this.#recordOf(context, asked, owner);
     await requireFreeElsewhere(trade, asked, record.datasetId);
-    // Decode the grant only after the ownership check. Decoding takes about 100 ms, which other members could abuse to overload the
-    // proxy.
+    // Decode the grant only after checking that the signer owns the dataset.
+    // Decoding takes about 100 ms, so other members could otherwise overload the proxy with it.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
     if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
@@ -180,7 +181,7 @@ export class ProxySales {
            context = excluded.context, share_box = excluded.share_box`,
       )
       .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
-    // Check again, because the owner may have deleted the file before the grant was stored.
+    // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
     await this.#requireFiles(record);
     log({ event: 'share-kept', data: { offerId: offerName } });
     return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
@@ -204,7 +205,7 @@ export class ProxySales {
     return asked;
   }
 
-  /** Checks owner, dataset and receiver of the grant context against the chain. */
+  /** Compares the grant's context with the chain. The owner, the dataset and the receiver must match. */
   async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
     const { chain, network } = this.#options;
     const { chainId } = network;

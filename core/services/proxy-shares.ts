@@ -1,6 +1,6 @@
 /**
- * Decrypts a proxy's share of a re-encryption key, and makes fragments with that share. The share arrives in a box: a message encrypted
- * with the proxy's message key.
+ * Decrypts a proxy's share of a re-encryption key, and makes fragments with that share.
+ * The share arrives in a box, which is a message encrypted with the proxy's public message key.
  */
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -61,8 +61,9 @@ export class ProxyShares {
   }
 
   /**
-   * Makes and signs a fragment from a stored share. This blocks the event loop, but the server's limit on concurrent requests bounds
-   * the backlog. @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
+   * Makes and signs a fragment from a stored share. The computation blocks the event loop.
+   * Only a limited amount of such work can pile up, because the server limits the number of concurrent requests.
+   * @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
    */
   async fragment({ grant_hash: grantHash, encoded_grant, context: encodedContext, share_box }: KeptShare): Promise<SignedFragment> {
     const { engine, parameters, keys, random, headers } = this.#options;
@@ -90,7 +91,9 @@ export class ProxyShares {
     };
   }
 
-  /** Decrypts the share. Returns null if it does not match the grant's commitment for this proxy. */
+  /**
+   * Decrypts the share. The grant contains a commitment to each proxy's share. Returns null if the share does not match that commitment.
+   */
   async #open(context: GrantContext, grant: Grant, box: Uint8Array): Promise<ProxyShare | null> {
     const { engine, keys } = this.#options;
     const ownKey = toHex(keys.signing.publicKey);

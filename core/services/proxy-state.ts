@@ -45,7 +45,7 @@ CREATE TABLE share_grant (
 const keysDocument = 'proxy-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
 
-/** The account key has its own document, because version 1 homes have no account. */
+/** The key of the proxy's chain account is stored in a separate document, because the home of a version 1 proxy has no account. */
 const accountDocument = 'proxy-account';
 const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
 

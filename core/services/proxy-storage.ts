@@ -1,7 +1,8 @@
 /**
- * Selects a proxy's storage for ciphertexts: disk or bucket (docs/storage-nodes.md). The choice and credentials are sealed in the home.
- * Invariant: a move copies all files before it switches storage. It never empties the old bucket, because the old and new endpoints may
- * point to the same bucket.
+ * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/storage-nodes.md).
+ * The choice and the bucket's credentials are sealed in the home.
+ * Invariant: a move copies all files before it switches to the new storage.
+ * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.
  */
 import { createHash } from 'node:crypto';
 import { createWriteStream, existsSync } from 'node:fs';
@@ -37,7 +38,10 @@ const bucketSchema = z.strictObject({
 const storageDocument = 'proxy-storage';
 const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
 
-/** The bucket settings that the operator chooses. Each proxy derives its own prefix, so several proxies can share a bucket. */
+/**
+ * The bucket settings that the operator chooses.
+ * Each proxy derives its own prefix for object names, so several proxies can use the same bucket.
+ */
 export type BucketChoice = Omit<Bucket, 'prefix'>;
 
 interface ProxyHome {
@@ -61,8 +65,9 @@ export async function openBlobs(home: string, bucket: Bucket | null, log?: Servi
 }
 
 /**
- * Moves the files of a stopped proxy to a bucket, or to disk if `choice` is null. Calling it again resumes an interrupted move. `lost`
- * lists the files that were already missing or damaged. @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
+ * Moves the files of a stopped proxy to a bucket, or to disk if `choice` is null. A repeated call resumes an interrupted move.
+ * In the result, `lost` lists the files that were already missing or damaged.
+ * @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
  */
 export async function moveStorage(
   { home, documents }: ProxyHome,
@@ -115,7 +120,10 @@ async function requireWorking(store: BlobStore, scratch: string): Promise<void> 
     throw unusable(say`The storage did not return or delete a test file correctly.`);
 }
 
-/** Lists the proxy's files. It reads the database instead of the bucket, because the bucket's old credentials may have been revoked. */
+/**
+ * Lists the proxy's files.
+ * The list comes from the database and not from the bucket, because the bucket's old credentials may have been revoked.
+ */
 function heldFiles(home: string): { readonly sha256: Hex; readonly size: number }[] {
   const path = join(home, 'proxy.sqlite');
   if (!existsSync(path)) return [];

@@ -1,6 +1,6 @@
 /**
- * Ciphertexts at a proxy: resumable uploads (tus 1.0.0) and quotas. An upload's id derives from its owner and hash, so either side can
- * resume after a crash.
+ * Stores ciphertexts at a proxy, with resumable uploads (the tus 1.0.0 protocol) and quotas.
+ * An upload's id is derived from the owner and the file's hash, so the client and the proxy can both resume after a crash.
  * Invariant: a chunk is written only after its signed digest is checked. A file is stored only after its full hash is checked.
  */
 import { createHash } from 'node:crypto';
@@ -82,8 +82,8 @@ const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-me
 /** The response headers of tus that are passed to the client. */
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
-// Stop FileStore from creating the upload folder, which the proxy does itself. FileStore does not await the creation, so a failure would
-// crash the process.
+// Stop `FileStore` from creating the upload folder. The proxy creates that folder itself.
+// `FileStore` does not await the creation, so a failure in `FileStore` would crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
 export class ProxyUploads {
@@ -92,7 +92,7 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
-  /** Files that are being removed. A bucket reports them as present until the removal completes. */
+  /** Files that are being removed. Until the removal completes, a bucket reports that such a file exists. */
   readonly #removing = new Map<Hex, Promise<void>>();
   /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();
@@ -119,8 +119,8 @@ export class ProxyUploads {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
     await uploads.#recover().catch((error: unknown) => {
-      // Start even if the bucket fails, because making fragments does not need it. The failure is already logged. A pending upload
-      // completes when its owner retries.
+      // Start even if the bucket fails, because the proxy can make fragments without the bucket. The failure is already logged.
+      // A pending upload completes when its owner retries.
       if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
     });
     return uploads;
@@ -138,7 +138,7 @@ export class ProxyUploads {
       if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
       return this.#passToTus(request, reply, upload.id);
     });
-    /** The upload is looked up before its chunk is read, so only its owner can make the proxy buffer a chunk. */
+    /** The proxy looks up the upload before it reads a chunk. So only the owner of an upload can make the proxy buffer a chunk. */
     const announced = new WeakMap<FastifyRequest['raw'], UploadRow>();
     const announce = async (request: FastifyRequest<Route>) => {
       announced.set(request.raw, this.#uploadOf(request.params.id, await authenticateUploader(request)));
@@ -183,7 +183,7 @@ export class ProxyUploads {
   async storage(): Promise<UploadStorage> {
     const { database, folder } = this.#options;
     const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
-    // Two owners may hold the same file, which is stored once.
+    // Count each file once. Two owners may hold the same file, and the proxy then stores only one copy.
     const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
     const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
     const disk = await statfs(folder);
@@ -211,8 +211,9 @@ export class ProxyUploads {
   }
 
   /**
-   * Returns whether an upload has received no data. If the upload's file is missing, this also checks the blob store. The finished file
-   * may have been moved there just before a crash.
+   * Returns whether an upload has received no data.
+   * If the upload's file is missing, also looks in the store of finished files (the blob store).
+   * The upload may have finished, and its file may have been moved there just before a crash.
    */
   async #isUnbegun(upload: UploadRow): Promise<boolean> {
     const written = await this.#written(upload);
@@ -302,8 +303,8 @@ export class ProxyUploads {
   }
 
   /**
-   * Checks the proxy's total quota. Unfinished uploads do not count, because otherwise an owner could block others just by announcing
-   * uploads.
+   * Checks the proxy's total quota. Unfinished uploads do not count.
+   * If they did, one owner could block all other owners just by announcing uploads.
    */
   #requireRoom(size: number): void {
     const { database, limits } = this.#options;
@@ -406,7 +407,7 @@ export class ProxyUploads {
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
     if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);
-    // Call `holds` after the size query, because the owner may delete the file while we wait for the bucket.
+    // Call `holds` only after the query for the file's size, because the owner may delete the file while that query waits for the bucket.
     return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
   }
 
@@ -432,7 +433,8 @@ export class ProxyUploads {
     if (!this.holds(owner, sha256)) throw uploadUnknown();
     await this.#options.requireFree(sha256);
     const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
-    // A crash here leaves an orphaned blob. With disk storage, the next start removes it.
+    // A crash at this point leaves a file that the database does not list.
+    // If the proxy stores its files on disk, the next start removes that file.
     if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
     const removal = blobs.remove(sha256).catch((error: unknown) => {
       // Restore the record, so the owner can retry the deletion.
@@ -444,7 +446,7 @@ export class ProxyUploads {
   }
 }
 
-/** Stores the upload state of tus in the proxy's database. */
+/** Stores the state of each upload in the proxy's database, on behalf of the tus server. */
 function uploadStates(database: DatabaseSync): Configstore {
   const read = database.prepare('SELECT state FROM upload WHERE id = ?');
   const write = database.prepare('UPDATE upload SET state = ? WHERE id = ?');
@@ -481,8 +483,7 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
 }
 
 /**
- * Parses the header `Upload-Metadata: sha256 <value>`. The value is the 0x-prefixed hex hash, encoded in base64. Other metadata is
- * refused.
+ * Parses the header `Upload-Metadata: sha256 <value>`. The value is the 0x-prefixed hex hash, encoded in base64. Other metadata is refused.
  */
 function announcedHash(field: string | string[] | undefined): Hex {
   const encoded = typeof field === 'string' ? /^sha256 ([A-Za-z0-9+/=]{1,120})$/.exec(field)?.[1] : undefined;

@@ -1,7 +1,7 @@
 /**
- * The proxy's HTTP service, the paper's semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP"). It stores ciphertexts, headers
- * and shares of re-encryption keys. It makes fragments when the chain allows it, and serves the network's artifacts. It never holds
- * plaintext.
+ * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP").
+ * The proxy stores ciphertexts, headers and shares of re-encryption keys, and never holds plaintext.
+ * It makes fragments when the chain allows it. It also serves the network's artifacts, which are the files needed to make proofs.
  */
 
 import { join } from 'node:path';
@@ -44,7 +44,9 @@ import { type EntityTerms, RequestAuthentication } from './request-authenticatio
 
 interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
   readonly signerRate: RateLimit;
-  /** Limits each signer's grant and fragment requests. Each such request blocks the event loop for about 40 ms. */
+  /**
+   * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
+   */
   readonly heavyRate: RateLimit;
 }
 
@@ -128,7 +130,7 @@ const statuses = {
 export type ProxyStorage = UploadStorage & GrantStorage;
 
 interface RunningProxy extends RunningService {
-  /** Returns storage statistics from the database. It is cheap enough to call every second. */
+  /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
   storage(): Promise<ProxyStorage>;
 }
 
@@ -136,7 +138,7 @@ interface RunningProxy extends RunningService {
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
   const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
   try {
-    // Overwrite deleted shares on disk.
+    // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');
     const options = {
       name: say`storage node`,
@@ -230,7 +232,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
   if (config.artifactsFolder !== undefined) {
     const artifacts = new DiskBlobStore(config.artifactsFolder);
-    // These routes are public, because a new member has no pseudonym yet. The client checks the hash.
+    // These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads.
     for (const method of ['GET', 'HEAD'] as const)
       app.route<{ Params: { sha256: string } }>({
         method,

@@ -1,6 +1,6 @@
 /**
- * Authenticates a request: checks the signature, consumes the nonce and applies the signer's rate limit. The signer's key is read from
- * the chain's final blocks for every request, so a revocation takes effect at once.
+ * Authenticates an HTTP request: checks the signature, marks the nonce as used, and applies the signer's rate limit.
+ * For every request, the signer's key is read from the chain's final blocks. A revocation therefore takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import { bodyBytes, takeFromRate } from '../adapters/http/http-service.ts';
@@ -21,13 +21,13 @@ import type { ChainEntity, ChainReader } from '../sharing/chain-reader.ts';
 
 /** The conditions that a signer must meet. */
 export interface EntityTerms {
-  /** Bit mask of roles. The entity needs at least one of them, unless the mask is 0. */
+  /** Bit mask of roles. The signer needs at least one of these roles, unless the mask is 0. */
   readonly roles: number;
-  /** Accepts an expired pseudonym, which keeps the right to the keys of its own datasets and purchases. */
+  /** Whether to accept an expired pseudonym. Such a pseudonym keeps the right to the keys of its own datasets and purchases. */
   readonly expiredAllowed: boolean;
-  /** Accepts a revoked pseudonym, which keeps the right to data that it bought. */
+  /** Whether to accept a revoked pseudonym. Such a pseudonym keeps the right to the data that it bought. */
   readonly revokedAllowed?: boolean;
-  /** The body has not been read yet. The route must check it later with {@link requireSignedBody}. */
+  /** Set if the body has not been read yet. The route must then check the body later with {@link requireSignedBody}. */
   readonly bodyFollows?: boolean;
 }
 
@@ -49,8 +49,8 @@ export class RequestAuthentication {
   }
 
   /**
-   * Authenticates a request and returns the signer's key id. `keyOf` must return the Ed25519 key for a key id, or throw. @throws
-   * AppError `REQUEST_*`
+   * Authenticates a request and returns the signer's key id. `keyOf` must return the Ed25519 key for a key id, or throw.
+   * @throws AppError `REQUEST_*`
    */
   async signer(request: FastifyRequest, keyOf: (keyId: Hex) => Promise<Hex> | Hex, bodyFollows = false): Promise<Hex> {
     const { clock, replays, serviceName } = this.#options;
@@ -65,7 +65,7 @@ export class RequestAuthentication {
       });
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
-    // Consume the nonce before handling the request, so that a concurrent replay is refused.
+    // Mark the nonce as used before handling the request, so that a copy of the request that arrives meanwhile is refused.
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',

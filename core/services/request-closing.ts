@@ -16,6 +16,7 @@ export async function closeRequest(participant: Participant, { requestId, pseudo
     method: 'close',
     arguments: [requestId],
   });
-  // The contract sets the deadline to the current second. Wait for that second to pass, so the request is closed when this call ends.
+  // The contract sets the deadline to the current second.
+  // Wait for that second to pass, so that the request is closed by the time this function returns.
   await wait(1000);
 }

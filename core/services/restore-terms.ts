@@ -10,7 +10,7 @@ import type { Participant } from './participant.ts';
 import { sales } from './selling.ts';
 import { attachedDocument, termsChoiceSchema } from './terms-of-use.ts';
 
-/** Gives each dataset the terms of its newest offer. Falls back to the terms of its catalogue entry. */
+/** Gives each dataset the terms of its newest offer. If no offer provides terms, uses the terms of the dataset's catalogue entry. */
 export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
   const { documents } = participant;
   for (const dataset of await datasets(participant)) {

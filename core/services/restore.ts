@@ -1,8 +1,7 @@
 /**
- * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. It reports each item that it cannot
- * restore.
- * Invariants: it never publishes, buys or pays, and keeps existing documents. A document is saved only after its data is complete and
- * checked against the chain. So an interrupted restore is safe to repeat.
+ * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. Reports each item that it cannot restore.
+ * Invariants: a restore never publishes, buys or pays, and it keeps existing documents.
+ * A document is saved only after its data is complete and checked against the chain. So an interrupted restore is safe to repeat.
  */
 
 import { existsSync } from 'node:fs';
@@ -49,7 +48,7 @@ interface RestoredItem {
   readonly kind: RestoredKind;
   readonly id: string;
   readonly state: string;
-  /** Whether the home had it before the restore. */
+  /** Whether the home already had the item before the restore. */
   readonly known: boolean;
 }
 
@@ -73,8 +72,8 @@ interface RestoreOptions {
 }
 
 /**
- * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report. If cancelled,
- * throws `signal.reason`.
+ * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
+ * If cancelled, throws `signal.reason`.
  * @throws AppError `CHAIN_UNREACHABLE`, and the errors of {@link openParticipant}
  */
 export async function restoreHome(
@@ -87,7 +86,7 @@ export async function restoreHome(
     await participant.checkNetwork();
     const isRenewed = await participant.renewNetwork(true);
     if ((await findPseudonyms(participant, report, options)) || isRenewed) {
-      // Reopen the home, because it reads its markets and pseudonyms only when it opens.
+      // Reopen the home, because a home's markets and pseudonyms are read only when the home is opened.
       await participant.close();
       participant = await openParticipant(config);
     }
@@ -109,7 +108,10 @@ export async function restoreHome(
 /** The part of the identity document that `findPseudonyms` updates. */
 const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
 
-/** Finds the recovery phrase's pseudonyms on the chain and saves them. Does not need the PKG. Returns whether any were new. */
+/**
+ * Finds the pseudonyms on the chain that belong to the recovery phrase, and saves them. Does not need the PKG.
+ * Returns whether any of the pseudonyms were new to this home.
+ */
 async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
   const identity = await documents.load('identity', identityShape);
   const known = new Map(identity?.pseudonyms.map(({ index, address }) => [index, address]));
@@ -315,14 +317,17 @@ class Restoration {
     });
   }
 
-  /** Downloads, unpacks and checks the user's own dataset in the same way as a purchase. Then moves it to the user's datasets. */
+  /**
+   * Downloads, unpacks and checks the user's own dataset in the same way as a purchase.
+   * Then moves the dataset into the folder of the user's own datasets.
+   */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // Received data is stored by offer id, so use the dataset id as a stand-in. Both kinds of id are long hashes, so a collision is
-    // practically impossible.
+    // Received data is stored under an offer id, but this download has no offer. So use the dataset id in its place.
+    // Both kinds of id are long hashes, so a collision is practically impossible.
     const offerId = BigInt(datasetId).toString();
     if (!existsSync(tables.receivedFolder(offerId))) {
       const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };

@@ -1,6 +1,6 @@
 /**
- * Implements an owner's actions in a version 2 network: import a table, record it, prove its readings and offer it. Every action is
- * safe to repeat.
+ * Implements an owner's actions in a version 2 network: import a table, record it, prove its readings and offer it.
+ * Every action is safe to repeat.
  */
 
 import { basename, join } from 'node:path';
@@ -96,8 +96,9 @@ export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.
 const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
 
 /**
- * Returns a dataset in version 2 format. For a version 1 dataset, the first call imports a copy from the stored file. Earlier trades
- * keep using the version 1 dataset.
+ * Returns a dataset in version 2 format.
+ * For a version 1 dataset, the first call makes a version 2 copy by importing the stored original file again.
+ * Earlier trades keep using the version 1 dataset.
  */
 export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
   const work = await datasetNamed(participant, datasetId);
@@ -137,8 +138,9 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
 }
 
 /**
- * Proves the remaining readings of the columns at `positions` (default: all), and submits the proofs to the market. If the chain is
- * offline, this function stores all proofs and then throws. The next call submits the stored proofs. @throws AppError `CHAIN_UNREACHABLE`
+ * Proves the readings that have no proof yet, for the columns at `positions` (default: all), and submits the proofs to the market.
+ * If the chain is offline, this function stores all proofs and then throws. The next call submits the stored proofs.
+ * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveReadings(
   participant: Participant,
@@ -294,7 +296,8 @@ export interface Trial {
 }
 
 /**
- * Checks the owner's data against a request, locally. For each column that the request asks for, `chosen` holds a position in the dataset.
+ * Checks the owner's data against a request, locally.
+ * For each column that the request asks for, `chosen` holds the position of a column in the dataset.
  * By default, columns are matched by title.
  */
 export async function tryRequest(
@@ -312,7 +315,10 @@ export async function tryRequest(
   return { holds: isMet(slots), slots };
 }
 
-/** Drafts the offer of a dataset for a request. An offer that has ended unsold can be made again. @throws AppError `OFFER_NOT_MET`, `DATASET_NOT_READY` */
+/**
+ * Drafts the offer of a dataset for a request. An offer that has ended unsold can be made again.
+ * @throws AppError `OFFER_NOT_MET`, `DATASET_NOT_READY`
+ */
 export async function draftSale(
   participant: Participant,
   requestId: Hex,
@@ -329,8 +335,8 @@ export async function draftSale(
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
   const { request, requirement } = await requestNamed(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
-  // The enrolment and exclusivity checks are skipped while the chain is offline. The contract checks the enrolment and this dataset's
-  // other offers when the offer is submitted.
+  // While the chain is offline, skip the checks of the owner's enrolment and of conflicts with exclusive offers.
+  // When the offer is submitted, the contract still checks the enrolment, and the other offers of this dataset.
   const unlessOffline = (check: Promise<void>) =>
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -345,8 +351,9 @@ export async function draftSale(
     });
   if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
-  // Proofs compare texts by short hashes, and two texts can have the same hash. If the data has such a colliding text, the proof would
-  // be valid, but the judge would find the owner at fault.
+  // Proofs compare texts by short hashes, and two texts can have the same hash.
+  // Suppose that the data has a different text with the same hash as a requested text.
+  // The proof would then be valid, but the judge would find the owner at fault.
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
       what: 'Your data contains a text with the same hash as a requested text. A proof cannot distinguish the two texts.',
@@ -359,15 +366,16 @@ export async function draftSale(
 }
 
 /**
- * Checks that the offer does not conflict with an exclusive offer or sale. The market checks this too, but failing early saves the work
- * of proving. @throws AppError `OFFER_EXCLUSIVE`
+ * Checks that the offer does not conflict with an exclusive offer or sale.
+ * The market checks this too, but an early failure saves the work of making the proof.
+ * @throws AppError `OFFER_EXCLUSIVE`
  */
 async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
   // Include copies, because the market cannot detect that the same file was recorded twice.
   const copies = await copiesOf(participant, datasetId);
-  // Settle expired offers first, because the market counts an offer as open until it is settled.
+  // First settle the offers that have expired, which ends them on the chain. Until then, the market counts such an offer as open.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
     if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
@@ -492,8 +500,8 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
-  // After a crash, the home may not know that the offer was published. Update the stored state of the offer first. Otherwise the final
-  // `advanceSale` below would publish the offer again.
+  // After a crash, the home may not know that the offer was published. Update the stored state of the offer first.
+  // Otherwise the final `advanceSale` below would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
     await advanceSale(participant, offerId);
   await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {

@@ -6,7 +6,10 @@ import type { ServicePlace } from './service-home.ts';
 
 export interface PlacePlan {
   readonly port: number;
-  /** The public host. Without `tls`, the service creates its own certificate authority, which the network file then pins. */
+  /**
+   * The public host.
+   * Without `tls`, the service creates its own certificate authority, and the network file then pins that authority's certificate.
+   */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 

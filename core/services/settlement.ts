@@ -57,8 +57,8 @@ export class Settlement {
   }
 
   /**
-   * Marks a member's monthly total as paid outside the network. Passing null removes the mark. The mark covers only the amount `paid`,
-   * so trades that end later still show as unpaid.
+   * Marks a member's monthly total as paid outside the network. If `outside` is null, removes the mark.
+   * The mark covers only the amount `paid`, so trades that end later still show as unpaid.
    * @throws AppError `SETTLEMENT_LINE_UNKNOWN`, and the errors of {@link statements}
    */
   mark(month: string, applicationId: Hex, outside: { readonly paid: string; readonly note: string } | null): Promise<void> {

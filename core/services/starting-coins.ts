@@ -1,6 +1,6 @@
 /**
- * Pays the starting coins that the operator grants when approving a member. The coins are sent once the member has enrolled, which may
- * be days later.
+ * Pays the starting coins that the operator grants when approving a member.
+ * The coins are sent once the member has enrolled, which may be days later.
  * Invariant: a transfer is stored before it is sent, so a crash never causes a double payment.
  */
 
@@ -72,7 +72,7 @@ export class StartingCoins {
     if (promised === undefined || promised.isSent) return false;
     const majority = promised.transfer === null ? await this.#ports.majority() : null;
     if (majority !== null) {
-      // Operators who promise the same amount approve the same call, so the member is paid once.
+      // If several operators promise the same amount to a member, they all approve the same call. So the member is paid only once.
       const call = promised.call ?? (await majority.callFor(paymentEffect(address, BigInt(promised.wei))));
       await documents.save(name, promiseSchema, { ...promised, call });
       const isSent = await majority.approve(call, signal);
@@ -83,7 +83,8 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { ...promised, transfer });
     const isSent = (await deliver(transfer, signal)).kind === 'final';
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
-    // If a stored transfer failed, sign a new one. Another transaction may have used its nonce after a crash.
+    // If a transfer that an earlier run stored has failed, sign a new transfer.
+    // After a crash, another transaction may have used the nonce of the stored transfer.
     return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
   }
 }

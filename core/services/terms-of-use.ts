@@ -1,6 +1,6 @@
 /**
  * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
- * Invariant: a purchase is paid only after the buyer has stored the text of the offer's terms and agreed to it.
+ * Invariant: a purchase is paid only after the buyer has agreed to the offer's terms and stored their text.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -39,8 +39,7 @@ export async function attachTerms(participant: Participant, datasetId: Hex, type
 }
 
 /**
- * Refuses a version 1 dataset. Such a dataset is offered as a version 2 copy with another id, so terms set on the original would not
- * apply.
+ * Refuses a version 1 dataset. Such a dataset is offered as a version 2 copy with another id, so terms set on the original would not apply.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireTable(participant: Participant, datasetId: Hex): Promise<void> {
@@ -63,8 +62,8 @@ async function keepTermsText({ documents }: Participant, text: string): Promise<
 }
 
 /**
- * Returns the terms with this hash. Tries the built-in licences, then the home, then the proxies. @throws AppError
- * `TERMS_OF_USE_MISSING`
+ * Returns the text of the terms with this hash. Looks first among the built-in licences, then in the home, and then at the proxies.
+ * @throws AppError `TERMS_OF_USE_MISSING`
  */
 export async function termsText(participant: Participant, hash: Hex, pseudonymIndex = 0): Promise<string> {
   const licence = licenceOf(hash);
@@ -82,8 +81,8 @@ export async function termsText(participant: Participant, hash: Hex, pseudonymIn
 }
 
 /**
- * Uploads the owner's custom terms to the proxies. Call it before an offer or catalogue entry refers to them. @throws AppError if too
- * few proxies accept the terms
+ * Uploads the owner's custom terms to the proxies. Call this function before an offer or a catalogue entry refers to the terms.
+ * @throws AppError if too few proxies accept the terms
  */
 export async function leaveTerms(participant: Participant, pseudonymIndex: number, hash: Hex | null): Promise<void> {
   if (hash === null || licenceOf(hash) !== null) return;

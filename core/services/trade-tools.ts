@@ -10,7 +10,7 @@ import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
 /**
- * These calls begin a trade or lock money, so the market's proving keys must pass their check first.
+ * The contract calls that begin a trade or lock money. Before one of them is sent, the market's proving keys must pass their check.
  * Calls that pay money back work even if that check fails.
  */
 const needCheckedKeys = ['publish', 'offer', 'buy'];

@@ -1,6 +1,6 @@
 /**
- * Creates the home of a new validator: keys, an empty vote log, the genesis document, and `validator.json` for the operator. The
- * validator follows the chain once it starts, and votes after the operator has added it.
+ * Creates the home of a new validator: keys, an empty log of votes, the genesis document, and `validator.json` for the operator.
+ * The validator follows the chain as soon as it starts. It votes only after the operator has added it to the network.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,8 +56,8 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
     const listed = { ...names, host, port };
     await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
     await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
-    // Write `service.json` last, because it marks the home as complete. The listen address can differ from `host`, which may be the
-    // address of a router.
+    // Write `service.json` last, because it marks the home as complete.
+    // The address on which the validator listens can differ from `host`, because `host` may be the address of a router.
     await writeServiceDescription(home, {
       version: 1,
       service: 'validator',
@@ -77,8 +77,8 @@ function isUnfinishedValidator(home: string): boolean {
 }
 
 /**
- * Loads the genesis document. `path` may point to the document itself, a network's folder or a network file. For a network file, the
- * document is fetched from the validators.
+ * Loads the genesis document. `path` may point to the document itself, a network's folder or a network file.
+ * If `path` points to a network file, the genesis document is fetched from the validators.
  * @throws AppError `GENESIS_*`, `FILE_NOT_READABLE`, and the errors of {@link genesisOf}
  */
 export async function genesisAt(path: string): Promise<GenesisDocument> {

@@ -1,4 +1,4 @@
-/** A validator's sealed state: its consensus key, its transport key, and the id of its vote log. */
+/** A validator's sealed state: the key that signs its votes, the key that secures its connections to peers, and the id of its vote log. */
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -36,7 +36,8 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
   let stored = await documents.load(keysDocument, keysSchema);
   if (stored === undefined) {
     const files = filesIn(home);
-    // A vote log without keys is left over from an interrupted creation. It holds no votes, so it is safe to remove.
+    // If the home has a vote log but no keys, the log is left over from an interrupted creation.
+    // Such a log holds no votes, so it is safe to remove.
     await files.remove(voteLogName);
     const logId = await FileVoteLog.create(files, random);
     stored = { version: 1, consensusKey: toHex(random.bytes(32)), transportKey: toHex(random.bytes(32)), logId: toHex(logId) };
@@ -46,8 +47,8 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
 }
 
 /**
- * Gives a restored validator an empty vote log. The validator then fetches its earlier votes from peers before it signs again. @throws
- * AppError `VALIDATOR_KEYS_MISSING`
+ * Gives a restored validator an empty vote log. The validator then fetches its earlier votes from peers before it signs again.
+ * @throws AppError `VALIDATOR_KEYS_MISSING`
  */
 export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
   const stored = await storedKeys(documents, home);

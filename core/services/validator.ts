@@ -37,7 +37,7 @@ export type StartOrdering = (
   },
 ) => Promise<Ordering>;
 
-/** Without a certificate, a validator serves only local clients. */
+/** Without a TLS certificate, a validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'> {
   /** The ledger's folder. It is created if it does not exist. */
   readonly folder: string;
@@ -70,7 +70,10 @@ export interface Validator {
   stop(): Promise<void>;
 }
 
-/** The transaction decoders by chain id. Validators in one process share a decoder, so each transaction's sender is recovered only once. */
+/**
+ * The transaction decoders, keyed by chain id. All validators of one chain in this process use the same decoder.
+ * So the sender of each transaction is recovered from the signature only once.
+ */
 const decoders = new Map<number, TransactionDecoder>();
 
 /**
@@ -180,7 +183,7 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
       }
     },
   };
-  // Deferred, so that `open` returns before `onCopied` runs.
+  // Defer the call, so that `open` returns before `onCopied` runs.
   void copy.installed.then(nextEvents).then(() => onCopied(opened));
   return opened;
 }
@@ -233,7 +236,7 @@ async function copyFrozen(store: LedgerStore, folder: string): Promise<void> {
   }
 }
 
-/** Logs when the chain's time is ahead of this machine's clock, and when the clock has caught up. */
+/** Logs a line when the chain's time is ahead of this machine's clock, and another line when the clock has caught up. */
 function watchClock(ledger: Ledger, clock: Clock, log: (line: string) => void): void {
   let isBehind = false;
   const look = (): void => {

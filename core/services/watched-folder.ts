@@ -1,7 +1,7 @@
 /**
- * Imports new files from a folder automatically, using the import preset that matches each file's columns.
- * Invariant: a file is imported only once. Its name is saved before the next import starts. After an interruption, the watcher retries
- * an import only if it produced no dataset.
+ * Imports new files from a folder automatically. Each file is imported with the saved settings (the preset) that match its columns.
+ * Invariant: a file is imported only once. The file's name is saved before the next import starts.
+ * After an interruption, the watcher retries an import only if that import produced no dataset.
  */
 import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, parse } from 'node:path';
@@ -107,7 +107,7 @@ export class WatchedFolder {
     return [...this.#files.values()].toReversed();
   }
 
-  /** Sets the folder to watch, or null to stop. Existing files are ignored. @throws AppError `FOLDER_UNREADABLE` */
+  /** Sets the folder to watch, or null to stop. Files that are already in the folder are ignored. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
     const names = folder === null ? [] : await namesIn(folder);
     this.#running?.controller.abort(cancelled());
@@ -128,7 +128,7 @@ export class WatchedFolder {
     if (dirname(path) === this.#kept.folder) await this.#know(basename(path), datasetId);
   }
 
-  /** Cancels the import of a file. It is retried only if the file changes. */
+  /** Cancels the import of a file. The import is retried only if the file changes. */
   cancel(name: string): void {
     if (this.#running?.name === name) this.#running.controller.abort(cancelled());
   }
@@ -169,8 +169,8 @@ export class WatchedFolder {
       const nowMs = this.#ports.clock.nowMs();
       const before = this.#files.get(name);
       if (before === undefined || before.bytes !== bytes || before.modifiedMs !== modifiedMs) {
-        // A file that is still being copied may show an old modification time. So a file is never imported before a second scan finds
-        // it unchanged.
+        // A file that is still being copied may show an old modification time, and so look finished.
+        // For that reason, a file is imported only after a second scan has found it unchanged.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
         this.#set({ ...fresh, name, bytes, modifiedMs, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
       } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= quietMs) ready.push(before);
@@ -200,7 +200,7 @@ export class WatchedFolder {
         this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
       await this.#know(name, await take(path, parse(name).name, preset, { signal, onProgress }));
     } catch (error) {
-      // An import that `close` aborted does not count as failed. It runs again at the next start.
+      // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
       if (this.#closing.signal.aborted) return;
       await this.#keep((kept) => ({ ...kept, begun: null }));
       this.#set({ ...file, state: 'failed', error });

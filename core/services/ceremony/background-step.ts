@@ -27,7 +27,10 @@ export class BackgroundStep {
     if (this.isRunning) throw ceremonyBusy(say`The host of the ceremony is busy with another step.`);
   }
 
-  /** Returns the progress of the step `id`, or null if it is not running. After a step fails, only the first call throws its error. */
+  /**
+   * Returns the progress of the step `id`, or null if it is not running. If the step has failed, the next call throws the step's error.
+   * Later calls do not throw it again.
+   */
   progressOf(id: string): Progress {
     const run = this.#run;
     if (run?.id !== id) return null;

@@ -37,7 +37,9 @@ export async function checkFiles(
   };
 }
 
-/** Returns two paths for each circuit: its first key, which has no phase 2 contribution, and its latest key. */
+/**
+ * Returns the paths of two proving keys for each circuit: the first key, to which nobody has contributed in phase 2, and the latest key.
+ */
 export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: CeremonyFiles, watch: CeremonyWatch) {
   const paths = [];
   for (const [at, key] of first.keys.entries()) {
@@ -50,7 +52,8 @@ export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: Ce
 
 /**
  * Lists the contributors of both phases. Each contributor has a code, which is a short hash that people compare.
- * In phase 2, the code covers the member's contribution to every circuit, and the fixed part of every circuit's first key.
+ * In phase 2, the code covers the member's contribution to every circuit.
+ * It also covers the fixed part of each circuit's first key, which is the part that no contribution changes.
  */
 export function allContributors(first: FixedParts, keys: readonly { readonly contributions: readonly Contribution[] }[]): Contributor[] {
   const [names = [], ...others] = keys.map(({ contributions }) => contributions.map(({ name }) => name));
@@ -67,7 +70,10 @@ export function requireListed(proved: readonly Contributor[], listed: readonly C
   if (!isDeepStrictEqual(proved, listed)) throw ceremonyInvalid(say`their contributions differ from the list of contributors`);
 }
 
-/** Checks that a market's verifying keys result from the listed contributions. Caches a success. @throws AppError `CEREMONY_*` */
+/**
+ * Checks that a market's verifying keys result from the listed contributions. A successful result is cached.
+ * @throws AppError `CEREMONY_*`
+ */
 export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
   if (market?.ceremony === undefined) return { kind: 'development' };
   const { ceremony, circuits } = market;

@@ -45,14 +45,17 @@ const stateSchema = hostedSchema.extend({
   beginning: z.string(),
   first: z.array(ceremonyFile),
   outcome: outcomeSchema,
-  /** The digest of each member's contribution to the current phase. */
+  /** The digests of the contributions that were accepted in the current phase, keyed by member. */
   accepted: z.record(z.string(), z.string()),
 });
 const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullable() });
 type State = z.infer<typeof stateSchema>;
 
 const checkedDocument = 'ceremony-proposals';
-/** The newest proposed keys that passed their check. Their files are kept, because a majority may still approve the keys. */
+/**
+ * The most recent proposals whose proving keys passed their check.
+ * The files of these proposals are kept, because a majority may still approve a proposal.
+ */
 const checkedSchema = z.object({ version: z.literal(1), checked: z.array(z.object({ id: z.string(), files: z.array(ceremonyFile) })) });
 const CHECKED_MAX = 3;
 
@@ -63,7 +66,7 @@ export class CeremonyHost {
   readonly turn: Turn;
   readonly step = new BackgroundStep();
   readonly #context: HostContext;
-  /** Keeps an upload from changing a file whose hash is being checked. */
+  /** Prevents an upload from changing a file while the hash of that file is being checked. */
   readonly #uploading = takeTurns();
   #stored: State | null = null;
   #checked: z.infer<typeof checkedSchema>['checked'] = [];
@@ -76,14 +79,15 @@ export class CeremonyHost {
 
   async load(): Promise<void> {
     const state = (await this.#context.documents.load(stateDocument, storedSchema))?.state;
-    // Ignore the state if any of its files is missing. This happens after a restore, because backups do not include these files.
+    // Ignore the stored state if a file that the state refers to is missing.
+    // This happens after a restore, because backups do not include the files of a ceremony.
     const sizes = await Promise.all(filesOf(state ?? null).map(({ sha256 }) => this.space.blobs.size(sha256)));
     if (state && !sizes.includes(null)) this.#stored = state;
     this.#checked = (await this.#context.documents.load(checkedDocument, checkedSchema))?.checked ?? [];
     await this.clear();
   }
 
-  /** The stored ceremony, or null if the network's keys have changed since the ceremony began. */
+  /** The stored ceremony, or null if the network's proving keys have changed since the ceremony began. */
   get #state(): State | null {
     return this.#stored?.replaces === keysId(this.#context.followed.network) ? this.#stored : null;
   }
@@ -249,8 +253,8 @@ function filesOf(state: State | null): CeremonyFile[] {
 }
 
 /**
- * Returns whether each file has grown, by no more than the maximum size of one contribution.
- * This rejects a phase 1 file that is valid, but was made for circuits of a different size.
+ * Returns whether each file has grown, and by no more than the maximum size of one contribution.
+ * This check rejects a phase 1 file that is valid, but was made for circuits of a different size.
  */
 function growByOneContribution(latest: readonly CeremonyFile[], next: readonly CeremonyFile[]): boolean {
   const added = latest.map(({ bytes }, at) => (next[at]?.bytes ?? 0) - bytes);

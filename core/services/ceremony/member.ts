@@ -1,7 +1,7 @@
 /**
- * Lets a member contribute to a ceremony, check its files, and detect that the member's contribution was left out.
- * Invariant: a contribution's code is stored before the upload. If the member repeats an interrupted command, the stored code
- * shows whether the host has already accepted the contribution.
+ * Lets a member contribute to a ceremony, check the ceremony's files, and detect that the member's contribution was left out.
+ * Invariant: a contribution's code (a short hash) is stored before the upload.
+ * If the member repeats an interrupted command, the stored code shows whether the host has already accepted the contribution.
  */
 
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ export interface CeremonyState {
   readonly open: OpenCeremony | null;
   /** The codes of the member's contributions. */
   readonly mine: string[];
-  /** Whether an accepted contribution is missing from the open ceremony or from the network's keys. */
+  /** Whether an accepted contribution is missing from the open ceremony or from the network's proving keys. */
   readonly dropped: boolean;
 }
 
@@ -56,9 +56,11 @@ export async function ceremonyState(participant: Participant): Promise<CeremonyS
   return { open, mine, dropped };
 }
 
-/** Returns the member's contribution to the open phase if the host lists it, and stores that contribution as accepted. */
+/** If the host lists this member's contribution to the open phase, stores that contribution as accepted and returns it. */
 async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
-  // A host could list the member's code from another phase or ceremony, so that the member adds no secret.
+  // Accept only a contribution that was made for this phase of this ceremony.
+  // A dishonest host could list the member's code from another phase or ceremony.
+  // The member would then believe that the work is done, and would add no secret.
   const own = (await participant.records(ownPrefix, ownSchema)).find(
     ({ phase, replaces, isRehearsal, code }) =>
       phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
@@ -75,7 +77,10 @@ function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): P
   return documents.save(`${ownPrefix}${own.code.toLowerCase()}`, ownSchema, own);
 }
 
-/** Whether the network's newest keys lack a contribution that their ceremony accepted from this member. Works offline. */
+/**
+ * Whether the network's newest proving keys lack a contribution of this member, although the ceremony that made these keys accepted it.
+ * Works offline.
+ */
 export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
   const { network } = participant;
   const ceremony = network.markets.at(-1)?.ceremony;
@@ -120,11 +125,12 @@ export async function contribute(
   let own = await confirmListed(participant, open);
   if (own === undefined) {
     if (open.isClosed) throw ceremonyNotOpen();
-    // Compute the first keys before taking the turn. The computation can take minutes, and the turn blocks other members.
+    // Compute the first keys (the proving keys at the start of phase 2) before asking for the turn to contribute.
+    // The computation can take minutes, and no other member can contribute during this member's turn.
     if (open.phase === 2) await firstKeysOf(space, open, watch);
     const { token, ceremony } = await client.post('turn', turnSchema);
     try {
-      // A host could announce phase 2 and hand out files of phase 1. The keys would then lack the member's secret.
+      // A dishonest host could announce phase 2 but hand out the files of phase 1. The member would then add no secret to phase 2.
       if (ceremony.phase !== open.phase) throw ceremonyNotOpen();
       const { files, contributors } = await addSecret(space, { ...ceremony, isRehearsal }, name.trim(), watch);
       requireListed(contributors.slice(0, -1), ceremony.contributors);
@@ -133,7 +139,7 @@ export async function contribute(
       await client.upload(token, files, watch);
       await client.complete('contribute', { files: files.map(({ sha256, bytes }) => ({ sha256, bytes })) }, watch);
     } catch (error) {
-      // Give up the turn. A failure to do so is ignored, because the turn also expires by itself.
+      // Give up the turn. If this request fails, ignore the failure, because the turn also expires by itself.
       await client.complete('release').catch((failure: unknown) => isAppError(failure) || Promise.reject(failure));
       await space.clear();
       throw error;

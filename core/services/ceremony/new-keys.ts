@@ -8,7 +8,7 @@ import type { Participant } from '../participant.ts';
 const seenDocument = 'keys-seen';
 const seenSchema = z.object({ version: z.literal(1), keys: z.string() });
 
-/** Calls `schedule` for each recorded dataset, once after each ceremony. */
+/** After each ceremony, calls `schedule` once for every recorded dataset. */
 export async function scheduleNewProofs(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
   const { network, documents } = participant;
   if (network.markets.at(-1)?.ceremony === undefined) return;

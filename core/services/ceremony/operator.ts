@@ -66,7 +66,10 @@ export class CeremonyOperator {
     return this.#requireHosted(network);
   }
 
-  /** Finishes the open phase. After phase 2, proposes a market with the new keys. @throws AppError `AUTHORITIES_WAITING`, `CEREMONY_*` */
+  /**
+   * Finishes the open phase. After phase 2, proposes a market with the new proving keys.
+   * @throws AppError `AUTHORITIES_WAITING`, `CEREMONY_*`
+   */
   async finish(watch: CeremonyWatch = {}): Promise<'phase-2' | 'rehearsed' | 'finished'> {
     const known = await renewedNetwork(this.#home);
     const hosted = await this.#hosted(known.network);

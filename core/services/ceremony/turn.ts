@@ -23,7 +23,10 @@ export class Turn {
     return this.#current?.untilMs ?? null;
   }
 
-  /** Returns a new token for uploads. Taking the turn again does not extend it. @throws AppError `CEREMONY_BUSY` */
+  /**
+   * Gives the turn to `holder`, and returns a new token for uploads. If the holder takes the turn again, the end of the turn does not move.
+   * @throws AppError `CEREMONY_BUSY`
+   */
   take(holder: string): Hex {
     const { clock, random } = this.#ports;
     const current = this.#current;

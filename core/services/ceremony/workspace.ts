@@ -31,7 +31,7 @@ export class Workspace {
   async fetch(file: CeremonyFile, { signal, onProgress }: CeremonyWatch): Promise<string> {
     const path = join(this.#folder, file.sha256.slice(2));
     if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
-      // Members could not download a file whose listed size is false.
+      // The hash is right, but check the listed size too. If the listed size were false, members could not download the file.
       if ((await this.blobs.size(file.sha256)) !== file.bytes) throw ceremonyInvalid(say`a file does not have its listed size`);
       return path;
     }
@@ -50,7 +50,7 @@ export class Workspace {
     return join(this.#folder, name);
   }
 
-  /** Renames a draft to its hash. */
+  /** Renames a draft, so that the hash of its content becomes its file name. */
   async keep(draft: string, { sha256, bytes }: CeremonyFile): Promise<CeremonyFile> {
     await writing(draft, () => this.blobs.adopt(sha256, draft));
     return { sha256, bytes };
