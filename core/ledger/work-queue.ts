@@ -1,4 +1,7 @@
-/** Serializes access to the EVM and the state. Blocks have priority over read-only calls, so a block waits for at most one call. */
+/**
+ * Lets one task at a time use the EVM and the ledger's state.
+ * Work on a block has priority over read-only calls, so a block waits for at most one call.
+ */
 
 export class WorkQueue {
   readonly #blocks: (() => Promise<void>)[] = [];

@@ -8,7 +8,7 @@ export function datasetIdOf(owner: Hex, salt: Hex): Hex {
   return toHex(toBigEndian(hashWords(word(owner), word(salt)) >> 8n, 32));
 }
 
-/** Returns the keccak256 hash of a circuit's name. The verifier contract stores the circuit's key under this id. */
+/** Returns the keccak256 hash of a circuit's name. The verifier contract stores the circuit's verifying key under this hash. */
 export function circuitId(circuit: string): Hex {
   return toHex(keccak_256(utf8(circuit)));
 }

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import { pointG1Shape, pointG2Shape, type VerifyingKey } from './verifying-key.ts';
 
-/** A circuit's inputs by the names of its signals. */
+/** A circuit's inputs, keyed by the names of the circuit's signals. */
 export interface WitnessInputs {
   readonly [signal: string]: WitnessInput;
 }
@@ -37,8 +37,8 @@ export type ProofEngineName = 'webassembly' | 'snarkjs';
 export type Groth16Proof = z.infer<typeof proofShape>;
 
 /**
- * The `Proof` struct of contracts/interfaces/IProofVerifier.sol. Points are affine, and Fp2 elements have the imaginary part first
- * (EIP-197).
+ * The `Proof` struct of contracts/interfaces/IProofVerifier.sol. Points are affine.
+ * In an Fp2 element, the imaginary part comes first (EIP-197).
  */
 export interface ContractProof {
   readonly a: readonly [bigint, bigint];

@@ -10,7 +10,10 @@ import { hexOfLength, hexUpTo } from './enrolment.ts';
 /** The maximum number of contributions per phase. A limit is needed because the network file lists every contribution. */
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
-/** With more digits, a name could show the code of a contribution that the host has dropped. */
+/**
+ * The maximum number of digits in a contributor's name.
+ * With more digits, a dishonest host could drop a contribution, and show that contribution's code (its short hash) inside a name instead.
+ */
 export const CONTRIBUTOR_DIGITS_MAX = 6;
 export const TURN_MS = 30 * 60_000;
 export const CEREMONY_FILE_BYTES_MAX = 256 * 2 ** 20;
@@ -28,7 +31,7 @@ export const contributorSchema = z.object({
   phase,
   /** The contributor chose this name. Nobody verifies it. */
   name: contributorName,
-  /** 128 bits of the contribution's hash. To confirm who contributed, ask the named person for their code and compare it. */
+  /** 128 bits of the contribution's hash. To confirm who contributed, ask the contributor for their code, and compare it with this one. */
   code: z.string().regex(/^[0-9A-F]{4}(?:-[0-9A-F]{4}){7}$/),
 });
 export type Contributor = z.infer<typeof contributorSchema>;
@@ -42,7 +45,7 @@ const transcript = hexUpTo(1024 * CONTRIBUTIONS_MAX);
 export const ceremonySchema = z.object({
   /** The file of phase 1. */
   powers: ceremonyFile,
-  /** The contributors of both phases. None are listed for phase 1 if `powers` is the public Powers of Tau file. */
+  /** The contributors of both phases. Phase 1 lists no contributors if `powers` is the public Powers of Tau file. */
   contributors: contributorsSchema,
   /** The contributions of phase 2, by circuit. */
   transcripts: z.record(z.string().max(80), transcript),
@@ -51,7 +54,7 @@ export type Ceremony = z.infer<typeof ceremonySchema>;
 
 /** A ceremony that an authority hosts. */
 export const hostedSchema = z.object({
-  /** Identifies the keys that the ceremony will replace. See {@link keysId}. */
+  /** Identifies the proving keys that the ceremony will replace. See {@link keysId}. */
   replaces: hexOfLength(32),
   /** A rehearsal uses a small circuit and replaces no keys. */
   isRehearsal: z.boolean(),
@@ -59,7 +62,7 @@ export const hostedSchema = z.object({
   isClosed: z.boolean(),
   phase,
   powers: ceremonyFile,
-  /** The latest key of each circuit. Empty in phase 1. */
+  /** The latest proving key of each circuit. Empty in phase 1. */
   keys: z.array(ceremonyFile).max(2),
   contributors: contributorsSchema,
 });
@@ -77,7 +80,7 @@ export const beginningSchema = z.object({ powers: ceremonyFile.nullable(), isReh
 export type Beginning = z.infer<typeof beginningSchema>;
 export const contributionSchema = z.object({ files: z.array(ceremonyFile).min(1).max(2) });
 export const closingSchema = z.object({ phase });
-/** The parts of the latest keys that go into the network file. */
+/** The parts of the latest proving keys that go into the network file. */
 export const outcomeSchema = z.array(z.object({ verifyingKey: z.record(z.string(), z.unknown()), transcript })).max(2);
 export type Outcome = z.infer<typeof outcomeSchema>;
 

@@ -82,7 +82,7 @@ export interface ChainGrant {
   readonly liveUntil: bigint;
   /** Whether the owner revoked the grant. This is permanent. */
   readonly revoked: boolean;
-  /** Whether proxies may re-encrypt now: the grant is not revoked or expired, and no refund is under way. */
+  /** Whether proxies may re-encrypt now: the grant is neither revoked nor expired, and no refund is under way. */
   readonly live: boolean;
 }
 

@@ -13,7 +13,7 @@ const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH
 const facts = z.strictObject({
   /** The data format: 1 is a CSV file with integer columns, 2 is a table. */
   version: z.union([z.literal(1), z.literal(2)]),
-  /** Equals `datasetIdOf(owner, salt)`, so no other account can record a dataset under this id. */
+  /** The id equals `datasetIdOf(owner, salt)`. Because the id depends on the owner, no other account can record a dataset under it. */
   datasetId: hexOfLength(32),
   salt: hexOfLength(32),
   /** The name that the user chose. */

@@ -1,7 +1,7 @@
 /**
- * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member. To get an enrolment,
- * an applicant sends a proof that it holds the pseudonym's key (proof of possession). Enrolment and proof are EIP-712 messages for
- * `EntityRegistry` (docs/formats-contracts.md).
+ * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member.
+ * To get an enrolment, an applicant proves that they hold the pseudonym's key. This proof is called a proof of possession.
+ * The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/formats-contracts.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';
@@ -71,8 +71,8 @@ export const enrolmentTypes: TypedFields = {
 export const revocationTypes: TypedFields = { Revocation: [{ name: 'pseudonym', type: 'address' }] };
 
 /**
- * EIP-712 type of a proof of possession, signed by the pseudonym's chain key. It includes the applicant's Ed25519 key, so no other
- * applicant can claim the pseudonym.
+ * EIP-712 type of a proof of possession, signed by the pseudonym's chain key.
+ * The signed message includes the applicant's Ed25519 key, so no other applicant can claim the pseudonym.
  */
 export const possessionTypes: TypedFields = {
   Possession: [

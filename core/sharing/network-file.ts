@@ -65,7 +65,10 @@ const common = {
     /** Hash of the genesis block, or null on an external EVM chain. */
     genesisHash: hexOf(32).nullable(),
     rpcUrls: z.array(serviceUrl).min(1).max(CHAIN_NODES_MAX),
-    /** The number of blocks that must follow a transaction's block before it counts as final. It is 0 on a chain with instant finality. */
+    /**
+     * The number of blocks that must follow a transaction's block before the transaction counts as final.
+     * The number is 0 on a chain with instant finality.
+     */
     confirmations: z.int().min(0).max(1000),
   }),
   pkg: z.strictObject({
@@ -146,9 +149,9 @@ const earlier = z.object({
   entityRegistry: hexOf(20),
   dataRecords: hexOf(20),
   enrolmentAddress: hexOf(20),
-  /** The number of markets that use these contracts, counted from the oldest market. */
+  /** The number of markets that use these earlier contracts. They are the first markets in the list of markets. */
   markets: z.int().min(0).max(MARKETS_MAX),
-  /** The signature of the PKG's operator over the addresses of the old and the new contracts. */
+  /** The signature with which the PKG's operator confirmed the addresses of the old and the new contracts. */
   signature: hexOf(64).optional(),
 });
 
@@ -262,7 +265,10 @@ function fileText(file: unknown): string {
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
-/** Detects extra white space and repeated keys. With these, a proposer could make a valid file too large to download. */
+/**
+ * Returns whether a network file contains extra white space or repeated JSON keys.
+ * With such padding, a proposer could make a file that is valid, but too large to download.
+ */
 export function isPadded(text: string): boolean {
   return text !== fileText(JSON.parse(text));
 }

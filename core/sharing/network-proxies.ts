@@ -18,7 +18,7 @@ export function everyProxy(network: Network): NetworkProxy[] {
 
 /**
  * Returns the network's original proxies, which serve the remaining trades of version 1.
- * Their home directories are in the network's folder.
+ * The homes of these proxies are in the network's folder.
  */
 export function firstProxies(network: Network): Pick<Network, 'proxies' | 'threshold'> {
   const { proxies, threshold } = network.markets[0] ?? network;

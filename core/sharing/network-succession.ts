@@ -1,6 +1,6 @@
 /**
  * Decides whether one network file may replace another. Compares only the two files and does not read the chain.
- * Invariant: chain, public parameters and existing markets never change.
+ * Invariant: the chain, the public parameters and the existing markets never change.
  * The contracts `EntityRegistry` and `DataRecords` are replaced only once, when the PKG is split into several authorities.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
@@ -36,7 +36,7 @@ type Registers = Pick<Network, 'chain' | 'pkg' | 'authorities' | 'earlier'> & {
 
 /**
  * Signs the old and the new contract addresses with the operator's key, when the PKG is split.
- * All later network files carry this signature, so a member with an old file can update directly to any of them.
+ * All later network files carry this signature. So a member whose file is from before the split can update directly to any later file.
  */
 export function signSplit(network: Registers, networkKey: Uint8Array): Hex {
   return toHex(ed25519.sign(splitStatement(network), networkKey));

@@ -2,7 +2,7 @@
  * The outbox stores each signed transaction before sending it, under the name of the workflow step that made it.
  * After a crash, the step resends the same bytes instead of signing again.
  * Invariant: a step has at most one pending transaction.
- * It signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step on purpose.
+ * A step signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step on purpose.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -25,7 +25,7 @@ const documentPrefix = 'outbox-';
 /** The maximum number of retries when another program has used the nonce. */
 const REPLACEMENTS_MAX = 3;
 
-/** Each home directory has one outbox. It sends one transaction at a time per account. */
+/** Each home directory has one outbox. For each account, the outbox sends one transaction at a time. */
 export class Outbox {
   readonly #documents: Documents;
   readonly #sender: TransactionSender;
@@ -80,7 +80,7 @@ export class Outbox {
   #enqueue<Result>(account: Hex, step: () => Promise<Result>): Promise<Result> {
     const previous = this.#queues.get(account) ?? Promise.resolve();
     const result = previous.then(step);
-    // A failure goes to the step's caller and does not stop the queue.
+    // If a step fails, its caller gets the error. The queue continues with the next step.
     this.#queues.set(
       account,
       result.then(

@@ -1,4 +1,6 @@
-/** HTTP bodies between the PKG and its clients (docs/formats-http.md, "PKG over HTTP"). Both sides validate every body that they receive. */
+/**
+ * HTTP bodies between the PKG and its clients (docs/formats-http.md, "PKG over HTTP"). Both sides validate every body that they receive.
+ */
 
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -95,7 +97,7 @@ export const enrolmentsRequestSchema = z.strictObject({
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
     .max(enrolmentBatchMax),
-  /** The expiry that all authorities should sign. The client sets it if their earlier answers had different expiries. */
+  /** The expiry that all authorities should sign. The client sets this field if the authorities' earlier answers had different expiries. */
   expiry: z.int().positive().optional(),
 });
 
@@ -122,7 +124,7 @@ export function identityKeyLabel(identity: string): BoxLabel {
   return { purpose: 'identity-key', context: utf8(identity) };
 }
 
-/** Returns the refusal for a program that still treats this service as the network's only PKG. */
+/** Returns the error that is sent to a client that still treats this service as the network's only PKG. */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
     what: 'This network now has several authorities, and your program asks only one.',

@@ -1,6 +1,6 @@
 /**
- * HTTP bodies between a proxy and its clients (docs/formats-http.md, "Proxy over HTTP"). Also defines the statements that a proxy signs for
- * fragments and for deleted shares.
+ * HTTP bodies between a proxy and its clients (docs/formats-http.md, "Proxy over HTTP").
+ * Also defines the statements that a proxy signs when it makes a fragment, and when it deletes a share.
  */
 import { z } from 'zod';
 import { fromHex, type Hex } from '../base/bytes.ts';
@@ -41,7 +41,7 @@ export type ProxyInfo = z.infer<typeof proxyInfoSchema>;
 export const storedHeaderSchema = z.strictObject({ version, header: hexUpTo(headerBytesMax), context: hexUpTo(contextBytesMax) });
 export type StoredHeader = z.infer<typeof storedHeaderSchema>;
 
-/** `PUT /v1/grants/:offerId`: encoded grant and grant context, and this proxy's share in a message box. */
+/** `PUT /v1/grants/:offerId`: encoded grant and grant context, and this proxy's share in an encrypted message (a box). */
 export const grantRequestSchema = z.strictObject({
   version,
   grant: hexUpTo(grantBytesMax),
@@ -56,7 +56,7 @@ export type StoredGrant = z.infer<typeof storedGrantSchema>;
 /** `POST /v1/fragments`, signed by the offer's buyer. */
 export const fragmentRequestSchema = z.strictObject({ version, offerId: decimal256 });
 
-/** The encoded fragment with its proof, signed by the proxy over {@link fragmentStatement}. */
+/** The encoded fragment with its proof. The proxy signs the bytes that {@link fragmentStatement} returns. */
 export const signedFragmentSchema = z.strictObject({
   version,
   grantHash: hexOfLength(32),

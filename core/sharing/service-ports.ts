@@ -10,6 +10,7 @@ const temporaryServiceErrors: readonly string[] = [
   'SERVICE_UNREACHABLE',
   'SERVICE_ANSWER_MALFORMED',
   'SERVICE_FAILED',
+  'AUTHORITY_KEEPER_FAILED',
   'SERVICE_BUSY',
   'SERVICE_STOPPING',
   'REQUEST_RATE_LIMITED',
@@ -22,14 +23,14 @@ const temporaryServiceErrors: readonly string[] = [
 export const passingErrors: readonly string[] = [...temporaryServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
 
 /**
- * Chooses the error to report when too few proxies succeed. It prefers a temporary error, so one proxy's permanent refusal does not
- * prevent a retry.
+ * Chooses the error to report when too few proxies succeed. A temporary error is preferred, because only temporary errors are retried.
+ * Otherwise a permanent refusal by one proxy would prevent the retry.
  */
 export function failureToTell(failures: readonly AppError[]): AppError | undefined {
   return failures.find(({ code }) => temporaryServiceErrors.includes(code)) ?? failures[0];
 }
 
-/** One service's result or failure. `position` is its index in the list, from 0. */
+/** The result or the failure of one service. `position` is the index of the service in the list of services, starting at 0. */
 export type Answer<Value> = { readonly position: number } & ({ readonly value: Value } | { readonly failure: AppError });
 
 /** Calls the services in parallel and yields results as they arrive. Leaving the loop cancels the remaining calls. */
@@ -75,14 +76,14 @@ export interface PkgPort {
 export interface ProxyPort {
   /** Uploads a file, or resumes an interrupted upload. The call is harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;
-  /** Downloads a file. It appears at `destination` only after its SHA-256 hash is verified. */
+  /** Downloads a file. The file appears at `destination` only after its SHA-256 hash is verified. */
   downloadCiphertext(file: TransferOptions & { readonly sha256: Hex; readonly bytes: number; readonly destination: string }): Promise<void>;
   putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void>;
   getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }>;
   putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void>;
   getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }>;
   fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
-  /** Asks the proxy to delete its share of the grant. Returns its signed confirmation. */
+  /** Asks the proxy to delete its share of the grant. Returns the proxy's signed confirmation. */
   deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt>;
 }
 

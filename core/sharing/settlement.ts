@@ -49,7 +49,7 @@ export interface SettlementLine extends Omit<SettledMember, 'addresses'> {
 
 export interface MonthlyStatement {
   readonly month: string;
-  /** Whether the month has ended. Until then more trades can come in. */
+  /** Whether the month has ended. Until the month ends, more trades can be added to the statement. */
   readonly isOver: boolean;
   readonly lines: readonly SettlementLine[];
 }

@@ -1,8 +1,8 @@
-/** Formats a short fingerprint of the key that signed a network file, so people can compare it on the phone. */
+/** Formats a short fingerprint of the key that signed a network file, so that people can compare the fingerprint on the phone. */
 
 /**
  * Returns the first 80 bits of the key, in groups of four hexadecimal digits.
- * Finding another key with the same code takes about 2^80 tries.
+ * Finding another key with the same fingerprint takes about 2^80 tries.
  */
 export function signerCode(signer: string): string {
   return inGroups(signer.slice(2, 22));

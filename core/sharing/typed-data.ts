@@ -7,7 +7,7 @@ import { contractDomain } from './enrolment.ts';
 
 type Fields = Record<string, { name: string; type: string }[]>;
 
-/** An owner signs this to record a dataset. DataRecords verifies it. */
+/** The message that an owner signs to record a dataset. The contract `DataRecords` verifies the signature. */
 export const dataRecordTypes: Fields = {
   DataRecord: [
     { name: 'datasetId', type: 'bytes32' },
@@ -20,7 +20,7 @@ export const dataRecordTypes: Fields = {
   ],
 };
 
-/** An owner signs this to make a grant. SharingMarket verifies it. */
+/** The message that an owner signs to make a grant. The contract `SharingMarket` verifies the signature. */
 export const grantTypes: Fields = {
   Grant: [
     { name: 'offerId', type: 'uint256' },

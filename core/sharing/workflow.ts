@@ -42,8 +42,9 @@ export async function advance<State extends string, Work extends { readonly stat
 }
 
 /**
- * Submits a signed message to a contract. Any account may submit such a message, so another account may have done so first.
- * The function then returns undefined instead of throwing, because an error would block the workflow and could cost the deposit.
+ * Submits a signed message to a contract. Any account may submit such a message, so another account may have submitted it first.
+ * In that case the contract rejects our transaction, and this function returns undefined.
+ * It does not throw, because an error would block the workflow, and the owner could lose the deposit.
  */
 export async function bring<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
   try {

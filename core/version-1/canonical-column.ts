@@ -1,6 +1,7 @@
 /**
- * A column's canonical form: consecutive little-endian values of width/8 bytes each (docs/version-1.md, "Data and commitment"). The
- * commitment splits a column into packs of one field element each. A pack holds 224 bits of the column, or 192 bits for 64-bit values.
+ * A column's canonical form is a sequence of little-endian values, each of (width / 8) bytes (docs/version-1.md, "Data and commitment").
+ * The commitment splits a column into packs, and each pack is one field element. A pack holds 224 bits of the column.
+ * If the values have 64 bits, a pack holds 192 bits.
  */
 
 import { assert } from '../base/assert.ts';

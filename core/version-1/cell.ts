@@ -1,6 +1,6 @@
 /**
- * Converts between a cell's text and its stored value (docs/version-1.md). In a column of B bits, numbers and times are stored as
- * integer + 2^(B-1). Categories are stored as a truncated hash.
+ * Converts between a cell's text and its stored value (docs/version-1.md).
+ * In a column of B bits, a number or a time is stored as (integer + 2^(B-1)). A category is stored as a truncated hash.
  * Invariant: a stored value lies in [1, 2^B), and is 1 only for an empty cell.
  */
 
@@ -53,7 +53,9 @@ export function categoryStored(value: string): bigint {
   return fromBigEndian(taggedDigest('vouchsafe:category:1', new Encoder().text(normalizeLabel(value)).finish()).subarray(0, 8));
 }
 
-/** Formats a stored value as a decimal, an ISO 8601 time in UTC or a category's hash. A missing value gives an empty string. */
+/**
+ * Formats a stored value as a decimal number, as an ISO 8601 time in UTC, or as a category's hash. A missing value gives an empty string.
+ */
 export function formatStored(column: Pick<PromisedColumn, 'type' | 'scale' | 'width'>, stored: bigint): string {
   if (stored < STORED_MIN) return '';
   if (column.type === 'category') return `0x${stored.toString(16).padStart(16, '0')}`;

@@ -31,7 +31,10 @@ export interface ColumnCommitment {
   readonly colHash: bigint;
   readonly width: ColumnWidth;
   readonly root: bigint;
-  /** The Merkle root of each segment's packed values. These roots are unsalted, so they must stay as secret as the values. */
+  /**
+   * For each segment of rows, the Merkle root of the segment's packed values.
+   * These roots have no salt, so they must stay as secret as the values.
+   */
   readonly trees: readonly bigint[];
   /** The levels of the tree over the segments, from the leaves to `[root]`, without padding. */
   readonly levels: readonly (readonly bigint[])[];

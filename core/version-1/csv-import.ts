@@ -1,6 +1,6 @@
 /**
  * Imports a CSV file into a dataset folder by the rules of version 1.
- * The file is copied, hashed and parsed in a single pass, so copy, hash and rows agree even if the file changes during the import.
+ * The file is copied, hashed and parsed in a single pass, so the copy, the hash and the rows agree even if the file changes meanwhile.
  */
 
 import { createReadStream } from 'node:fs';

@@ -54,9 +54,9 @@ function decode(decoder: TextDecoder, line: number, chunk?: Uint8Array): string 
 }
 
 /**
- * Returns the index of a chunk's first line with invalid UTF-8.
+ * Returns the index of the first line in a chunk that contains invalid UTF-8.
  * Line 0 cannot be checked, because the chunk may begin inside a character.
- * If all other lines are valid, line 0 is assumed to be the cause.
+ * If all other lines are valid, line 0 is assumed to be the invalid one.
  */
 function malformedLine(chunk: Uint8Array): number {
   const first = chunk.indexOf(NEWLINE) + 1;
@@ -110,7 +110,8 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
       return { line: firstLine(cells, lines), cells };
     },
   };
-  // The cast is needed because the types of csv-parse allow custom records only with named columns. At runtime there is no such limit.
+  // The cast is needed because the type declarations of csv-parse allow custom records only if the columns have names.
+  // The library itself has no such limit.
   const parser = parse(options as unknown as Options);
   const source = Readable.from(text);
   // The callback can ignore errors, because the parser throws them in the loop below.

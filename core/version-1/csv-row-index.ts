@@ -1,7 +1,7 @@
 /**
  * A sparse index of row offsets, for random access to a CSV file.
  * A line break ends a row if the number of quotes before the line break is even.
- * This rule needs balanced quotes, so use only files that were imported successfully.
+ * This rule needs balanced quotes, so build the index only for files that were imported successfully.
  */
 import { createReadStream } from 'node:fs';
 import type { ImportOptions } from './csv-import.ts';

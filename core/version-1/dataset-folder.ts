@@ -1,6 +1,6 @@
 /**
- * A dataset on disk: the original file, the canonical integers of each committed column, and `dataset.json`. The folder is written
- * under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
+ * A dataset on disk: the original file, the canonical integers of each committed column, and `dataset.json`.
+ * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
 import { createHash, type Hash } from 'node:crypto';
@@ -21,7 +21,7 @@ const FOLDER_VERSION = 1;
 const DOCUMENT_NAME = 'dataset.json';
 const SOURCE_NAME = 'original';
 const PARTIAL_SUFFIX = '.partial';
-/** Private to the user, and read-only to prevent accidental changes. */
+/** Only the user can read the files. They are read-only, to prevent accidental changes. */
 const FILE_MODE = 0o400;
 const READ_CHUNK_BYTES = 256 * 1024;
 
@@ -47,7 +47,7 @@ export interface DatasetDocument extends DatasetDescription {
   readonly statistics: readonly { readonly missing: number; readonly minimum: string | null; readonly maximum: string | null }[];
   /** One entry per committed column. Null for a received dataset. */
   readonly rounding: readonly { readonly rounded: number; readonly largestError: string }[] | null;
-  /** The inputs for recomputing the root of a received dataset. Null for an imported one. */
+  /** The inputs for recomputing the root of a received dataset. Null for an imported dataset. */
   readonly received: { readonly seed: Hex; readonly keywords: readonly string[] } | null;
 }
 

@@ -100,8 +100,8 @@ export async function receivePayload(
 }
 
 /**
- * Imports the original file again and compares it with the committed cells. Returns the difference, or null. This is needed because
- * proofs cover only the cells, while the buyer uses the file.
+ * Imports the original file again, and compares the result with the committed cells. Returns a description of the difference, or null.
+ * This check is needed because proofs cover only the cells, but the buyer uses the file.
  */
 async function contradictionOfFile(
   writer: DatasetFolderWriter,

@@ -1,6 +1,7 @@
 /**
- * A dataset's metadata: columns, CSV settings, row count and original file. It is stored in the dataset's folder and in the encrypted
- * payload. Readers validate it with {@link descriptionMembers}.
+ * A dataset's metadata: columns, CSV settings, row count and original file.
+ * The metadata is stored in the dataset's folder and in the encrypted payload.
+ * Code that reads the metadata validates it with {@link descriptionMembers}.
  */
 
 import { z } from 'zod';
@@ -35,11 +36,14 @@ export interface DatasetDescription {
 }
 
 const FILE_NAME_BYTES_MAX = 255;
-// Characters that some systems treat as path syntax or control codes. Names with them are refused, not repaired.
+// Characters that some systems treat as path syntax or control codes. A file name that contains one of them is refused, not repaired.
 const forbiddenInNames = /[/\\:*?"<>|\p{Cc}\p{Cf}]/u;
 const deviceName = /^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/i;
 
-/** Returns whether `name` is a safe file name on every system: no path, device name or control character. */
+/**
+ * Returns whether `name` is a safe file name on every system.
+ * A safe name is neither a path nor a device name, and has no control characters.
+ */
 export function isPlainFileName(name: string): boolean {
   const length = new TextEncoder().encode(name).length;
   return (

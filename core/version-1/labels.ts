@@ -5,7 +5,7 @@ import type { PromisedColumn } from './schema.ts';
 export const NAME_LENGTH_MAX = 64;
 /** The maximum length, in characters. */
 export const UNIT_LENGTH_MAX = 32;
-/** Name of the time column, which no other committed column may have. */
+/** The name of the time column. No other committed column may have this name. */
 export const TIME_NAME = 'time';
 
 /** Time and category columns always have these properties. */

@@ -1,6 +1,6 @@
 /**
- * Types for reading the market of version 1: requirements, offers and their history (paper section 8.5). `ethers-market.ts` implements
- * the reader.
+ * Types for reading the market of version 1: requirements, offers and their history (paper section 8.5).
+ * `ethers-market.ts` implements the reader.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { ChainOffer } from '../sharing/chain-reader.ts';
@@ -59,9 +59,9 @@ export interface MarketOffer extends ChainOffer {
 
 /** A delivery that an owner or a proxy posted on the chain. */
 export interface PostedDelivery {
-  /** The preimage of the header hash: the encoded context and encryption header (ctx, C1, C2, C4). */
+  /** The bytes whose hash is the header hash: the encoded context and encryption header (ctx, C1, C2, C4). */
   readonly header: Hex;
-  /** The preimage of the grant hash: the encoded context and grant (grantCtx, t, n, proxies, K1, W, R). */
+  /** The bytes whose hash is the grant hash: the encoded context and grant (grantCtx, t, n, proxies, K1, W, R). */
   readonly grant: Hex;
   readonly fragments: readonly Hex[];
 }

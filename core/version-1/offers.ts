@@ -1,4 +1,7 @@
-/** An owner's actions on offers of version 1: granting access, delivering data, and revoking an unproved offer. Every action is idempotent. */
+/**
+ * An owner's actions on version 1 offers: grant access, deliver the data, and revoke an offer that has no proof.
+ * Every action is idempotent.
+ */
 
 import { AppError } from '../base/app-error.ts';
 import { say } from '../base/sentence.ts';

@@ -62,7 +62,7 @@ export function payloadLength(manifest: PayloadManifest): number {
   return payloadHead(manifest).length + contentLength(manifest);
 }
 
-/** Yields exactly {@link payloadLength} bytes. Content of another length fails an assertion. */
+/** Yields exactly {@link payloadLength} bytes. An assertion fails if the content has a different length. */
 export async function* payloadBytes(manifest: PayloadManifest, content: PayloadContent): AsyncGenerator<Uint8Array> {
   yield payloadHead(manifest);
   for (const [position, column] of promisedColumns(manifest.schema).entries()) {

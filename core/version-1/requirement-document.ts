@@ -68,7 +68,9 @@ export function requirementFields(document: RequirementDocument): RequirementFie
   return fields;
 }
 
-/** Parses a published requirement. Returns null unless it encodes to exactly the published fields. */
+/**
+ * Parses a published requirement. Returns null unless encoding the parsed requirement gives exactly the fields that the contract stores.
+ */
 export function readRequirementWords(words: string, fields: RequirementFields): RequirementDocument | null {
   try {
     const document = parseRequirementDocument(JSON.parse(words));
@@ -93,8 +95,8 @@ function columnBounds(
   const hi = stored(column.between[1], 'high');
   if (lo > hi) throw invalidRequirement(say`no value of "${column.name}" lies between ${column.between[0]} and ${column.between[1]}`);
   if (column.mean === undefined) return { lo, hi, meanLow: lo, meanHigh: hi };
-  // Refuse a bound with too many decimals instead of rounding it.
-  // A mean can have more decimals than the cells, so rounding would change the condition.
+  // Refuse a bound for the mean if it has too many decimals, and do not round it.
+  // A mean can have more decimals than the cells, so rounding the bound would change the condition.
   const finer = column.mean.find((text) => decimalPlaces(parseDecimal(text, '.') ?? DECIMAL_ZERO) > column.scale);
   if (finer !== undefined)
     throw invalidRequirement(say`the bound ${finer} for the mean has too many decimals (at most ${column.scale} for "${column.name}")`);
@@ -116,7 +118,8 @@ function storedBound(text: string, scale: number, width: RequirementDocument['wi
   const difference = compareDecimals({ digits: fixed.integer, exponent: -scale }, value);
   const inwards = side === 'low' ? (difference < 0 ? 1n : 0n) : difference > 0 ? -1n : 0n;
   const stored = fixed.integer + inwards + storedOffset(width);
-  // If no value of this width can meet the bound, return a value just outside the range. The caller then sees lo > hi.
+  // If no value of this width can meet the bound, return a value just outside the range.
+  // The caller then finds that the lower bound exceeds the upper bound, and refuses the requirement.
   if (side === 'low') return stored < least ? least : stored > most ? most + 1n : stored;
   return stored > most ? most : stored < least ? least - 1n : stored;
 }

@@ -14,7 +14,7 @@ export const MIN_ROWS_MAX = 2 ** 32 - 1;
 /** Builds the schema of a requirement. `text` creates the schema of a string with a maximum length. */
 export function requirementShape(text: (lengthMax: number) => z.ZodString) {
   const label = text(NAME_LENGTH_MAX);
-  /** Only one number format is allowed, so readers need no normalization. */
+  /** Only one number format is allowed, so code that reads a requirement does not have to normalize numbers. */
   const decimal = z
     .string()
     .max(64)
@@ -27,7 +27,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
     scale: z.int().min(0).max(SCALE_MAX),
     /** Inclusive bounds, written with a decimal point. */
     between: bounds,
-    /** Bounds of the mean over all rows, with no more decimals than the scale. */
+    /** The bounds for the mean of all rows. They may have at most as many decimals as the column (`scale`). */
     mean: bounds.optional(),
   });
   const categoryColumn = z.strictObject({ type: z.literal('category'), name: label.min(1), equals: text(CATEGORY_LENGTH_MAX).min(1) });

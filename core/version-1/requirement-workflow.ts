@@ -1,6 +1,6 @@
 /**
- * A buyer's stored requirement of version 1. A published requirement stays open until its deadline. A draft can be published as a
- * request of version 2.
+ * A buyer's stored requirement of version 1. A published requirement stays open until its deadline.
+ * A draft can be published as a request of version 2.
  */
 import { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
@@ -32,7 +32,7 @@ const facts = z.strictObject({
   escrow: decimal,
 });
 const proved = facts.extend({ statement: provedStatementSchema });
-/** Salt and statement are not needed after publication. A requirement restored from the chain has neither. */
+/** The salt and the statement are not needed after publication. A requirement restored from the chain has neither. */
 const published = facts.extend({ salt: hexOfLength(32).nullable(), statement: provedStatementSchema.nullable() });
 
 /** A buyer's requirement in each state of its workflow. */

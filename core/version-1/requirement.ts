@@ -1,6 +1,6 @@
 /**
  * A requirement as the contract stores it: columns are hashed, and bounds are encoded like cells (docs/version-1.md, "Requirements").
- * Invariant: fields that pass {@link parseRequirementFields} obey every rule that the buyer's proof checks (pi' in the paper).
+ * Invariant: if {@link parseRequirementFields} accepts the fields, they obey every rule that the buyer's proof (pi' in the paper) checks.
  */
 
 import { z } from 'zod';
@@ -151,8 +151,8 @@ export function encodeRequirementFields(fields: RequirementFields): z.input<type
 }
 
 /**
- * Validates and decodes the format of {@link encodeRequirementFields}. @throws AppError `REQUIREMENT_INVALID` with the first broken
- * rule
+ * Validates and decodes the format of {@link encodeRequirementFields}.
+ * @throws AppError `REQUIREMENT_INVALID` with the first broken rule
  */
 export function parseRequirementFields(value: unknown): RequirementFields {
   const result = shape.safeParse(value);

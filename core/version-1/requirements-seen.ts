@@ -42,7 +42,10 @@ const seenSchema = z.strictObject({
 const prefix = 'seen-requirement-';
 const nameOf = (requestId: Hex) => `${prefix}${requestId.slice(2)}`;
 
-/** Caches a requirement, unless it is unchanged or its fields are invalid. A full disk is ignored, because the cache is optional. */
+/**
+ * Caches a requirement, unless the cached copy is identical or the requirement's fields are invalid.
+ * The error of a full disk is ignored, because the cache is optional.
+ */
 export async function rememberRequirement(documents: Documents, requirement: MarketRequirement, hash: FieldHash): Promise<void> {
   const { fields } = requirement;
   if (requirementProblems(fields).length > 0 || requirementHash(fields, hash) !== requirement.requirementHash) return;

@@ -1,6 +1,7 @@
 /**
  * Converts rows to stored values, and collects statistics on missing cells, rounding and range.
- * Each value must fit the bit width of its column. Times must strictly increase, by less than 2^TIME_DELTA_BITS ms per row.
+ * Each value must fit the bit width of its column.
+ * The time of each row must be later than that of the row before, by less than 2^TIME_DELTA_BITS ms.
  */
 
 import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.ts';

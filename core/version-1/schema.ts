@@ -1,6 +1,6 @@
 /**
- * A dataset's columns (docs/version-1.md, "Data and commitment"). A column's hash covers name, unit, type, width and scale, so
- * committed values cannot be reinterpreted.
+ * A dataset's columns (docs/version-1.md, "Data and commitment"). A column's hash covers its name, unit, type, width and scale.
+ * So nobody can give the committed values another meaning later.
  * Invariant: a parsed schema has 1 to COLUMNS_MAX committed columns with distinct hashes.
  */
 
@@ -127,8 +127,8 @@ export function parseSchema(schema: unknown): Schema {
 }
 
 /**
- * Returns the committed columns, which are all except the text columns. A column's index in the result is its position in the
- * commitment.
+ * Returns the committed columns, which are all columns except the text columns.
+ * A column's index in the result is its position in the commitment.
  */
 export function promisedColumns(schema: Schema): readonly PromisedColumn[] {
   return schema.columns.filter((column) => column.type !== 'text');

@@ -31,7 +31,7 @@ const shape = z.object({
 /** Lists one offered column for each requested column (slot), in the requirement's order. */
 export type Answer = z.infer<typeof shape>;
 
-/** The description that fills unused slots. */
+/** The column description that stands in for each slot that the requirement does not use. */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
 /** Builds the answer that lists the columns at `positions`. */
@@ -57,7 +57,7 @@ export function answerHash({ slots }: Requirement, { columns }: Answer, hash: Fi
   );
 }
 
-/** Parses a published answer. Returns null if it is malformed or does not match the proved hash. */
+/** Parses a published answer. Returns null if it is malformed or does not match the hash in the offer's proof. */
 export function readPublishedAnswer(json: string, requirement: Requirement, proved: bigint, hash: FieldHash): Answer | null {
   try {
     const read = shape.safeParse(JSON.parse(json));

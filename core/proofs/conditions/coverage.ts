@@ -4,8 +4,8 @@ import type { Claim, Requirement, RequirementSlot } from './words.ts';
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
 /**
- * Splits a requirement into the conditions that are proved and those that are checked after delivery. A part without conditions is null.
- * The result is valid only if the request demands a proof of every reading.
+ * Splits a requirement into two parts: the conditions that are proved, and the conditions that are checked after delivery.
+ * A part that has no conditions is null. The result is valid only if the request demands a proof of every reading.
  */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {

@@ -1,6 +1,7 @@
 /**
- * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/data-and-proofs.md, "The requirement"). A
- * slot holds the conditions for one column. A claim is one bound on a fact, which is a statistic such as the mean.
+ * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/data-and-proofs.md, "The requirement").
+ * A slot holds the conditions for one column. A fact is a statistic of a column, such as the mean.
+ * A claim is a lower or upper bound on one fact.
  */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
@@ -15,7 +16,7 @@ import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type Requir
 export interface EncodedClaim {
   readonly fact: number;
   readonly most: boolean;
-  /** Depending on the fact, this is a count, the hash of a text, or a measurement in steps of 10^-18 SI units. */
+  /** Depending on the fact, the bound is a count, the hash of a text, or a measurement. A measurement counts steps of 10^-18 SI units. */
   readonly bound: bigint;
 }
 
@@ -27,7 +28,7 @@ export interface EncodedSlot {
 }
 
 const BOUND_END = 1n << 127n;
-/** Rounding may change a bound by at most 0.1%. */
+/** Rounding may change a bound by at most one part in `PARTS`, which is 0.1%. */
 const PARTS = 1000n;
 const unusedClaim: EncodedClaim = { fact: 0, most: false, bound: 0n };
 const decimalPattern = /^(-?)(\d+)(?:\.(\d+))?$/;

@@ -1,6 +1,6 @@
 /**
- * Invents example columns that meet a requirement, so a buyer can prove that the requirement is satisfiable.
- * The columns need no cells, because the circuit sees only their statistics (facts), summary and description.
+ * Invents example columns that meet a requirement, so that a buyer can prove that the requirement can be met. The columns need no cells.
+ * The circuit sees only each column's statistics (called facts), summary and description.
  * Each column uses the requested unit if possible, and has enough decimals to meet the bounds.
  */
 import type { Random } from '../../base/ports.ts';
@@ -25,9 +25,12 @@ import { type EncodedSlot, encodeSlots, unitAsked } from './encoding.ts';
 import type { Requirement, RequirementSlot } from './words.ts';
 
 const MILLION = 1_000_000n;
-/** Row counts to try, in addition to the counts that the conditions mention. Percentages and long time spans need many rows. */
+/**
+ * Row counts to try, in addition to the counts that the conditions mention.
+ * The large counts are needed for conditions on percentages and on long time spans.
+ */
 const rowsTried = [1n, 2n, 3n, 10n, 100n, 1000n, MILLION, BigInt(ROWS_MAX)];
-/** Indices of a number column's facts, ordered from the smallest value to the largest. */
+/** The indices of a number column's minimum, percentiles and maximum in the list of facts, from the smallest value to the largest. */
 const ascending = [6, 8, 9, 10, 11, 12, 13, 7];
 
 /** The lower and upper bound of one fact. Null means unbounded. */
@@ -141,7 +144,7 @@ const lowest = (first: bigint, ...others: readonly (bigint | null)[]): bigint =>
 /** Clamps `value` to the range. */
 const closest = (value: bigint, least: bigint, most: bigint): bigint => greater(least, lesser(value, most));
 
-/** Chooses the numbers of values and empty cells, with as few empty cells as possible. */
+/** Chooses how many cells have a value and how many are empty. Uses as few empty cells as possible. */
 function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   const { least: share } = ranges(2);
   const { most: valuesMost } = ranges(0);
@@ -187,7 +190,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   return { facts, sum: count * (mean - first), spread: last - first };
 }
 
-/** Chooses the shortest span that the bounds allow, with equal gaps if possible. */
+/** Chooses the facts of a time column. The time span is as short as the bounds allow. If possible, all gaps between rows are equal. */
 function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   const gaps = (facts[0] as bigint) - 1n;
   const [earliest, latest, gap] = [ranges(6), ranges(7), ranges(8)];

@@ -8,14 +8,15 @@ import type { Requirement } from './words.ts';
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
 /**
- * The results of matching, from best to worst. With `other-names` and `no-unit`, all conditions hold, but the owner must confirm what
- * the columns measure.
+ * The possible results of matching, from best to worst.
+ * With `other-names` and `no-unit`, all conditions hold, but a column has a different title or no unit.
+ * The owner must then confirm what the column measures.
  */
 const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;
 
 export interface Match {
   readonly verdict: (typeof verdicts)[number];
-  /** The position of the best matching column for each slot, or null if there is none. */
+  /** For each slot, the position of the column that matches best, or null if no column matches. */
   readonly columns: (number | null)[];
 }
 

@@ -87,10 +87,16 @@ export function requirementStatement(
   return { publicSignals: [1n, h, dataset.root, dataset.datasetId, binding, answer, ...summaries], inputs };
 }
 
-/** The statements that prove every reading of one column. Each segment has one statement. Their proofs must be sent in order. */
+/**
+ * The statements that prove every reading of one column. The column is divided into segments of rows, with one statement for each segment.
+ * The proofs must be sent in the order of the segments.
+ */
 export interface ReadingsProofs {
   readonly summary: bigint;
-  /** The state hash before each proof, followed by the hash after the last proof. The first and last values are 0. */
+  /**
+   * The hashes that link each proof to the next.
+   * The list has the hash of the state before each proof, and then the hash after the last proof. The first and last values are 0.
+   */
   readonly states: readonly bigint[];
   statement(segment: number): Statement;
 }

@@ -12,7 +12,7 @@ import type { Claim, Requirement, RequirementSlot } from './words.ts';
 export interface TriedClaim {
   readonly claim: Claim;
   readonly holds: boolean;
-  /** The actual value, in the unit of the claim. Null for a text, because only its hash is known. */
+  /** The actual value, in the unit of the claim. Null if the value is a text, because only the hash of that text is known. */
   readonly found: string | null;
 }
 
@@ -26,13 +26,13 @@ export interface TriedSlot {
   readonly claims: readonly TriedClaim[];
 }
 
-/** Finds the column with the requested title for each slot, or null if there is none. */
+/** Returns, for each slot, the position of the column with the requested title, or null if there is no such column. */
 export function columnsAsked({ slots }: Requirement, columns: readonly Column[]): readonly (number | null)[] {
   const taken = new Set<number>();
   return slots.map(({ asks, kind }) => {
     const found = columns.findIndex((column, position) => column.kind === kind && !taken.has(position) && isSameTitle(column.title, asks));
     if (found === -1 && kind !== 'time') return null;
-    // A table has one time column, so its title does not matter.
+    // A table has at most one time column, so that column matches even if its title differs.
     const position = found === -1 ? columns.findIndex((column) => column.kind === 'time') : found;
     if (position === -1 || taken.has(position)) return null;
     taken.add(position);
@@ -96,7 +96,7 @@ function foundText(
     const time = new Date(Number(scaled / denominator / powerOfTen(SI_DECIMALS - 3)));
     return Number.isNaN(time.getTime()) ? String(held) : time.toISOString();
   }
-  // `scaled / denominator` is in steps of 10^-18 SI units. Convert it to the slot's unit: (SI value - offset) / factor.
+  // `scaled / denominator` is in steps of 10^-18 SI units. The value in the slot's unit is (SI value - offset) / factor.
   const { factor, offset } = unitInSi(unitAsked(slot));
   const steps = powerOfTen(SI_DECIMALS);
   const numerator = (scaled * offset[1] - offset[0] * steps * denominator) * factor[1] * powerOfTen(SHOWN_DECIMALS);

@@ -25,7 +25,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
     return z.union([z.strictObject({ fact, atLeast: bound }), z.strictObject({ fact, atMost: bound })]);
   };
   const slotOf = <Kind extends ColumnKind>(kind: Kind) => ({
-    /** The title of the column that the buyer wants. The title is not part of the hash. */
+    /** The title of the column that the buyer wants. The title is not part of the requirement's hash. */
     asks: text(300),
     kind: z.literal(kind),
     claims: z.array(claimOf(kind)).max(CLAIMS_MAX),
@@ -33,7 +33,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   // Unknown fields are ignored, so later versions can add fields.
   return z.object({
     version: z.literal(2),
-    /** The title for display. Like the keywords, it is not part of the hash. */
+    /** The title for display. Like the keywords, the title is not part of the requirement's hash. */
     title: text(TITLE_LENGTH_MAX).exactOptional(),
     slots: z
       .array(

@@ -13,8 +13,9 @@ export interface Admission extends ApplicationStatus {
 }
 
 /**
- * An application is approved for a set of roles if a majority of the authorities each grant that whole set.
- * It counts as refused or revoked once too few authorities remain to form an approving majority.
+ * An application is approved for a set of roles if a majority of the authorities has granted all of these roles.
+ * Each authority in that majority must have granted the whole set.
+ * The application counts as refused or revoked once too few authorities remain to form an approving majority.
  */
 export function jointStatus(
   { size, threshold }: Pick<Panel, 'size' | 'threshold'>,

@@ -23,7 +23,9 @@ export function deadlineAfter(nowSeconds: number): number {
 const version = z.literal(3);
 const company = z.string().max(networkNameMax);
 const companies = z.array(company).max(2 * authoritiesMax);
-/** Evidence for a call, such as the network file whose hash the call contains. */
+/**
+ * Evidence that lets an authority check a call. For example, if the call contains the hash of a network file, the evidence is that file.
+ */
 export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
 
 export const approvalSchema = z.object({
@@ -51,9 +53,9 @@ export const approvalDecisionSchema = z.strictObject({ version, id: hexOfLength(
 /** `POST /v3/proposals`, signed by the operator. */
 export const proposalSchema = z.strictObject({ version, call: callSchema, support: supportSchema });
 const progressSchema = z.object({ isMade: z.boolean(), missing: companies });
-/** Says whether a call is final. If not, `missing` names the companies that have not signed. */
+/** Says whether a call is final. If not, `missing` lists the companies that have not signed. */
 export type CallProgress = z.infer<typeof progressSchema>;
-/** `progress` is null while the authority checks the call, asks the others or waits for the chain. */
+/** `progress` is null while the authority is checking the call, asking the other authorities, or waiting for the chain. */
 export const proposalAnswerSchema = z.object({ version, progress: progressSchema.nullable() });
 
 /** `POST /v3/signatures`, signed by an authority. */

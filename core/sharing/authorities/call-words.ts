@@ -1,4 +1,4 @@
-/** Writes the text that an operator reads about a proposed change. Compares the present state with the proposed state. */
+/** Writes the text that an operator reads about a proposed change. Compares the current state with the proposed state. */
 import canonicalize from 'canonicalize';
 import { listed, type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
@@ -36,7 +36,7 @@ export function chainNodeWords(present: readonly string[], next: readonly string
   return listed([...removed, ...added, say`Members trust the answers of every listed chain node.`], ' ');
 }
 
-/** A normalised URL has no spaces, so it cannot imitate a sentence. */
+/** Normalizes a URL for display. A normalized URL has no spaces, so a proposer cannot hide a misleading sentence in it. */
 function shownUrl(url: string): string {
   return visibleLine(new URL(url).href);
 }

@@ -54,7 +54,10 @@ export function signerOf(digest: Hex, signature: Hex): Hex | null {
   }
 }
 
-/** Returns one valid signature per signer in `accounts`, sorted by account as the contract requires. Drops all other signatures. */
+/**
+ * Returns one valid signature for each signer that is in `accounts`, and drops all other signatures.
+ * The result is sorted by account, as the contract requires.
+ */
 export function orderedSignatures(digest: Hex, signatures: readonly Hex[], accounts: readonly Hex[]): Hex[] {
   const bySigner = new Map(signatures.map((signature) => [signerOf(digest, signature), signature]));
   return accounts.toSorted().flatMap((account) => bySigner.get(account) ?? []);

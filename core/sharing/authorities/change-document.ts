@@ -1,7 +1,8 @@
 /**
- * The document that authorities use for founding a network or changing the list of authorities (docs/formats-authorities.md).
- * In each round, authorities add signed messages, called pieces. One run through all rounds is an attempt.
- * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds. So the proposer cannot replace them later.
+ * The document that authorities exchange to found a network, or to change the list of authorities (docs/formats-authorities.md).
+ * The exchange has several rounds. In each round, authorities add signed messages, called pieces. One run through all rounds is an attempt.
+ * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds.
+ * So the proposer cannot replace those pieces later.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -61,7 +62,7 @@ const changeDocumentSchema = z.strictObject({
 });
 export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
 
-/** `POST /v3/changes`. `consents` and `needed` only tell the operator how many approvals are missing. */
+/** `POST /v3/changes`. `consents` and `needed` are for display only. They tell the operator how many approvals are missing. */
 export const changeRequestSchema = changeDocumentSchema.extend({
   consents: roundSchema,
   needed: z
@@ -101,7 +102,10 @@ export function termsId(terms: ChangeTerms): Hex {
   return digestOf('terms', terms);
 }
 
-/** Returns the code that operators compare. It has 160 bits, because a proposer could search for two lists with the same code. */
+/**
+ * Returns the short fingerprint of a proposal, which the operators compare with each other.
+ * The fingerprint has 160 bits, because a dishonest proposer could search for two lists of authorities with the same fingerprint.
+ */
 export function proposalCode(proposal: Proposal): string {
   return inGroups(termsId(termsOf(proposal)).slice(2, 42));
 }

@@ -1,4 +1,7 @@
-/** Collects the pieces of one attempt, round by round. A round ends as soon as it has enough pieces, so a silent minority causes no delay. */
+/**
+ * Collects the authorities' signed messages (pieces) for one attempt to change the authorities, round by round.
+ * A round ends as soon as it has enough pieces, so a minority that does not answer causes no delay.
+ */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type AuthoritiesCall, callDigest, orderedSignatures } from './calls.ts';

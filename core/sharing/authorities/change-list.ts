@@ -9,12 +9,18 @@ import { type Attempt, changeInvalid, proposalCode, termsOf } from './change-doc
 
 type Cards = readonly AuthorityCard[];
 
-/** Compares all fields, so an authority with a changed address or key counts as a different authority. */
+/**
+ * Returns whether `cards` contains `card`. A card holds an authority's name, URL and public keys.
+ * All fields are compared, so an authority with a changed address or key counts as a different authority.
+ */
 export function hasCard(cards: Cards, card: AuthorityCard): boolean {
   return cards.some((other) => canonicalize(other) === canonicalize(card));
 }
 
-/** Applies additions and removals. A replacement may have the name of the authority that it replaces. @throws AppError `CHANGE_INVALID` */
+/**
+ * Applies additions and removals. A new authority may have the same name as an authority that is removed.
+ * @throws AppError `CHANGE_INVALID`
+ */
 export function nextList(present: Cards, add: Cards, remove: readonly string[]): AuthorityCard[] {
   const staying = present.filter((card) => !remove.includes(card.name) || hasCard(add, card));
   const next = [...staying, ...add.filter((card) => !hasCard(staying, card))];
@@ -33,7 +39,7 @@ export function requireDistinct(cards: Cards): void {
   }
 }
 
-/** Returns the content of the next network file. It is based on the file `text`, but lists `next` as the authorities. */
+/** Returns the content of the next network file. The content is that of the file `text`, but it lists `next` as the authorities. */
 export function contentWithList(text: string, next: Cards): NetworkContent {
   const content = contentOf(text);
   const [first] = next;
@@ -42,12 +48,16 @@ export function contentWithList(text: string, next: Cards): NetworkContent {
   return { ...content, serial: serial + 1, pkg: { ...pkg, url: first.url }, authorities: { ...authorities, members: [...next] } };
 }
 
-/** Operators approve only the list, so the proposed file must change nothing else. @throws AppError `CHANGE_INVALID` */
+/**
+ * Checks that the proposed network file changes only the list of authorities. This is needed because the operators approve only that list.
+ * @throws AppError `CHANGE_INVALID`
+ */
 export function requireOnlyListChanged(known: string, proposed: string, next: Cards): void {
   if (canonicalize(contentOf(proposed)) !== canonicalize(contentWithList(known, next)) || isPadded(proposed))
     throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
   const present = readNetworkFile(known).network.authorities?.members ?? [];
-  // An authority's keys never change. With exchanged keys, the proposer could pose as that authority's judge.
+  // An authority's keys never change.
+  // If the proposer could list its own keys for another authority, it could pose as that authority's judge.
   for (const { name, account, requestKey, messageKey } of present)
     if (next.some((card) => card.account === account && (card.requestKey !== requestKey || card.messageKey !== messageKey)))
       throw wrongCard(name);
@@ -62,7 +72,7 @@ export function wrongCard(name: string): Error {
 /** Returns the text that an operator reads about a proposal. `present` is null if the operator's authority has no network yet. */
 export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
-  // The proposer could list its own keys under another company's name. Only that company can confirm its card.
+  // The proposer could list its own keys under another company's name. Only that company can confirm that the listed keys are its own.
   const witnesses = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
   const invitation =
     proposal.kind === 'founding'

@@ -14,7 +14,8 @@ const progressSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('running') }),
   z.object({ kind: z.literal('waiting'), missing: names }),
   z.object({ kind: z.literal('failed'), code: z.string(), what: said, consequence: said, remedy: said }),
-  // A founder's authority has no coins yet, so its operator sends the signed call to the chain.
+  // When a network is founded, the founder's authority has no coins yet.
+  // So the operator, and not the authority, sends the signed call to the chain.
   z.object({ kind: z.literal('signed'), call: callSchema, signatures: z.array(hexOfLength(65)) }),
   z.object({ kind: z.literal('final'), parameters: hexUpTo(1024), faulty: names }),
 ]);

@@ -1,5 +1,6 @@
 /**
  * Checks the rounds of one attempt to found a network or change its authorities (docs/authorities.md, "Changing the list").
+ * In each round, authorities add signed messages, called pieces.
  * The proposer and every other authority use these same checks, so nobody has to trust the proposer.
  */
 import { Interface } from 'ethers/abi';
@@ -52,7 +53,10 @@ import type { AuthoritiesState } from './reader.ts';
 const changeInterface = new Interface(['function change(uint64 number, address[] next, bytes shares, bytes32 previousFile, bytes32 file)']);
 const noFile = toHex(new Uint8Array(32));
 
-/** The checked result of combining all deals. A deal is one authority's set of encrypted shares for the new list of authorities. */
+/**
+ * The checked result of combining all deals.
+ * A deal is the set of encrypted shares that one authority makes, with one share for each authority in the new list.
+ */
 interface Sum extends PublishedShares {
   readonly parameters: PublicParameters;
   readonly commitments: readonly GtElement[];
@@ -158,7 +162,10 @@ export class ChangeRounds {
     return { target: this.terms.contract, value: '0', data, until };
   }
 
-  /** Returns the context of a founder's proof. The document's id covers the chain, the contract and all sealing keys. */
+  /**
+   * Returns the context to which a founder's proof is bound. The context contains the document's id.
+   * That id is a hash over the chain, the contract, and the keys with which the shares are encrypted (the sealing keys).
+   */
   contextOf(founder: Hex): Uint8Array {
     return concatBytes(fromHex(this.#id), fromHex(founder));
   }
@@ -242,7 +249,8 @@ export class ChangeRounds {
           }
         : { parameters: this.#parameters, twins: this.#twins as Twins, deal: combineDeals(engine, this.#deals) };
     const bytes = encodePublishedShares(engine, sum);
-    // Valid deals can add up to the point at infinity, which clients refuse. So decode the sum as a client does.
+    // Even if each deal is valid, their sum can contain the point at infinity, which clients refuse.
+    // So decode the sum in the same way as a client does.
     const commitments = decoded(() => checkPublishedShares(engine, sum.parameters, decodePublishedShares(engine, bytes, this.next.length)));
     if (commitments === null) throw changeInvalid(say`The new shares do not match the network's public parameters.`);
     return { ...sum, commitments, published: toHex(bytes) };

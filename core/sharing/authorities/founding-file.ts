@@ -1,4 +1,4 @@
-/** Defines `POST /v3/founding`, and the rules for the first file of a network with several founders (docs/authorities.md). */
+/** Defines `POST /v3/founding`, and the rules for the first network file when several companies found a network (docs/authorities.md). */
 
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

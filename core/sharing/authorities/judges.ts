@@ -14,16 +14,18 @@ import { isEarlierMarket } from './split.ts';
 const DAY_SECONDS = 24 * 3600;
 /** A sale times out this long after the purchase. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
-/** While there is no verdict, one more judge gets access to the data after each such interval. */
+/** While a sale has no verdict, one more judge gets access to the data each time that this interval passes. */
 const TURN_SECONDS = 6 * 3600;
 
 /**
- * A buyer has more time to confirm if the network has several judges.
- * Otherwise the judges' companies would see the data just because the buyer was away for a weekend.
+ * A buyer has more days to confirm a purchase if the network has several judges.
+ * With only one day, several companies would see the data just because the buyer was away for a weekend.
  */
 const daysToConfirm = (judges: number) => (judges === 1 ? 1 : 3);
 
-/** Describes the judges of new sales: after `days` without a confirmation, `needed` of these companies check the data. */
+/**
+ * Describes who judges new sales. If the buyer has not confirmed after `days` days, `needed` of the companies in `names` check the data.
+ */
 export function judgesOf(network: Network): { readonly names: string[]; readonly needed: number; readonly days: number } {
   const { members, threshold, size } = panelOf(network, null);
   return { names: members.map(({ name }) => name), needed: threshold, days: daysToConfirm(size) };
@@ -67,7 +69,10 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
   });
 }
 
-/** Returns a reader that treats the authorities in the network file as enrolled arbiters. Services then accept their requests. */
+/**
+ * Returns a chain reader that treats each authority in the network file as an enrolled pseudonym with the role `arbiter`.
+ * Services that use this reader accept requests from the authorities.
+ */
 export function withJudges(chain: ChainReader, held: { readonly network: Network }): ChainReader {
   return {
     ...chain,

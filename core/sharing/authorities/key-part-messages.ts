@@ -24,7 +24,9 @@ export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
 
 export const keyPartAnswerSchema = z.object({
   version: z.literal(3),
-  /** Each change of the authorities creates new shares. This number identifies the change that created the share used here. */
+  /**
+   * Each change of the authorities creates new shares. `changes` identifies the change whose share the authority used for this key part.
+   */
   changes: z.int().min(0),
   box: hexUpTo(512),
 });

@@ -1,4 +1,7 @@
-/** The panel is the list of authorities that a client asks. This file builds the list, and the error if no majority answers. */
+/**
+ * The panel is the list of authorities that a client asks. This file builds that list.
+ * It also builds the error for the case that no majority answers.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
@@ -14,7 +17,7 @@ export interface PanelMember extends Pick<AuthorityCard, 'name' | 'url' | 'accou
 }
 
 export interface Panel {
-  /** Omits authorities that are missing from an outdated network file. */
+  /** If the client's network file is out of date, authorities that the file does not list are missing here. */
   readonly members: readonly PanelMember[];
   readonly size: number;
   readonly threshold: number;

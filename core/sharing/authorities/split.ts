@@ -25,7 +25,7 @@ export function requireCurrentJudges(network: Network, market: Hex): void {
   });
 }
 
-/** Refuses to remove a split PKG while it is the only judge of an open sale. @throws AppError `CHANGE_SALES_OPEN` */
+/** Refuses to remove the old PKG from the authorities while it is the only judge of an open sale. @throws AppError `CHANGE_SALES_OPEN` */
 export async function requireJudgeStays(
   network: Network,
   next: readonly AuthorityCard[],
@@ -36,7 +36,8 @@ export async function requireJudgeStays(
   const pkg = network.authorities?.members.find(isPkg);
   if (pkg === undefined || next.some(isPkg)) return;
   let lastDue = 0n;
-  // Count only members of the new registry. Otherwise the old PKG could block its removal with sales by invented owners.
+  // Count only the sales of owners who are enrolled in the new `EntityRegistry`.
+  // The old PKG can still enrol invented owners in the old registry. If their sales counted, the old PKG could block its own removal.
   for (const { market, owner, dueAt } of await trade.soldOffers())
     if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
   if (lastDue < (await trade.timeSeconds())) return;

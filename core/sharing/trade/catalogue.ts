@@ -1,7 +1,7 @@
 /**
- * Signed entries of the catalogue (docs/catalogue-and-terms.md).
+ * Signed entries of the catalogue (docs/catalogue-and-terms.md). An entry holds a listing, which is the description of one dataset.
  * Invariant: if a dataset has several entries, only the entry with the highest serial number counts.
- * Removing a listing creates a new, empty entry, so nobody can bring the listing back by replaying its old entry.
+ * Removing a listing creates a new, empty entry. So nobody can bring the listing back by sending the old entry again.
  */
 
 import { SigningKey } from 'ethers/crypto';
@@ -15,7 +15,7 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** The maximum number of entries that a proxy stores, including empty ones. A client accepts no more than this from one proxy. */
+/** The maximum number of entries that a proxy stores, including empty ones. A client accepts no more entries than that from one proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 
@@ -89,7 +89,7 @@ function digestOf(place: CataloguePlace, { datasetId, serial, words }: Content):
   return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), entryTypes, { datasetId, serial, words });
 }
 
-/** Returns the name that identifies an entry. It includes the signer, so nobody can replace another owner's entry. */
+/** Returns the name that identifies an entry. The name includes the signer, so nobody can replace another owner's entry. */
 export function entryName({ owner, datasetId }: Pick<Entry, 'owner' | 'datasetId'>): string {
   return `${owner} ${datasetId}`;
 }

@@ -3,8 +3,9 @@ import { isPast } from '../terms.ts';
 import type { DatasetUse, RequestTerms } from './market.ts';
 
 /**
- * The reasons for refusing an offer. `reserved` means that the dataset has an exclusive offer or sale, which blocks all new offers.
- * `sold` and `offered` mean that it has an earlier sale or a running offer, which blocks only exclusive offers.
+ * The reasons for refusing an offer. `reserved` means that the dataset has an exclusive offer or sale. This blocks all new offers.
+ * `sold` means that the dataset has been sold before, and `offered` means that it has an offer that has not ended.
+ * These two block only exclusive offers.
  */
 export type ExclusiveConflict = 'reserved' | 'sold' | 'offered';
 

@@ -1,4 +1,4 @@
-/** Checks a header against a dataset's record on the chain. Proxies, buyers and the judge share this check. */
+/** Checks a header against a dataset's record on the chain. Proxies, buyers and the judge all use this check. */
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -18,8 +18,8 @@ export interface RecordPlace {
 }
 
 /**
- * The result of checking a header. `other` means that the sender did not supply the recorded header. `misleading` means that the owner
- * recorded a header that does not match the dataset.
+ * The result of checking a header. `other` means that the sender supplied a different header than the one that the chain has recorded.
+ * `misleading` means that the owner recorded a header that does not match the dataset.
  */
 export type HeaderReading =
   | { readonly kind: 'recorded'; readonly header: Header; readonly context: SourceContext }

@@ -1,6 +1,6 @@
 /**
- * The types and the read port of the version 2 market (contracts/interfaces/ITradeMarket.sol). Amounts are in wei, and times are in
- * Unix seconds.
+ * The types of the version 2 market (contracts/interfaces/ITradeMarket.sol), and the port for reading that market.
+ * Amounts are in wei, and times are in Unix seconds.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -39,7 +39,7 @@ export interface TradeOffer {
   readonly state: SaleState;
   readonly owner: Hex;
   readonly buyer: Hex;
-  /** The deadline of the current state. If the offer has ended, this is the time at which it ended. */
+  /** The deadline of the offer's current state. If the offer has ended, `dueAt` is the time at which it ended. */
   readonly dueAt: bigint;
   readonly requestId: Hex;
   readonly datasetId: Hex;
@@ -48,7 +48,7 @@ export interface TradeOffer {
 /** The data that an owner published with an offer. */
 export interface OfferWords {
   readonly grantHash: Hex;
-  /** The hash of the offered columns' positions and descriptions. The offer's proof covers this hash. */
+  /** The hash of the positions and descriptions of the offered columns. The offer's proof covers this hash. */
   readonly answer: bigint;
   /** The columns, terms of use and extent (row count and period) as JSON. The caller must check the columns against `answer`. */
   readonly words: string;
@@ -76,11 +76,11 @@ export interface TradeReader {
   /** Returns the offers that were bought and have not ended, oldest first. */
   soldOffers(): Promise<TradeOffer[]>;
   usageOf(datasetId: Hex): Promise<DatasetUse>;
-  /** Returns whether every reading of the column with this summary is proved. */
+  /** Returns whether every reading of a column is proved. `summary` is the hash that identifies the column. */
   isProved(summary: bigint): Promise<boolean>;
   /**
-   * A column's readings are proved in a series of proofs.
-   * Returns the state hash after this prover's latest proof, which is where the next proof must start.
+   * A column's readings are proved in a series of proofs, and a hash of the state links each proof to the next.
+   * Returns that hash after the latest proof that `prover` submitted. The next proof must start from this hash.
    */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;

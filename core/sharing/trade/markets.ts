@@ -11,7 +11,10 @@ import type { TradeMarket } from '../network-file.ts';
 import { exclusiveConflict } from './exclusivity.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
-/** A reader of all markets. Lists, balances and dataset usage are combined, but `isProved` and `readingsOf` read only the newest market. */
+/**
+ * A reader of all markets. It combines the lists, the balances and the state of each dataset's offers from all markets.
+ * Only `isProved` and `readingsOf` are different: they read just the newest market.
+ */
 export interface Markets extends TradeReader {
   /** Returns the markets, oldest first. */
   markets(): readonly TradeMarket[];
@@ -64,8 +67,9 @@ export function jointUse(uses: readonly DatasetUse[]): DatasetUse {
 }
 
 /**
- * Checks the other markets for a conflict with an exclusive sale, because each contract knows only its own sales. Proxies call this
- * before they sign, and buyers call it before they pay.
+ * Checks the other markets for a conflict with an exclusive sale.
+ * This check is needed because each market contract knows only its own sales.
+ * Proxies call this function before they sign a receipt, and buyers call it before they pay.
  * @throws AppError `OFFER_EXCLUSIVE`
  */
 export async function requireFreeElsewhere(trade: Markets, request: TradeRequest, datasetId: Hex): Promise<void> {

@@ -124,8 +124,8 @@ function receiptDigest({ chainId, market }: MarketPlace, offer: bigint, grantHas
 }
 
 /**
- * Hashes an offer's description.
- * The buyer passes the hash to the contract's `buy`, which refuses the payment if the owner has changed the offer.
+ * Hashes an offer's description. The buyer passes the hash to the contract's function `buy`.
+ * That function refuses the payment if the owner has changed the offer.
  */
 export function describedHash(answer: bigint, words: string): Hex {
   return toHex(keccak_256(concatBytes(toBigEndian(answer, 32), utf8(words))));

@@ -1,7 +1,7 @@
 /**
  * The owner's side of a trade: prove, grant, collect receipts, offer. After that the owner may go offline.
  * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant.
- * The offer is sent only after 2t-1 proxies have signed a receipt for that grant, where t is the market's threshold.
+ * The offer is sent only after (2t - 1) proxies have signed a receipt for that grant, where t is the market's threshold.
  */
 
 import { z } from 'zod';
@@ -33,7 +33,7 @@ const facts = z.strictObject({
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
-  /** The position of the offered column for each requested column. */
+  /** For each requested column, the position of the column that the owner offers. */
   positions: z.array(z.int().min(0)).min(1).max(8),
 });
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
@@ -66,7 +66,7 @@ export interface SalePorts {
   readonly request: TradeRequest;
   readonly ciphertextPath: string;
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
-  /** Proves every reading of the offered columns on the chain, if the request requires it. */
+  /** If the request demands a proof of every reading, proves the readings of the offered columns and submits the proofs to the chain. */
   proveReadings(work: SaleWork): Promise<void>;
   /** Uploads the offer's terms of use to the proxies. `words` is the offer's JSON description, which contains the hash of the terms. */
   leaveTerms(words: string): Promise<void>;

@@ -8,7 +8,7 @@ import type { CataloguePage, Entry } from './catalogue.ts';
 
 /** One proxy of a market. */
 export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloadCiphertext' | 'putHeader' | 'getHeader'> {
-  /** Stores a grant and this proxy's share. Returns the receipt, whose signature the caller must check. */
+  /** Stores a grant and this proxy's share. Returns the proxy's receipt. The caller must check the signature of that receipt. */
   keepGrant(
     offerId: bigint,
     grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },

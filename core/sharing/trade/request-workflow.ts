@@ -1,6 +1,6 @@
 /**
- * The workflow of a buyer's request: draft, prove, publish. The proof uses example columns to establish that the conditions can be met.
- * No money is locked.
+ * The workflow of a buyer's request: draft, prove, publish. The proof shows that the conditions can be met, using invented example columns.
+ * Publishing a request locks no money.
  */
 
 import { z } from 'zod';

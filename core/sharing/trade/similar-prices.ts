@@ -10,8 +10,8 @@ export interface PastRequest {
 }
 
 /**
- * Returns the price of each paid sale for a similar request, lowest first. Requests are similar if they share a keyword, a column name
- * or a physical quantity.
+ * Returns the price of each paid sale for a similar request, lowest first.
+ * Two requests are similar if they have a keyword, a column name or a physical quantity in common.
  */
 export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {
   const own = new Set(subjectsOf(words));

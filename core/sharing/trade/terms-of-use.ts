@@ -8,8 +8,8 @@ import { extentShape } from '../../dataset/table/extent.ts';
 import { hexOfLength } from '../enrolment.ts';
 
 /**
- * The body of `PUT /v2/terms` and `GET /v2/terms/:hash` on a proxy. Invisible characters are refused, so buyers see all the text that
- * they agree to.
+ * The body of `PUT /v2/terms` and `GET /v2/terms/:hash` on a proxy.
+ * Invisible characters are refused, so buyers see all the text that they agree to.
  */
 export const termsSchema = z.object({
   version: z.literal(2),

@@ -44,7 +44,8 @@ export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId:
 }
 
 /**
- * Returns an offer's outcome, or undefined if the offer has not ended. Settles an expired offer first.
+ * Returns an offer's outcome, or undefined if the offer has not ended.
+ * If the offer's deadline has passed, first sends the transaction that ends (settles) the offer.
  * @param account pays for the transaction
  */
 export async function endOf(
@@ -55,9 +56,9 @@ export async function endOf(
   const offer = await trade.offer(offerId);
   if (offer === null) return undefined;
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
-  // Passing 'owner' is also correct for a buyer, because both sides may settle from the same moment.
+  // Passing 'owner' is also correct for a buyer, because the right to settle an offer begins at the same moment for both sides.
   if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
-  // The name includes `dueAt`, because an offer can be made again under the same id and expire a second time.
+  // The step's name in the outbox includes `dueAt`, because an offer can be made again under the same id and expire a second time.
   const name = `end-${offerId}-${offer.dueAt}`;
   try {
     await outbox.perform(name, account, { contract: 'tradeMarket', method: 'settle', arguments: [offerId] }, transfer.signal);

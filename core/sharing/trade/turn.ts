@@ -1,6 +1,6 @@
 /**
  * Determines who acts next in a trade, which actions are possible, and the deadline.
- * The command line, services and window share these rules.
+ * The command line, the services and the app's window all use these rules.
  */
 import { isPast } from '../terms.ts';
 import type { MarketOutcome, SaleState } from './market.ts';
