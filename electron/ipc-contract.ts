@@ -1,8 +1,8 @@
 /**
- * Defines every IPC channel of the windows. The bridge, the router, the services and the renderer's client derive from these tables. A
- * message that does not match its schema is refused, in both directions.
- * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase. Its channels are available only to the secret
- * window, which shows and asks for such secrets.
+ * Defines every IPC channel of the windows. The bridge, the router, the services and the renderer's client all derive from these tables.
+ * In both directions, a message that does not match its schema is refused.
+ * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase.
+ * The channels of `secretContract` are available only to the secret window, which shows and asks for such secrets.
  */
 
 import { z } from 'zod';
@@ -85,14 +85,17 @@ import {
   wei,
 } from './views.ts';
 
-/** The process that handles a call. `vault` is the active profile's vault, and `operator` is selected by the request's `networkId`. */
+/**
+ * The process that handles a call. `vault` is the process that holds the keys of the active profile.
+ * `operator` is the operator process of the network with the request's `networkId`.
+ */
 export type Answerer = 'main' | 'vault' | 'data' | 'operator';
 
 export interface Channel<Request extends z.ZodType = z.ZodType, Response extends z.ZodType = z.ZodType> {
   readonly answeredBy: Answerer;
   readonly request: Request;
   readonly response: Response;
-  /** If set, the call appears in the tasks drawer with its progress. The user can cancel it there if it is `cancellable`. */
+  /** If set, the call appears in the tasks drawer with its progress. If `cancellable` is true, the user can cancel the call there. */
   readonly task?: { readonly cancellable: boolean };
 }
 
@@ -112,7 +115,7 @@ const nothing = z.strictObject({});
 const done = z.strictObject({});
 const name = line(80).trim().min(1);
 const token = localId;
-/** Tokens of further files, which are joined with the first file into one table. */
+/** The tokens of further files to import. These files are joined with the first file into one table. */
 const moreFiles = z.array(token).max(499).exactOptional();
 const place = z
   .int()
@@ -133,7 +136,10 @@ const validatorChange = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('replace'), key: id32, by: listedValidatorView }),
 ]);
 const authorityAddresses = z.array(line(400)).max(authoritiesMax);
-/** `name` renames this company's authority, and `renew` gives all authorities new shares even if the list does not change. */
+/**
+ * `name` gives this company's authority a new name.
+ * `renew` gives all authorities new shares, even if the list of authorities does not change.
+ */
 const authoritiesChange = z.strictObject({
   add: authorityAddresses,
   remove: z.array(line(80)).max(authoritiesMax),
@@ -167,7 +173,10 @@ export const contract = {
   'lock.lock': call('main', nothing, done),
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': call('main', nothing, appView),
-  /** Starts an empty installation when the keychain cannot open the sealing key. The old installation file is renamed to `keptAs`. */
+  /**
+   * Starts with an empty installation, for the case that the keychain cannot provide the key that encrypts the app's data.
+   * The old installation file is renamed, and `keptAs` is its new name.
+   */
   'lock.startOver': call('main', nothing, z.strictObject({ keptAs: z.string().max(4096) })),
   'lock.changePassphrase': call('main', nothing, z.strictObject({ changed: z.boolean() })),
   'lock.removePassphrase': call('main', nothing, z.strictObject({ changed: z.boolean() })),
@@ -180,7 +189,10 @@ export const contract = {
       contact: line(300).trim().min(1),
       roles: z.array(roleName).min(1),
       network: z.union([z.strictObject({ file: token }), z.strictObject({ own: localId })]),
-      /** Asks for an existing phrase in the secret window, and rebuilds the history from the chain and the proxies. */
+      /**
+       * If true, the app asks for an existing recovery phrase in the secret window.
+       * It then rebuilds the profile's history from the chain and the proxies.
+       */
       restore: z.boolean(),
     }),
     z.strictObject({ profileId: localId }),
@@ -189,7 +201,7 @@ export const contract = {
   'profile.rename': call('main', z.strictObject({ profileId: localId, name }), appView),
   'profile.showPhrase': call('main', nothing, done),
   'profile.rehearsePhrase': call('main', nothing, z.strictObject({ correct: z.boolean() })),
-  /** Creates a network and two profiles with coins, and imports the sample for the owner. */
+  /** Creates a network and two profiles with coins, and imports the sample data into the owner's profile. */
   'profile.trySample': task('main', nothing, z.strictObject({ owner: localId, consumer: localId })),
   'backup.save': task('main', nothing, z.strictObject({ saved: z.boolean(), bytes: z.int() })),
   /** Restores a profile or a network, depending on the file's content. */
@@ -207,8 +219,7 @@ export const contract = {
     z.array(fileView),
   ),
   /**
-   * Only the preload script may call this channel, so a page cannot pass a path of its choice. Electron supplies the dropped file's
-   * `path`.
+   * Only the preload script may call this channel, so a page cannot pass a path of its choice. Electron supplies the dropped file's `path`.
    */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
@@ -257,7 +268,7 @@ export const contract = {
   'watch.begin': call('vault', nothing, watchedFolderView),
   'watch.change': call('vault', z.strictObject({ quietSeconds: z.int().min(1).max(604_800) }), watchedFolderView),
   'watch.end': call('vault', nothing, watchedFolderView),
-  /** Encrypts, uploads and records the dataset, then fetches its key. While offline, the remaining steps wait in the outbox. */
+  /** Encrypts, uploads and records the dataset, then fetches its key. While the app is offline, the remaining steps wait in the outbox. */
   'dataset.publish': task('vault', datasetRef, datasetView),
   'dataset.pause': call('vault', datasetRef, datasetView),
   'dataset.remove': call('vault', datasetRef, done),
@@ -287,7 +298,7 @@ export const contract = {
       words: requirementWordsView,
       price: amount,
       days: z.int().min(1).max(publicationLimits.days),
-      /** The number of days after the deadline during which nobody else may buy the data. 0 means no exclusivity. */
+      /** The number of days after the request's deadline during which nobody else may buy the data. 0 means no exclusivity. */
       exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
       pseudonymIndex: z.int().min(0),
     }),
@@ -300,7 +311,7 @@ export const contract = {
   'requirement.offers': call('vault', requirementRef, z.array(offerView)),
 
   // Trades
-  /** `columns` has one dataset column index for each requested column. If it is null, columns are matched by title. */
+  /** For each requested column, `columns` has the index of a column of the dataset. If `columns` is null, columns are matched by title. */
   'offer.dryRun': call(
     'vault',
     z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
@@ -329,7 +340,7 @@ export const contract = {
     offerRef.extend({ note: noteWordsView.exactOptional() }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
-  /** Like `received.save`, but converts the table to `format` and writes a description of its columns beside it. */
+  /** Like `received.save`, but converts the table to `format` and writes a description of the table's columns next to the saved file. */
   'received.export': task(
     'vault',
     z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats), note: noteWordsView.exactOptional() }),
@@ -373,7 +384,10 @@ export const contract = {
   'network.dismissWarning': call('vault', z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': call('vault', nothing, done),
-  /** `mine` has the codes of this profile's contributions. `dropped` is true if one of them is missing from the keys. */
+  /**
+   * `mine` has the codes (short hashes) of this profile's contributions.
+   * `dropped` is true if one of these contributions is missing from the proving keys.
+   */
   'ceremony.get': call('vault', nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
   'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView.extend({ isRehearsal: z.boolean() })),
 
@@ -384,9 +398,9 @@ export const contract = {
       name: line(networkNameMax).trim().min(1),
       proxies: z.int().min(1).max(proxiesMax),
       threshold: z.int().min(1).max(proxiesMax),
-      /** Name or address under which other computers reach this one. Without it the network serves this computer only. */
+      /** The name or address under which other computers reach this computer. Without `host`, the network serves only this computer. */
       host: line(253).trim().min(1).exactOptional(),
-      /** A certificate for `host`. Without it the network creates its own certificate authority. */
+      /** A TLS certificate for `host`. Without `tls`, the network creates its own certificate authority. */
       tls: z.strictObject({ certificate: token, privateKey: token }).exactOptional(),
       /** This company's name, and the addresses of the other founders' authorities. */
       founding: z.strictObject({ company: name, founders: authorityAddresses.min(1) }).exactOptional(),
@@ -409,7 +423,10 @@ export const contract = {
   /** Verifies that a block is final, trusting only the genesis document. */
   'ownNetwork.checkBlock': call('operator', blockRef, blockProofView),
   'ownNetwork.validators': call('operator', networkRef, validatorsView),
-  /** Adds, removes or replaces a validator. Once the change is final, returns the number of the old epoch's last block. */
+  /**
+   * Adds, removes or replaces a validator.
+   * Once the change is final, returns the number of the last block that the old list of validators made.
+   */
   'ownNetwork.changeValidators': task('operator', z.strictObject({ networkId: localId, change: validatorChange }), final, false),
   'ownNetwork.misbehaviour': call('operator', networkRef, z.array(misbehaviourView)),
   'ownNetwork.pace': call('operator', z.strictObject({ networkId: localId, minutes: z.int().min(1).max(1440) }), paceView),
@@ -451,7 +468,7 @@ export const contract = {
   ),
   'ownNetwork.proxies': call('operator', networkRef, z.array(proxyStorageView)),
 
-  // Authorities. A call that needs other companies' approval fails with `AUTHORITIES_WAITING`, and its proposal stays open.
+  // Authorities. If a call still needs the approval of other companies, it fails with `AUTHORITIES_WAITING`. Its proposal stays open.
   /** Creates and starts a company's authority, which joins a network later. Port 0 picks a free port. */
   'ownNetwork.createAuthority': task(
     'main',
@@ -484,8 +501,8 @@ export const contract = {
   // Running a validator in an existing network
   'validator.list': call('main', nothing, z.array(joinedValidatorView).max(100)),
   /**
-   * Creates and starts a validator. A new validator starts syncing the chain at once, but votes only after the network's operator has
-   * added it.
+   * Creates and starts a validator.
+   * A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
    */
   'validator.join': task(
     'main',
@@ -516,7 +533,10 @@ export const events = {
   'app.changed': nothing,
   'services.changed': nothing,
   'tasks.changed': nothing,
-  /** Reports the progress of one task. This event is frequent, so it carries the new value and the window need not reload the task list. */
+  /**
+   * Reports the progress of one task. This event is frequent.
+   * It carries the new progress, so that the window does not have to reload the task list each time.
+   */
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
   /** Data of the active profile or of a local network has changed. The window reloads these topics. */
   'data.changed': z.strictObject({
@@ -538,11 +558,11 @@ export const events = {
     ),
   }),
   /**
-   * Asks the window to show an item. For a notification, the window waits until `profile` is active. For a deep link, `profile` is null
-   * and the window asks the user first.
+   * Asks the window to show an item. If the user clicked a notification, the window waits until `profile` is active.
+   * If the user opened a deep link, `profile` is null, and the window asks the user first.
    */
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
-  /** The user has opened an invitation link. The window asks before following it. */
+  /** The user has opened an invitation link. The window asks the user before it follows the link. */
   'app.invited': invitationView,
   /** A menu command for the window to run. `home` and the commands listed after it each open a screen. */
   'app.command': z.strictObject({
@@ -565,7 +585,7 @@ export type EventName = keyof typeof events;
 export type EventOf<Name extends EventName> = z.infer<(typeof events)[Name]>;
 
 const words = z.string().max(400);
-/** The question that the secret window shows. The window requests it from main when it opens. */
+/** The question that the secret window shows. When the window opens, it requests this question from the main process. */
 export const secretPurpose = z.discriminatedUnion('kind', [
   /** Shows a new recovery phrase, then asks for the three words at the positions in `confirm`. */
   z.strictObject({ kind: z.literal('new-phrase'), phrase: words, confirm: z.array(z.int().min(0).max(23)).length(3) }),
@@ -578,7 +598,7 @@ export const secretPurpose = z.discriminatedUnion('kind', [
 ]);
 export type SecretPurpose = z.infer<typeof secretPurpose>;
 
-/** The channels of the secret window. Main answers them itself. */
+/** The channels of the secret window. The main process answers them itself. */
 export const secretContract = {
   'secret.purpose': call('main', nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language })),
   /** Submits the typed text, or null to cancel. If the returned `problem` is null, main closes the window. */

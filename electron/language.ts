@@ -1,6 +1,6 @@
 /**
- * Translates the sentences of core and main (core/base/sentence.ts). The English is in the source, and `texts/de.json` has the German
- * for every template.
+ * Translates the sentences of `core` and of the main process (core/base/sentence.ts). The English text is in the source code.
+ * `texts/de.json` has the German text for every sentence template.
  */
 import { type Said, type Speech, spoken } from '../core/base/sentence.ts';
 import german from './texts/de.json' with { type: 'json' };
@@ -14,7 +14,10 @@ export const localeOf: Readonly<Record<Language, string>> = { en: 'en-GB', de: '
 
 const catalogues: Readonly<Record<Language, Readonly<Record<string, string>>>> = { en: {}, de: german };
 
-/** Returns the user's choice. For `system`, returns the first supported language in `preferred`, or English. */
+/**
+ * Returns the language that the user chose.
+ * If the choice is `system`, returns the first supported language in `preferred`, or English if there is none.
+ */
 export function chosenLanguage(wish: 'system' | Language, preferred: readonly string[]): Language {
   if (wish !== 'system') return wish;
   return preferred.flatMap((tag) => languageName.safeParse(tag.toLowerCase().split(/[-_]/)[0]).data ?? [])[0] ?? 'en';

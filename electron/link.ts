@@ -1,7 +1,7 @@
 /**
- * Two-way calls over a message port, between main and a service or between two services. Calls support cancellation and progress, and
- * fail with the handler's error.
- * Invariant: every message is validated. A malformed one is dropped, so a broken process cannot break the others.
+ * Two-way calls over a message port, between the main process and a service or between two services.
+ * Calls support cancellation and progress. If the handler throws, the call fails with the handler's error.
+ * Invariant: every message is validated. A malformed message is dropped, so one broken process cannot break the others.
  */
 import { z } from 'zod';
 import { AppError, isAppError } from '../core/base/app-error.ts';
@@ -64,7 +64,7 @@ export class Link {
     this.#port = port;
     this.#handlers = handlers;
     this.#onFault = onFault;
-    // A UtilityProcess emits the data itself. Other ports wrap it in an event.
+    // A `UtilityProcess` passes the data directly to the listener. Other ports wrap the data in an event.
     port.on('message', (event) => this.#hear(messageShape.safeParse(isEvent(event) ? event.data : event).data));
   }
 
@@ -170,7 +170,7 @@ export async function answerOf<Value>(
 const programFault = 'PROGRAM_FAULT';
 const faultFramesMax = 8;
 
-/** Describes where a bug occurred. The message is omitted, because it may contain a secret. */
+/** Describes where a bug occurred. The error's message is omitted, because it may contain a secret. */
 export function faultText(error: unknown): string {
   if (error instanceof z.ZodError)
     return `fault: unexpected shape at ${error.issues.map(({ code, path }) => `${path.join('.')} (${code})`).join(', ')}`;
@@ -182,7 +182,7 @@ export function faultText(error: unknown): string {
     .join('')}`;
 }
 
-/** Converts an error for the window. The message of an unexpected error may contain secrets, so it is replaced. */
+/** Converts an error for the window. The message of an unexpected error may contain secrets, so a general text replaces that message. */
 export function viewOfError(error: unknown): ErrorView {
   if (error instanceof Error && error.name === 'AbortError')
     return {
@@ -193,8 +193,8 @@ export function viewOfError(error: unknown): ErrorView {
       data: {},
     };
   if (isAppError(error)) {
-    // Truncate each sentence, because an error can quote long text, such as a contract's revert reason. The receiver would drop an
-    // oversized answer, and the call would hang.
+    // Truncate each sentence, because an error can quote long text, such as a contract's revert reason.
+    // The other process would drop an answer that is too large, and the call would then never end.
     const bounded = (sentence: Sentence): Said => {
       const text = english(sentence);
       return text.length > sentenceLengthMax ? text.slice(0, sentenceLengthMax) : plainly(sentence);

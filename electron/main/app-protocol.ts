@@ -22,8 +22,8 @@ export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
 }
 
 /**
- * Returns the content security policy. It allows inline style attributes, because React Aria positions overlays with them. Style
- * elements need this page's nonce.
+ * Returns the content security policy. The policy allows inline `style` attributes, because React Aria uses them to position overlays.
+ * A `<style>` element must carry this page's nonce.
  */
 function contentPolicy(nonce: string | undefined): string {
   return [
@@ -53,7 +53,7 @@ const types: Readonly<Record<string, string>> = {
 
 /** Must be called before the app is ready. */
 export function declareAppScheme(): void {
-  // With a code cache Chromium compiles the pages' scripts once, not at every start.
+  // With a code cache, Chromium compiles the pages' scripts only once, and not at every start.
   const privileges = { standard: true, secure: true, supportFetchAPI: true, codeCache: true };
   protocol.registerSchemesAsPrivileged([{ scheme: SCHEME, privileges }]);
 }
@@ -91,8 +91,8 @@ export function fileOf(address: string, folder: string): string | undefined {
 }
 
 /**
- * Adds the meta tag from which React Aria reads the nonce for its style elements. Chromium hides `nonce` attributes from CSS, so a
- * style sheet cannot leak the value.
+ * Adds the meta tag from which React Aria reads the nonce for its style elements.
+ * Chromium hides `nonce` attributes from CSS, so a style sheet cannot leak the nonce.
  */
 function withNonce(page: string, nonce: string): string {
   return page.replace('<head>', `<head><meta property="csp-nonce" nonce="${nonce}">`);

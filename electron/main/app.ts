@@ -1,4 +1,4 @@
-/** Creates the parts of main and connects them. */
+/** Creates the parts of the main process and connects them. */
 import { setTimeout } from 'node:timers/promises';
 import { app, dialog, nativeTheme, powerMonitor } from 'electron';
 import { assert } from '../../core/base/assert.ts';
@@ -171,12 +171,12 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   return { page: 'index', window: () => window.window, perform: (channel, value, id) => routing.perform(id, channel, value) };
 }
 
-/** Creates the supervisor, the logs and the task list. */
+/** Creates the supervisor of the service processes, the logs and the task list. */
 function openServices(window: MainWindow) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
     window.tell('services.changed', {});
-    // A network's state in `app.get` depends on its services.
+    // The answer of `app.get` includes the state of each network, and that state depends on the network's services.
     window.tell('app.changed', {});
   });
   const tasks = new Tasks({
@@ -227,7 +227,8 @@ function newLock(parts: {
 function clearInterruptedWork({ installation, places, backups, log, setAside }: Parts): void {
   const logFailure = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
   backups.clearInterrupted().catch(logFailure);
-  // Without the installation file, leftovers cannot be distinguished from folders in use.
+  // Skip the remaining clean-up if the installation file was unreadable and has been set aside.
+  // Without that file, leftover folders cannot be distinguished from folders in use.
   if (setAside !== null) return;
   forgetUnfinishedSample({ installation, places });
   for (const folder of ['profiles', 'networks', 'validators'] as const)

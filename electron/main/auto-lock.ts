@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 
 export interface AutoLockPorts {
   idleSeconds(): number;
-  /** Polled, because Linux sends no event when the screen locks. */
+  /** This function is polled, because Linux sends no event when the screen locks. */
   isScreenLocked(): Promise<boolean>;
   /** The idle time before locking. 0 means never. */
   minutes(): number;
@@ -37,8 +37,8 @@ export class AutoLock {
   }
 
   /**
-   * Locks the app only when the screen changes from unlocked to locked. Otherwise a desktop that always reports "locked" would lock the
-   * app at every poll.
+   * Locks the app only when the screen changes from unlocked to locked.
+   * Without this rule, a desktop that always reports "locked" would lock the app at every poll.
    */
   async lookAtScreen(): Promise<void> {
     const wasLocked = this.#isScreenLocked;

@@ -1,6 +1,7 @@
 /**
- * Routes a window's call to main or a service, and validates request and answer against ipc-contract.ts. It replaces file tokens with
- * paths, adds the profile's folder to the request, and runs slow calls as tasks.
+ * Routes a window's call to the main process or to a service. Validates the request and the answer against ipc-contract.ts.
+ * A window refers to a file by a token, which the router replaces with the file's path.
+ * The router also adds the profile's folder to the request, and runs slow calls as tasks.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
@@ -36,11 +37,11 @@ export interface RoutingPorts {
   /** @throws AppError `LOCKED` */
   requireUnlocked(): void;
   /**
-   * Returns the id of the active profile's vault or of the shared data service, and starts it if needed. @throws AppError `LOCKED`,
-   * `NO_PROFILE`
+   * Returns the id of the active profile's vault, or of the data service that all profiles use. Starts that service if needed.
+   * @throws AppError `LOCKED`, `NO_PROFILE`
    */
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
-  /** Returns the id of a network's operator service, and starts it if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
+  /** Returns the id of a network's operator service, and starts that service if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
   /** Returns the active profile's folder. @throws AppError `NO_PROFILE` */
   activeHome(): string;
@@ -181,7 +182,7 @@ export class CallRouting {
     return `${(fileName ?? fallback).replace(/^\.+/, '').replace(/\.\w{1,8}$/, '') || fallback}.${ending}`;
   }
 
-  /** Returns the task's label: the request's name or file name, or an empty string. */
+  /** Returns the task's label. The label is the `name` field of the call, the name of the call's file, or an empty string. */
   #subjectOf(request: Record<string, unknown>): string {
     if (typeof request.name === 'string') return request.name;
     return typeof request.file === 'string' ? this.#ports.fileOf(request.file).name : '';
@@ -196,13 +197,13 @@ function aboutOf(channel: ChannelName, request: Record<string, unknown>): AboutV
   return { kind, id: request[field] as string, side: channel === 'offer.step' ? sideOfStep(request.step as TradeStep) : side };
 }
 
-/** While locked, only calls about the installation and its lock are allowed. All others involve user data. */
+/** While the app is locked, only calls about the installation and its lock are allowed. All other calls involve user data. */
 function answeredWhileLocked(name: ChannelName): boolean {
   return name.startsWith('app.') || name.startsWith('lock.');
 }
 
 /**
- * Suggests a safe name for a received file. The owner chose its name and content, so the file could be a program.
+ * Suggests a safe name for a received file. The owner of the data chose the file's name and content, so the file could be a program.
  * The suggested name therefore has the extension of a data file, and no leading dot.
  */
 function savedName(name: string): string {
@@ -231,8 +232,8 @@ function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
 }
 
 /**
- * Returns the length of `value` as JSON. IPC can also carry values that JSON cannot encode. For those it returns infinity, so the
- * request is refused.
+ * Returns the length of `value` as JSON. IPC can also carry values that JSON cannot encode.
+ * For such a value the result is infinity, so the request is refused as too large.
  */
 function jsonLength(value: unknown): number {
   try {
