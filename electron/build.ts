@@ -20,8 +20,8 @@ const folders = {
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
 const dayMs = 86_400_000;
-/** Main loads the command line, the prover and the ceremony from source, on demand. */
-const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|adapters[\\/]\w+[\\/](?:prover|ceremony)-process)\.ts$/;
+/** Main loads the command line, the prover, the ceremony and the share keeper from source, on demand. */
+const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|\w+[\\/]\w+[\\/](?:prover|ceremony|keeper)-process)\.ts$/;
 
 if (import.meta.main) {
   await requireKnownInputs(await buildMain());

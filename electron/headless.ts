@@ -43,14 +43,17 @@ export function runHeadless(argv: readonly string[]): void {
     });
 }
 
-/** Resolves to the command's exit status. Never resolves in a prover or ceremony process, which runs until its parent stops it. */
+const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
+  [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
+  [programWords.prover, () => import('../core/adapters/proving/prover-process.ts')],
+  [programWords.keeper, () => import('../core/services/authority/keeper-process.ts')],
+]);
+
+/** Resolves to the command's exit status. Never resolves for one of `ownPrograms`, which run until their parent stops them. */
 async function run(args: readonly string[]): Promise<number> {
-  if (args[0] === programWords.ceremony) {
-    await import('../core/adapters/ceremony/ceremony-process.ts');
-    return new Promise(() => undefined);
-  }
-  if (args[0] === programWords.prover) {
-    await import('../core/adapters/proving/prover-process.ts');
+  const program = ownPrograms.get(args[0]);
+  if (program !== undefined) {
+    await program();
     return new Promise(() => undefined);
   }
   const { runCommandLine, webProxySettings } = await import('../core/cli/command-line.ts');

@@ -11,6 +11,7 @@ import { fromHex } from '../base/bytes.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
 import { type AuthorityCard, type Network, type NetworkContent, signNetworkFile, type TradeMarket } from '../sharing/network-file.ts';
+import { startKeeper } from './authority/keeper-client.ts';
 import { openAuthorityKeys, publicKeysOf } from './authority/keys.ts';
 import { type FoundedSecret, foundAlone } from './authority/sole-founding.ts';
 import type { OperatorKeys } from './network-operator.ts';
@@ -46,7 +47,9 @@ export async function deployAlone(site: NetworkSite, url: string): Promise<strin
   const name = site.network.name.replaceAll(/[\p{C}\p{Z}]/gu, ' ');
   const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
   const firstBlock = await finalHeight(site);
-  return deployNetwork(site, await foundAlone(deployerAt(site), documents), [card], firstBlock);
+  const keeper = startKeeper(site.pkg);
+  const secret = await foundAlone(deployerAt(site), keeper).finally(() => keeper.stop());
+  return deployNetwork(site, secret, [card], firstBlock);
 }
 
 /** Funds the authorities and deploys the contracts that depend on the network's new secret. Returns the network file. */

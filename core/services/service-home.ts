@@ -32,6 +32,8 @@ import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { withJudges } from '../sharing/authorities/judges.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
 import { authorityCard, serviceUrl } from '../sharing/network-file.ts';
+import { startKeeper } from './authority/keeper-client.ts';
+import type { Keeper } from './authority/share-keeper.ts';
 import { copyCeremonyFiles } from './ceremony/key-copies.ts';
 import { sealedCertificate } from './network-certificates.ts';
 import { artifactsOf } from './network-folders.ts';
@@ -225,24 +227,34 @@ function loggedOf(event: OrderingEvent): Record<string, string | number> {
   return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
 }
 
-type PkgOrProxy = Exclude<ServiceDescription, { service: 'validator' }>;
+type PkgOrProxy =
+  (Extract<ServiceDescription, { service: 'pkg' }> & { readonly keeper: Keeper }) | Extract<ServiceDescription, { service: 'proxy' }>;
 
 async function startPkgOrProxy(
-  description: PkgOrProxy,
+  description: Exclude<ServiceDescription, { service: 'validator' }>,
   store: HomeStore,
   log: ServiceLog,
   onFailure: (error: unknown) => void,
 ): Promise<Running> {
+  const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
+  const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
   const service = await startRestartable(
-    async (restart) => (await startWithoutNetwork(description, store, log, restart)) ?? startInNetwork(description, store, log, restart),
+    async (restart) => (await startWithoutNetwork(kind, store, log, restart)) ?? startInNetwork(kind, store, log, restart),
     onFailure,
-  );
+  ).catch(async (error: unknown) => {
+    await stopKeeper();
+    throw error;
+  });
   const { name, url, storage } = await service.current();
   return {
     name,
     url,
     ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
-    stop: () => service.stop().finally(() => store.close()),
+    stop: () =>
+      service
+        .stop()
+        .finally(stopKeeper)
+        .finally(() => store.close()),
   };
 }
 
@@ -308,6 +320,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       authorities: network.authorities ? createAuthoritiesReader(provider, network.authorities.contract, confirmations) : null,
       operatorKey: description.operatorKey,
       card: description.card,
+      keeper: description.keeper,
       rpcUrl,
     });
     followed.start('pkg', log, onRenewed);

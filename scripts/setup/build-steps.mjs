@@ -33,7 +33,7 @@ const buildSteps = {
     reads: ['electron/main/main.ts', 'electron/preload', 'renderer', 'resources/icons', 'tsconfig.json'],
     // These files are not inputs, because the main process loads them from source instead of bundling them (`runFromSource` in
     // electron/build.ts).
-    leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts'],
+    leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts'],
     writes: ['build/app', 'build/main', 'build/window-modules.json'],
   },
 };

@@ -138,7 +138,7 @@ test('a buyer gets the data despite one lying and one stopped authority, and the
   const provider = providerOf(net.network);
   const { changes, shares } = await createAuthoritiesReader(provider, net.network.pkg.enrolmentAddress, 0).state();
   provider.destroy();
-  await tamper(liar, (documents) => new Shares(documents, engine).add(changes, shares, engine.g2));
+  await tamper(liar, async (documents) => void (await new Shares(documents, engine).add(changes, shares, engine.g2)));
   for (const service of [stopped.pkg, ...net.services.proxies.slice(1)]) await net.stop(service);
   await net.buyer.close();
   const run = (...words: string[]) => vouchsafe([...words, '--home', home], net.lock);

@@ -23,6 +23,7 @@ import { formatIdentity } from '../../core/crypto/identity.ts';
 import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
 import { datasetIdOf } from '../../core/proofs/identifiers.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
+import { ShareKeeper } from '../../core/services/authority/share-keeper.ts';
 import { foundAlone } from '../../core/services/authority/sole-founding.ts';
 import { startPkg } from '../../core/services/pkg.ts';
 import { type ContractAddresses, type ContractCall, noContract } from '../../core/sharing/chain.ts';
@@ -69,7 +70,8 @@ describe('the PKG on a real chain', () => {
     const engine = await sharedEngine();
     const documents = new MemoryDocuments();
     const deployerKey = fromHex(HDNodeWallet.fromPhrase(mnemonic).privateKey);
-    const { contract, parameters, parametersHash } = await foundAlone({ provider, deployerKey }, documents);
+    const keeper = new ShareKeeper(documents, engine, systemRandom);
+    const { contract, parameters, parametersHash } = await foundAlone({ provider, deployerKey }, keeper);
     const enrolmentAddress = (await openAuthorityKeys(documents, systemRandom)).account.address;
     const deployed = await deployContracts({
       provider,
@@ -91,6 +93,7 @@ describe('the PKG on a real chain', () => {
       ...pkgNetwork(folder, addresses, { pkg: { ...paperNetwork.pkg, enrolmentAddress: contract, parameters, parametersHash } }),
       authorities: createAuthoritiesReader(provider, contract, 0),
       documents,
+      keeper,
       engine,
       chain,
       operatorKey: operator.keyId,

@@ -3,11 +3,12 @@ import { Interface } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';
 import { checkIdentityKey } from '../../core/crypto/identity-encryption.ts';
-import { combineKeyParts, majorityOf, makeKeyPart } from '../../core/crypto/key-parts.ts';
+import { combineKeyParts, majorityOf } from '../../core/crypto/key-parts.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
-import { decodePublicParameters, encodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
-import { ATTEMPT_SECONDS, ChangePieces } from '../../core/services/authority/change-pieces.ts';
+import { decodeIdentityKey, decodePublicParameters, encodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
+import { ATTEMPT_SECONDS, makePiece } from '../../core/services/authority/change-pieces.ts';
 import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from '../../core/services/authority/keys.ts';
+import { ShareKeeper } from '../../core/services/authority/share-keeper.ts';
 import { Shares } from '../../core/services/authority/shares.ts';
 import { callDigest, orderedSignatures } from '../../core/sharing/authorities/calls.ts';
 import type { ChangeDocument, Piece, Proposal } from '../../core/sharing/authorities/change-document.ts';
@@ -28,7 +29,8 @@ export interface Company {
   readonly keys: AuthorityKeys;
   readonly documents: MemoryDocuments;
   readonly shares: Shares;
-  pieces: ChangePieces;
+  /** Replacing the keeper simulates a restart. */
+  keeper: ShareKeeper;
 }
 
 export class ChangeScene {
@@ -47,13 +49,13 @@ export class ChangeScene {
     const [keys, shares] = [await openAuthorityKeys(documents, this.random), new Shares(documents, engine)];
     const number = this.companies.length + 1;
     const card = { name: `Company ${number}`, url: `https://company-${number}.example`, ...publicKeysOf(keys) };
-    const company = { card, keys, documents, shares, pieces: this.newProcess({ keys, shares }) };
+    const company = { card, keys, documents, shares, keeper: this.newKeeper(documents) };
     this.companies.push(company);
     return company;
   }
 
-  newProcess({ keys, shares }: Pick<Company, 'keys' | 'shares'>): ChangePieces {
-    return new ChangePieces({ engine, keys, shares, clock: this.#clock, random: this.random });
+  newKeeper(documents: MemoryDocuments): ShareKeeper {
+    return new ShareKeeper(documents, engine, this.random);
   }
 
   company(account: Hex | undefined): Company {
@@ -92,7 +94,7 @@ export class ChangeScene {
 
   /** Answers as an honest authority whose operator has approved. */
   readonly ask = async (account: Hex, document: ChangeDocument): Promise<Piece> =>
-    this.company(account).pieces.make(new ChangeRounds(engine, this.state, document), false);
+    makePiece({ ...this.company(account), engine, clock: this.#clock }, new ChangeRounds(engine, this.state, document), false);
 
   /** Applies the contract's rules to a signed change. Returns whether the change became final. */
   send(outcome: AttemptOutcome): boolean {
@@ -114,10 +116,9 @@ export class ChangeScene {
   /** Returns whether the current shares of these companies give a valid identity key. */
   async canMakeKey(companies: readonly Company[]): Promise<boolean> {
     const parts = [];
-    for (const { shares, card } of companies) {
-      const share = await shares.current(this.state);
-      if (share)
-        parts.push({ index: this.state.accounts.indexOf(card.account) + 1, part: makeKeyPart(engine, share, 'test', this.random) });
+    for (const { keeper, card } of companies) {
+      const part = await keeper.keyPart(this.state, 'test');
+      if (part) parts.push({ index: this.state.accounts.indexOf(card.account) + 1, part: decodeIdentityKey(engine, part) });
     }
     const parameters = decodePublicParameters(engine, fromHex(this.parameters));
     return parts.length > 0 && checkIdentityKey(engine, parameters, 'test', combineKeyParts(engine, parts));

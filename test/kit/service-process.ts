@@ -13,6 +13,7 @@ import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
+import { startKeeper } from '../../core/services/authority/keeper-client.ts';
 import { startPkg } from '../../core/services/pkg.ts';
 import { startProxy } from '../../core/services/proxy.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
@@ -54,6 +55,6 @@ const pkg = role === 'pkg' ? await firstPkg(common.documents, engine) : undefine
 if (pkg !== undefined) chain.parameters = pkg.parametersHash;
 const service =
   pkg !== undefined
-    ? await startPkg({ ...common, ...pkgNetwork(home, network, { pkg }), operatorKey })
+    ? await startPkg({ ...common, ...pkgNetwork(home, network, { pkg }), operatorKey, keeper: startKeeper(store) })
     : await startProxy({ ...common, parameters: decodePublicParameters(engine, fromHex(parameters)) });
 process.stdout.write(`${JSON.stringify({ url: service.url })}\n`);

@@ -24,6 +24,7 @@ import { requestKeyFrom } from '../../core/crypto/request-key.ts';
 import type { Header } from '../../core/crypto/scheme-algebra.ts';
 import { encodeGrant, encodeHeader, encodeProxyShare, type Grant, type ProxyShare } from '../../core/crypto/scheme-encodings.ts';
 import { grantHash, headerHash, publicParametersHash } from '../../core/crypto/scheme-hashes.ts';
+import { ShareKeeper } from '../../core/services/authority/share-keeper.ts';
 import { type PkgConfig, startPkg } from '../../core/services/pkg.ts';
 import { type ProxyConfig, startProxy } from '../../core/services/proxy.ts';
 import {
@@ -165,6 +166,7 @@ export async function createWorld() {
         listen: { host: '127.0.0.1', port: 0 },
         ...pkgNetwork(join(folder, 'pkg'), network, { pkg }),
         documents: pkgDocuments,
+        keeper: new ShareKeeper(change.documents ?? pkgDocuments, engine, systemRandom),
         operatorKey: operator.keyId,
         ...change,
       });

@@ -64,9 +64,15 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   },
   {
     file: /^memory\/PKG$/,
-    secret: /^(the (real name|contact|(home|request|message) key of the PKG|enrolment key|share of the PKG)|A[12] of the )/,
-    reason: 'the PKG holds its keys, its share, the applications and the keys that it issued',
+    secret: /^(the (real name|contact|(home|request|message) key of the PKG|enrolment key)|A[12] of the )/,
+    reason: 'the PKG holds its keys, the applications and the keys that it issued',
     mustHold: true,
+  },
+  { file: /^memory\/PKG-keeper$/, secret: /^the share of the PKG$/, reason: "only the PKG's keeper holds the share", mustHold: true },
+  {
+    file: /^memory\/PKG-keeper$/,
+    secret: /^(the home key of the PKG|the enrolment key|A[12] of the .*)$/,
+    reason: "the keeper opens the PKG's documents and makes identity keys",
   },
   ...proxies,
   ...groups,

@@ -145,8 +145,14 @@ export const appPlaces: readonly AllowedPlace[] = [
   },
   {
     file: /^memory\/[^/]+\/pkg-network$/,
-    secret: /^(the ((home|request|message) key of the PKG|enrolment key|share of the PKG)|A[12] of the (dataset|receiver))$/,
-    reason: 'the PKG holds its keys, its share and the keys that it issued',
+    secret: /^(the ((home|request|message) key of the PKG|enrolment key)|A[12] of the (dataset|receiver))$/,
+    reason: 'the PKG holds its keys and the keys that it issued',
+    mustHold: true,
+  },
+  {
+    file: /^memory\/[^/]+\/pkg-network-keeper$/,
+    secret: /^(the (share of the PKG|home key of the PKG|enrolment key)|A[12] of the (dataset|receiver))$/,
+    reason: "the PKG's keeper holds the share, opens the PKG's documents and makes identity keys",
     mustHold: true,
   },
   ...groups,

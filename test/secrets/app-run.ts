@@ -24,7 +24,7 @@ import { allowCoreFiles } from './core-files.ts';
 import type { Secret } from './encodings.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets } from './known-secrets.ts';
-import { copyMemory } from './process-memory.ts';
+import { copyMemory, keepersOf } from './process-memory.ts';
 
 const passphrase = 'planted passphrase 3b9d: whoever reads this found a leak';
 const recordedApp = fileURLToPath(new URL('./recorded-app.ts', import.meta.url));
@@ -227,7 +227,10 @@ class AppRun {
     const folder = this.#path(join('memory', moment));
     await mkdir(folder);
     let bytes = 0;
-    const processes = await this.#processes();
+    const processes = (await this.#processes()).flatMap(({ pid, name }) => [
+      { pid, name },
+      ...keepersOf(pid).map((keeper) => ({ pid: keeper, name: `${name}-keeper` })),
+    ]);
     for (const { pid, name } of processes) bytes += copyMemory(pid, join(folder, name));
     this.#onNote(`${moment}: the memory of ${processes.length} processes, ${Math.round(bytes / 2 ** 20)} MiB`);
   }

@@ -16,19 +16,17 @@ function must(...place: Parameters<typeof may>): AllowedPlace {
 
 const orItsBytes = '( \\(random bytes\\))?';
 
-/** `lifetime` matches the moments in which the share is pending or current. */
+/** `lifetime` matches the moments in which the share is pending or current. `process` runs the authority during the change. */
 function placesOf(change: 'founding' | 'change', lifetime: string, company: string, process = company): AllowedPlace[] {
-  const share = `${change}: share of ${company}`;
-  const scalars = `${change}: (sealing key|founding secret|blinding) of ${process}${orItsBytes}`;
+  const [share, keeper] = [`${change}: share of ${company}`, `${process}-keeper`];
   return [
     must(`unsealed/(${lifetime})/${company}/pkg/authority-shares`, share, 'an authority stores its share in one sealed document'),
-    must(`memory/(${lifetime})/(${company}|${process})`, share, 'an authority holds its pending or current share'),
-    must(`memory/${change}/${process}`, `${change}: sealing key of ${process}`, 'an authority holds its sealing key during the change'),
-    may(`memory/${change}/${process}`, scalars, 'an authority draws random values for its pieces'),
+    must(`memory/(${lifetime})/(${company}-keeper|${keeper})`, share, "an authority's keeper holds the pending or current share"),
+    must(`memory/${change}/${keeper}`, `${change}: sealing key of ${keeper}`, 'the keeper holds its sealing key during the change'),
     may(
-      `memory/(?!restarted/)[^/]+/${company}`,
-      process === company ? `(${share}|${scalars})` : share,
-      'NOT ERASED after use: JavaScript cannot wipe strings and big integers, so copies can stay in their own process until it restarts',
+      `memory/${change}/${keeper}`,
+      `${change}: (sealing key|founding secret|blinding) of ${keeper}${orItsBytes}`,
+      'the keeper draws random values during the change',
     ),
   ];
 }
@@ -37,6 +35,7 @@ export const authoritiesPlaces: readonly AllowedPlace[] = [
   ...placesOf('founding', 'founding|founded|change', 'A', 'A-create'),
   ...['B', 'C'].flatMap((company) => placesOf('founding', 'founding|founded|change', company)),
   ...['A', 'B', 'D'].flatMap((company) => placesOf('change', 'change|changed|phase \\d|end|restarted', company)),
+  may('memory/change/C-keeper', `change: blinding of C-keeper${orItsBytes}`, 'a leaving authority may deal its share'),
   ...['phase 1', 'phase 2'].flatMap((phase) => {
     const [file, secret] = [`memory/${phase}/member-job`, `${phase}: contribution of member-job`];
     const reason = "a contribution's own process, which exits before the command does";

@@ -3,7 +3,7 @@
  * Then searches files, decrypted documents, logs, traffic, memory and a core file. Linux only.
  */
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
@@ -20,6 +20,7 @@ import { authoritySecrets, contributionSecrets, type HeldShare } from './authori
 import { allowCoreFiles } from './core-files.ts';
 import type { Secret } from './encodings.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
+import { keepersOf } from './process-memory.ts';
 import { recordService, TrafficRecorder } from './traffic-recorder.ts';
 import { type Moment, Watcher } from './watcher.ts';
 
@@ -160,8 +161,14 @@ class AuthoritiesRun {
   }
 
   async #copyAll(moment: Moment): Promise<void> {
+    await until('the keepers of the last change have exited', async () =>
+      this.#watcher.draws.every(({ pid }) => !existsSync(`/proc/${pid}`)),
+    );
     this.#enter(moment);
-    for (const [name, { pid }] of this.#running) this.#watcher.copyMemory(name, pid);
+    for (const [name, { pid }] of this.#running) {
+      this.#watcher.copyMemory(name, pid);
+      for (const keeper of keepersOf(pid)) this.#watcher.copyMemory(`${name}-keeper`, keeper);
+    }
     await this.#watcher.copyDocuments();
   }
 

@@ -19,7 +19,7 @@ interface Findings {
 }
 
 export interface SecretsReport extends Findings {
-  /** Why there are no core files, if there are none. */
+  /** The reason why the system wrote no core dumps. Not set if it wrote some. */
   readonly coresMissing: string | undefined;
 }
 

@@ -28,6 +28,12 @@ export function copyMemory(pid: number, target: string): number {
   return written;
 }
 
+/** Returns the ids of the share keepers that a process has started. */
+export function keepersOf(pid: number): number[] {
+  const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
+  return children.filter((child) => readFileSync(`/proc/${child}/cmdline`, 'utf8').includes('keeper-process')).map(Number);
+}
+
 /** Returns the number of bytes read. Returns 0 for an unreadable page, such as one past the end of a mapped file. */
 function readAt(memory: number, piece: Buffer, wanted: number, position: number): number {
   try {

@@ -18,7 +18,7 @@ import type { StoryLine } from '../kit/story-process.ts';
 import { allowedPlaces } from './allowed-places.ts';
 import { findSecrets, type SecretsReport } from './findings.ts';
 import { knownSecrets, type Person } from './known-secrets.ts';
-import { copyMemory } from './process-memory.ts';
+import { copyMemory, keepersOf } from './process-memory.ts';
 import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
@@ -165,6 +165,7 @@ class SecretsRun {
   async #copyAndEnd(name: string, child: ChildProcess): Promise<void> {
     const ended = once(child, 'close');
     copyMemory(child.pid as number, this.#path(`memory/${name}`));
+    for (const keeper of keepersOf(child.pid as number)) copyMemory(keeper, this.#path(`memory/${name}-keeper`));
     child.kill('SIGKILL');
     await ended;
   }

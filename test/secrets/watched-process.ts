@@ -10,7 +10,8 @@ import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
 
 const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' } = process.env;
-const name = process.argv[1]?.endsWith('ceremony-process.ts') ? `${parent}-job` : parent;
+const program = process.argv[1] ?? '';
+const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : program.endsWith('keeper-process.ts') ? '-keeper' : '');
 
 /** The first pattern that matches the call stack names the secret. */
 const kinds = [
@@ -45,4 +46,5 @@ function record(bytes: Buffer): Buffer {
 
 crypto.randomBytes = new Proxy(crypto.randomBytes, { apply: (draw, self, args) => record(Reflect.apply(draw, self, args)) });
 syncBuiltinESMExports();
-if (isMainThread) process.once('exit', pause);
+// A keeper exits by itself only if its parent is gone, and the watcher would then find no process to copy.
+if (isMainThread && !name.endsWith('-keeper')) process.once('exit', pause);

@@ -34,13 +34,13 @@ class Play extends ChangeScene {
     if (dice < 10 && this.running.size < 2) this.#propose();
     else if (dice < 78) this.#take(this.messages)?.();
     else if (dice < 85) this.send(this.#take(this.#calls) ?? { kind: 'stopped', obstacles: [] });
-    else if (dice < 87) company.pieces = this.newProcess(company);
+    else if (dice < 87) company.keeper = this.newKeeper(company.documents);
     else if (dice < 89) this.wait(ATTEMPT_SECONDS * 0.4);
     else if (dice < 92) this.#backups.push(new Map(this.faulty.documents.texts));
     else if (dice < 94) this.#restore();
     else {
-      company.pieces.forget(this.state);
-      await company.shares.current(this.state);
+      await company.keeper.forgetSealingKeys(this.state.blockSeconds * 1000, this.state.changes);
+      await company.keeper.currentTwins(this.state);
       expect([[], [this.state.changes]]).toContainEqual(storedShares(company).filter((number) => number <= this.state.changes));
     }
     await nextTurn();

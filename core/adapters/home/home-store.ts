@@ -38,6 +38,12 @@ interface HomeSnapshot {
   readonly documents: ReadonlyMap<string, Uint8Array>;
 }
 
+/** What a child process needs to use a home that its parent has opened. */
+export interface HomeAccess {
+  readonly folder: string;
+  readonly key: Uint8Array;
+}
+
 /** An open home. Close it when done. Nothing is buffered, so exiting without closing loses no data. */
 export class HomeStore {
   readonly folder: string;
@@ -118,6 +124,11 @@ export class HomeStore {
     await writeHomeKey(folder, ports, lock, key);
   }
 
+  /** Opens a home whose lock the parent process holds. The parent must not use the documents that the child writes. */
+  static openInChild({ folder, key }: HomeAccess, childLock: HomeLock): HomeStore {
+    return new HomeStore(folder, systemSealing, childLock, key);
+  }
+
   static async #locked(folder: string, open: (lock: HomeLock) => Promise<HomeStore>): Promise<HomeStore> {
     const homeLock = lockHome(folder);
     try {
@@ -170,6 +181,12 @@ export class HomeStore {
       assert(!this.#closed, 'the home must be open');
       return { key: this.#key.slice(), documents: await readDocuments(this.folder) };
     });
+  }
+
+  /** Returns the argument for {@link HomeStore.openInChild}. */
+  accessForChild(): HomeAccess {
+    assert(!this.#closed, 'the home must be open');
+    return { folder: this.folder, key: this.#key };
   }
 
   /** Returns the time at which a document was last saved, in Unix milliseconds. */

@@ -1,6 +1,6 @@
 /**
- * Writes files atomically: write under a temporary name, flush, rename, flush the folder. Even after a power cut, a file with its final
- * name is complete. A crash leaves only `.partial` files, which the next start removes.
+ * Writes files atomically. Each file is written under a temporary name, flushed and renamed, and then its folder is flushed.
+ * Even after a power cut, a file with its final name is complete. A crash leaves only `.partial` files, which the next start removes.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -132,7 +132,7 @@ export async function writeFileAtomically(path: string, bytes: Uint8Array, mode 
   }
 }
 
-/** Renames a file or folder so that the new name survives a power cut. On Windows, this fails if the target file stays open. */
+/** Renames a file or folder so that the new name survives a power cut. On Windows, the rename fails if a program keeps the target open. */
 export async function renameDurably(from: string, to: string): Promise<void> {
   await retryWhileHeld(() => rename(from, to));
   await flushFolder(dirname(to));
@@ -162,15 +162,15 @@ export async function flushFolder(folder: string): Promise<void> {
     const handle = await open(folder, isWindows ? 'r+' : 'r');
     await handle.sync().finally(() => handle.close());
   } catch (error) {
-    // Some network shares and folders on Windows cannot be flushed at all, so these errors are ignored.
+    // On Windows, some folders and network drives cannot be flushed at all, so these errors are ignored.
     if (!isWindows || !['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? ''))
       throw error;
   }
 }
 
 /**
- * Removes abandoned partial files of `path` from a folder that the user chose. These files are hidden, so they could fill the disk
- * unnoticed.
+ * Removes the abandoned partial files that earlier attempts to write `path` left in a folder that the user chose.
+ * These files are hidden, so they could fill the disk unnoticed.
  */
 export async function clearAbandoned(path: string): Promise<void> {
   const folder = dirname(path);
@@ -182,8 +182,8 @@ export async function clearAbandoned(path: string): Promise<void> {
   }
 }
 
-/** Removes all partial files in `folder`. No other writer may be active there. */
-export async function clearPartialFiles(folder: string): Promise<void> {
-  const leftovers = (await readdir(folder)).filter((name) => name.startsWith('.') && name.endsWith(partialSuffix));
+/** Removes the partial files in `folder`, or only those of `file`. No other process may be writing these files. */
+export async function clearPartialFiles(folder: string, file = ''): Promise<void> {
+  const leftovers = (await readdir(folder)).filter((name) => name.startsWith(`.${file}`) && name.endsWith(partialSuffix));
   for (const name of leftovers) await rm(join(folder, name), { force: true });
 }

@@ -1,22 +1,23 @@
 /**
- * Starts the command line, the prover or a ceremony job as a child process. When Electron runs as Node, the child runs a source file.
- * A packaged app cannot run as Node, because the RunAsNode fuse is off. The app therefore starts itself without windows, and arguments
- * select the program.
+ * Starts the command line, the prover, a ceremony job or a share keeper as a child process.
+ * When Electron runs as Node, the child runs a source file. A packaged app cannot run as Node, because the RunAsNode fuse is off.
+ * The app therefore starts itself without windows, and arguments select the program.
  */
-import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
+import { type ChildProcess, type SerializationType, type StdioOptions, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
 const programs = {
   'command-line': '../../cli/main.ts',
   prover: '../proving/prover-process.ts',
   ceremony: '../ceremony/ceremony-process.ts',
+  keeper: '../../services/authority/keeper-process.ts',
 } as const;
 type OwnProgram = keyof typeof programs;
 
 /** Switch of the app that makes it run without windows. */
 export const headlessSwitch = '--headless';
 /** After {@link headlessSwitch}, these arguments select a program. Any other argument is treated as a `vouchsafe` command. */
-export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process' } as const;
+export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process', keeper: 'keeper-process' } as const;
 /** This environment variable gives services the path of the packaged app. On macOS, a service's `execPath` is a different program. */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
 
@@ -28,19 +29,24 @@ interface ElectronProcess {
   readonly defaultApp?: boolean;
 }
 
-export function startOwnProcess(program: OwnProgram, args: readonly string[], stdio: StdioOptions): ChildProcess {
+export function startOwnProcess(
+  program: OwnProgram,
+  args: readonly string[],
+  stdio: StdioOptions,
+  serialization: SerializationType = 'json',
+): ChildProcess {
   const { type, defaultApp } = process as unknown as ElectronProcess;
   const own = program === 'command-line' ? args : [programWords[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
   // Turn off Chromium's sandbox, because on Linux a service's child process may lack the privilege to start it. This is safe, because the
   // sandbox applies only to web pages, and the child opens none.
-  if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio });
+  if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio, serialization });
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));
-    return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio });
+    return spawn(process.execPath, [file, ...args], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' }, stdio, serialization });
   }
   const app = defaultApp ? [fileURLToPath(new URL('../../..', import.meta.url))] : [];
   // If this process runs without Chromium's sandbox, the child needs the same switch.
   const inherited = process.argv.filter((arg) => arg === '--no-sandbox');
-  return spawn(process.execPath, [...inherited, ...app, headlessSwitch, ...own], { stdio });
+  return spawn(process.execPath, [...inherited, ...app, headlessSwitch, ...own], { stdio, serialization });
 }

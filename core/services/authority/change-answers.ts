@@ -17,7 +17,7 @@ import { changeWords, requireDistinct } from '../../sharing/authorities/change-l
 import { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { type Approvals, isOpen } from './approvals.ts';
-import { ChangePieces } from './change-pieces.ts';
+import { makePiece } from './change-pieces.ts';
 import type { Seat } from './change-seats.ts';
 import type { AuthorityBase } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
@@ -26,13 +26,11 @@ export class ChangeAnswers {
   readonly #base: AuthorityBase;
   readonly #seat: Seat;
   readonly #approvals: Approvals;
-  readonly #pieces: ChangePieces;
 
   constructor(base: AuthorityBase, seat: Seat, approvals: Approvals) {
     this.#base = base;
     this.#seat = seat;
     this.#approvals = approvals;
-    this.#pieces = new ChangePieces(base);
   }
 
   /** The caller must have authenticated the attempt's proposer. @throws AppError `CHANGE_INVALID`, `APPROVALS_FULL`, `CHAIN_*` */
@@ -50,7 +48,7 @@ export class ChangeAnswers {
     const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
-    const piece = await this.#pieces.make(change, state === null);
+    const piece = await makePiece(this.#base, change, state === null);
     // Consent is not logged, because a waiting proposer asks for it every few seconds.
     if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
     return piece;
@@ -61,9 +59,11 @@ export class ChangeAnswers {
    * Returns whether a change is still open.
    */
   async settle(): Promise<boolean> {
-    this.#pieces.forget();
+    const { keeper, clock } = this.#base;
+    // Expired sealing keys are deleted first, because reading the chain can fail.
+    await keeper.forgetSealingKeys(clock.nowMs(), 0);
     const state = await this.#seat.follow();
-    this.#pieces.forget(state);
+    if (state !== undefined) await keeper.forgetSealingKeys(clock.nowMs(), state.changes);
     let hasOpen = false;
     for (const { id, support } of (await this.#approvals.list()).filter(isOpen)) {
       const number = /^change (\d+) /.exec(support ?? '')?.[1];

@@ -5,6 +5,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
 import { isKnownCode } from '../../adapters/chain/code-check.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
@@ -18,16 +19,21 @@ import {
   type ChangeTerms,
   changeInvalid,
   type Proposal,
+  proposalSchema,
   termsId,
   termsOf,
 } from '../../sharing/authorities/change-document.ts';
 import { hasCard, requireOnlyListChanged, wrongCard } from '../../sharing/authorities/change-list.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import { hexUpTo } from '../../sharing/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
 import { requireKnownContracts } from '../network-renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
-import type { Invitation } from './shares.ts';
 import type { Signatures } from './signatures.ts';
+
+/** An invited authority stores the invitation with its new share. The invitation tells it which chain to watch for the final change. */
+export const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
+type Invitation = z.infer<typeof invitationSchema>;
 
 export interface Seat {
   /** Returns the present authorities, or null for a newcomer. */
@@ -46,14 +52,14 @@ export interface Seat {
   make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
 }
 
-export function memberSeat({ followed, authorities, shares }: AuthorityContext, signatures: Signatures): Seat {
+export function memberSeat({ followed, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
   const present = () => followed.network.authorities?.members ?? [];
   const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
   const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
   const follow = async () => {
     if (authorities === null) return undefined;
     const now = await authorities.state();
-    await shares.current(now);
+    await keeper.currentTwins(now); // deletes replaced shares
     if (isBehind(now)) await followed.refresh();
     return now;
   };
@@ -104,11 +110,12 @@ export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined:
 
 /** Returns the invitations whose change has become final on the inviter's chain. Deletes the shares that can never be used. */
 export async function finalInvitations(base: AuthorityBase): Promise<Invitation[]> {
-  const { shares } = base;
-  const checks = (await shares.pending()).map(async ({ published, invitation }) => {
-    if (invitation === undefined) return [];
+  const { keeper } = base;
+  const checks = (await keeper.pending()).map(async ({ published, invitation: stored }) => {
+    if (stored === undefined) return [];
+    const invitation = invitationSchema.parse(stored);
     const state = await invitedState(termsOf(invitation.proposal), base);
-    await shares.discardIfUnusable(published, state);
+    await keeper.discardIfUnusable(published, state);
     return state.shares === published ? [invitation] : [];
   });
   const results = await Promise.allSettled(checks);

@@ -54,10 +54,10 @@ export function addMemberChanges(
   approvals: Approvals,
   signatures: Signatures,
 ): BackgroundTask {
-  const { keys, shares, authorities } = context;
+  const { keys, keeper, authorities } = context;
   app.get('/v3/share', async () => {
-    const share = await shares.current(authorities === null ? null : await authorities.state());
-    return { version: 3, account: keys.account.address, hasShare: share !== null };
+    const twins = await keeper.currentTwins(authorities === null ? null : await authorities.state());
+    return { version: 3, account: keys.account.address, hasShare: twins !== null };
   });
   return addRoutes(app, context, memberSeat(context, signatures), approvals);
 }

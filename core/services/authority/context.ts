@@ -15,7 +15,7 @@ import type { FollowedNetwork } from '../network-following.ts';
 import type { Applications } from '../pkg-state.ts';
 import type { RequestAuthentication } from '../request-authentication.ts';
 import type { AuthorityKeys } from './keys.ts';
-import type { Shares } from './shares.ts';
+import type { Keeper } from './share-keeper.ts';
 
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {
@@ -27,7 +27,7 @@ export interface AuthorityBase {
   readonly database: DatabaseSync;
   readonly engine: PairingEngine;
   readonly keys: AuthorityKeys;
-  readonly shares: Shares;
+  readonly keeper: Keeper;
   readonly authentication: RequestAuthentication;
   /** Throws unless this authority's operator signed the request. With `bodyFollows`, the route checks the body later. */
   readonly requireOperator: (request: FastifyRequest, bodyFollows?: boolean) => Promise<void>;

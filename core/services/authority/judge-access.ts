@@ -9,6 +9,7 @@ import { pseudonymSigner, type RequestSigner } from '../../adapters/http/request
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
+import { decodeIdentityKey } from '../../crypto/scheme-encodings.ts';
 import { isInTurn, notInTurn, turnOf } from '../../sharing/authorities/judges.ts';
 import type { KeyPurpose } from '../../sharing/authorities/key-part-messages.ts';
 import { panelOf } from '../../sharing/authorities/panel.ts';
@@ -74,9 +75,10 @@ export class JudgeAccess {
   }
 
   #key(identity: string, purpose: KeyPurpose, state: AuthoritiesState | null): Promise<IdentityKey> {
-    const { followed, keys } = this.#context;
+    const { engine, followed, keys } = this.#context;
+    const ownPart = async () => decodeIdentityKey(engine, await this.#issuer.part(identity, state));
     const authorities = new PanelClient(followed.network, panelOf(followed.network, state));
-    return this.#collector.collect(authorities, { keys, identity, ...purpose, ownPart: () => this.#issuer.part(identity, state) });
+    return this.#collector.collect(authorities, { keys, identity, ...purpose, ownPart });
   }
 
   /** Enrols the PKG's account if its enrolment is missing or expires soon. */

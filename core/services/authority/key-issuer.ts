@@ -6,10 +6,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { type KeyShare, makeKeyPart } from '../../crypto/key-parts.ts';
+import { decodeTwins } from '../../crypto/authority-encodings.ts';
 import { type BoxLabel, sealBox } from '../../crypto/message-box.ts';
-import type { IdentityKey, PublicParameters } from '../../crypto/scheme-algebra.ts';
-import { decodePublicParameters, encodeIdentityKey } from '../../crypto/scheme-encodings.ts';
+import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
+import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
 import { checkTwins } from '../../crypto/sealed-shares.ts';
 import { withJudges } from '../../sharing/authorities/judges.ts';
 import { type KeyPartAnswer, keyPartLabel, keyPartRequestSchema, shareMissing } from '../../sharing/authorities/key-part-messages.ts';
@@ -40,7 +40,7 @@ export class KeyIssuer {
   static async open(context: AuthorityContext, approvals: Approvals): Promise<KeyIssuer> {
     const issuer = new KeyIssuer(context, approvals);
     try {
-      if ((await issuer.#share(await issuer.state())) === null) context.log({ event: 'share-missing', data: { service: 'PKG' } });
+      if (!(await issuer.#confirm(await issuer.state()))) context.log({ event: 'share-missing', data: { service: 'PKG' } });
     } catch (error) {
       // The service starts even if the chain is offline. It accepts applications, but issues no keys until the chain answers.
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -60,14 +60,15 @@ export class KeyIssuer {
     return (await this.#context.authorities?.state()) ?? null;
   }
 
-  /** Makes a key part and logs its issuance. The caller must have checked that the requester may have the key. */
-  async part(identity: string, state: AuthoritiesState | null): Promise<IdentityKey> {
-    const { engine, random, database, clock, log } = this.#context;
-    const share = await this.#share(state);
-    if (share === null) throw shareMissing();
+  /** Returns an encoded key part and logs its issuance. The caller must have checked that the requester may have the key. */
+  async part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
+    const { keeper, database, clock, log } = this.#context;
+    if (!this.#isConfirmed) await this.#confirm(state);
+    const part = await keeper.keyPart(state, identity);
+    if (part === null) throw shareMissing();
     recordIssuance(database, identity, clock.nowMs());
     log({ event: 'identity-key-issued', data: { identity } });
-    return makeKeyPart(engine, share, identity, random);
+    return part;
   }
 
   #info(): PkgInfo {
@@ -105,19 +106,17 @@ export class KeyIssuer {
     return { version: 3, changes: state?.changes ?? 0, box };
   }
 
-  async #seal({ messageKey }: ChainEntity, label: BoxLabel, part: IdentityKey): Promise<Hex> {
-    const { engine, random } = this.#context;
-    return toHex(await sealBox(random, fromHex(messageKey), label, encodeIdentityKey(engine, part)));
+  async #seal({ messageKey }: ChainEntity, label: BoxLabel, part: Uint8Array): Promise<Hex> {
+    return toHex(await sealBox(this.#context.random, fromHex(messageKey), label, part));
   }
 
-  /** Loads the current share. The first call checks that share, network file and chain have the same public parameters. */
-  async #share(state: AuthoritiesState | null): Promise<KeyShare | null> {
-    const { chain, engine, followed, shares } = this.#context;
-    const share = await shares.current(state);
-    if (this.#isConfirmed) return share;
+  /** Checks that the share, the network file and the chain have the same public parameters. Returns whether there is a share. */
+  async #confirm(state: AuthoritiesState | null): Promise<boolean> {
+    const { chain, engine, followed, keeper } = this.#context;
+    const twins = await keeper.currentTwins(state);
     const [onChain, own] = [await chain.parametersHash(), followed.network.pkg.parametersHash];
     // An authority without a share still runs, because the next change of the authorities can give it a share.
-    const fits = share === null ? state !== null : checkTwins(engine, this.parameters, share.twins);
+    const fits = twins === null ? state !== null : checkTwins(engine, this.parameters, decodeTwins(engine, twins));
     if (onChain !== own || !fits)
       throw new AppError(
         'PKG_PARAMETERS_MISMATCH',
@@ -129,6 +128,6 @@ export class KeyIssuer {
         { data: { onChain, own } },
       );
     this.#isConfirmed = true;
-    return share;
+    return twins !== null;
   }
 }

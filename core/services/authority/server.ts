@@ -20,9 +20,9 @@ import { RequestAuthentication } from '../request-authentication.ts';
 
 import type { AuthorityBase } from './context.ts';
 import { openAuthorityKeys } from './keys.ts';
-import { Shares } from './shares.ts';
 
-export interface ServerConfig extends Pick<AuthorityBase, 'home' | 'rpcUrl' | 'documents' | 'engine' | 'clock' | 'random' | 'log'> {
+export interface ServerConfig
+  extends Pick<AuthorityBase, 'home' | 'rpcUrl' | 'documents' | 'keeper' | 'engine' | 'clock' | 'random' | 'log'> {
   readonly listen: ListenAddress;
   /** The Ed25519 public key of the authority's operator. */
   readonly operatorKey: Hex;
@@ -66,6 +66,7 @@ const statuses = {
   PKG_UPDATE_NEEDED: 410,
   JUDGE_NOT_IN_TURN: 403,
   AUTHORITY_SHARE_MISSING: 503,
+  AUTHORITY_KEEPER_FAILED: 503,
 };
 
 /** Starts the server with the routes of `addRoutes`. @throws AppError if the port or the home is unusable */
@@ -98,7 +99,7 @@ export async function startAuthorityServer(
 }
 
 async function openBase(config: ServerConfig, database: DatabaseSync, stopped: AbortSignal): Promise<AuthorityBase> {
-  const { home, rpcUrl, documents, engine, clock, random, log, operatorKey } = config;
+  const { home, rpcUrl, documents, keeper, engine, clock, random, log, operatorKey } = config;
   const authentication = new RequestAuthentication({ serviceName: say`PKG`, clock, replays: createReplayStore(database), signerRate });
   const requireOperator = async (request: FastifyRequest, bodyFollows = false): Promise<void> => {
     const keyOf = (keyId: Hex) => {
@@ -111,7 +112,6 @@ async function openBase(config: ServerConfig, database: DatabaseSync, stopped: A
     };
     await authentication.signer(request, keyOf, bodyFollows);
   };
-  const keys = await openAuthorityKeys(documents, random);
-  const shares = new Shares(documents, engine);
-  return { home, rpcUrl, documents, database, engine, keys, shares, authentication, requireOperator, clock, random, log, stopped };
+  const keys = await openAuthorityKeys(documents, random, await keeper.accountKey());
+  return { home, rpcUrl, documents, database, engine, keys, keeper, authentication, requireOperator, clock, random, log, stopped };
 }

@@ -1,29 +1,27 @@
 /**
  * Stores an authority's shares of the network's secret: the current share, and the shares of changes that are not final yet.
  * Invariant: a share is deleted only after a final block shows that the share can never be used again.
+ * Only the share keeper uses this class (share-keeper.ts).
  */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
-import { say } from '../../base/sentence.ts';
 import { decodeTwins } from '../../crypto/authority-encodings.ts';
 import { type KeyShare, wholeShareOf } from '../../crypto/key-parts.ts';
 import { type G2Element, g2Bytes, type PairingEngine } from '../../crypto/pairing-engine.ts';
 import { decodeMasterSecret } from '../../crypto/scheme-encodings.ts';
-import { changeInvalid, proposalSchema } from '../../sharing/authorities/change-document.ts';
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
-import { accountDocument, accountSchema } from './keys.ts';
+import { accountDocument, accountSchema } from './account.ts';
 
 /** The limit applies per proposer, so one authority cannot block the changes of the others. */
 export const PENDING_SHARES_MAX = 16;
 
-const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
-/** Stored with an invited authority's share. It names the chain on which to check whether the share's change has become final. */
-export type Invitation = z.infer<typeof invitationSchema>;
-
-const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: invitationSchema.optional() });
+/** The keeper only stores `invitation`, and change-seats.ts validates it. The keeper's process therefore loads fewer modules. */
+const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: z.unknown().optional() });
+/** Describes the attempt that created a share, until the share's change is final. */
+export type Pending = z.infer<typeof pendingSchema>;
 const heldSchema = z.strictObject({
   number: z.int().positive(),
   published: hexUpTo(4096),
@@ -32,30 +30,33 @@ const heldSchema = z.strictObject({
 });
 type Held = z.infer<typeof heldSchema>;
 
-const sharesDocument = 'authority-shares';
+export const sharesDocument = 'authority-shares';
 const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(heldSchema) });
 
 export class Shares {
   readonly #documents: Documents;
   readonly #engine: PairingEngine;
+  readonly #onSettled: () => void;
   readonly #inTurn = takeTurns();
 
-  constructor(documents: Documents, engine: PairingEngine) {
+  /** @param onSettled Runs when a secret is about to be deleted, or a pending share is about to become current. */
+  constructor(documents: Documents, engine: PairingEngine, onSettled: () => void = () => undefined) {
     this.#documents = documents;
     this.#engine = engine;
+    this.#onSettled = onSettled;
   }
 
   /**
    * Stores the share of change `number`.
    * The share becomes current once the contract `Authorities` holds `published`, the public data of the new shares.
-   * @throws AppError `CHANGE_INVALID`
+   * Returns false and stores nothing if the proposer has too many pending shares.
    */
-  add(number: number, published: Hex, share: G2Element, pending?: Held['pending']): Promise<void> {
+  add(number: number, published: Hex, share: G2Element, pending?: Pending): Promise<boolean> {
     return this.#inTurn(async () => {
       const others = (await this.#load()).filter((held) => held.published !== published);
-      if (pending && others.filter((held) => held.pending?.proposer === pending.proposer).length >= PENDING_SHARES_MAX)
-        throw changeInvalid(say`The proposer has ${PENDING_SHARES_MAX} unfinished attempts. One of them must expire first.`);
+      if (pending && others.filter((held) => held.pending?.proposer === pending.proposer).length >= PENDING_SHARES_MAX) return false;
       await this.#save([...others, { number, published, share: toHex(this.#engine.encodeG2(share)), ...(pending && { pending }) }]);
+      return true;
     });
   }
 
@@ -71,6 +72,7 @@ export class Shares {
       if (account?.masterSecret !== undefined) {
         const { masterSecret, ...kept } = account;
         if (state === null || state.changes === 0) return wholeShareOf(engine, decodeMasterSecret(fromHex(masterSecret)));
+        this.#onSettled();
         await this.#documents.save(accountDocument, accountSchema, kept);
       }
       if (held === undefined) return null;
@@ -79,7 +81,7 @@ export class Shares {
   }
 
   /** Lists the shares whose change is not final yet. The result contains no secrets. */
-  async pending(): Promise<{ published: Hex; invitation: Invitation | undefined }[]> {
+  async pending(): Promise<{ published: Hex; invitation: unknown }[]> {
     return (await this.#load()).flatMap(({ published, pending }) => (pending ? { published, invitation: pending.invitation } : []));
   }
 
@@ -91,7 +93,9 @@ export class Shares {
     return this.#inTurn(async () => {
       const all = await this.#load();
       const kept = all.filter((held) => held.published !== published || isUsable(held, state));
-      if (kept.length < all.length) await this.#save(kept);
+      if (kept.length === all.length) return;
+      this.#onSettled();
+      await this.#save(kept);
     });
   }
 
@@ -101,6 +105,7 @@ export class Shares {
     const current = kept.find(({ published }) => published === state.shares);
     if (kept.length < all.length || current?.pending) {
       delete current?.pending;
+      this.#onSettled();
       await this.#save(kept);
     }
     return current;

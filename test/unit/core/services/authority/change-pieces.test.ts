@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { toHex } from '../../../../../core/base/bytes.ts';
 import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
 import { encodeMasterSecret, encodePublicParameters } from '../../../../../core/crypto/scheme-encodings.ts';
+import { accountDocument, accountSchema } from '../../../../../core/services/authority/account.ts';
 import { ATTEMPT_SECONDS } from '../../../../../core/services/authority/change-pieces.ts';
-import { accountDocument, accountSchema } from '../../../../../core/services/authority/keys.ts';
 import { PENDING_SHARES_MAX } from '../../../../../core/services/authority/shares.ts';
 import { documentId, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
 import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
@@ -46,7 +46,7 @@ test('a majority removes an authority that sends a false deal or never answers',
   expect([a, b, c].map(storedShares)).toEqual([[], [], [2]]);
 });
 
-test('keeps the share of an interrupted change until the contract call for that change has expired', async () => {
+test('an authority keeps the share of an interrupted change until the contract call for that change has expired', async () => {
   const { scene, a } = await sceneWith(1);
   await scene.drive([a]);
   scene.wait(ATTEMPT_SECONDS);
@@ -57,7 +57,7 @@ test('keeps the share of an interrupted change until the contract call for that 
   expect(storedShares(a)).toEqual([1]);
 });
 
-test('keeps the share of a completed change, even if it later reads an outdated chain state', async () => {
+test('an authority keeps the share of a completed change, even if it later reads an outdated chain state', async () => {
   const { scene, a, b } = await sceneWith(1);
   const outdated = scene.state;
   scene.send(await scene.drive([b]));
@@ -66,13 +66,13 @@ test('keeps the share of a completed change, even if it later reads an outdated 
   expect([await scene.canMakeKey([a]), await scene.canMakeKey([b])]).toEqual([false, true]);
 });
 
-test('sends no key part if the share cannot be stored', async () => {
+test('an authority sends no key part if the share cannot be stored', async () => {
   const { scene, b } = await sceneWith(1);
   b.documents.save = () => Promise.reject(new Error('disk full'));
   await expect(scene.drive([b])).rejects.toThrow('disk full');
 });
 
-test('uses each sealing key to decrypt only one share', async () => {
+test('an authority uses each sealing key to decrypt only one share', async () => {
   const { scene, b } = await sceneWith(1);
   const change = scene.begin([b]);
   await driveAttempt(change, scene.ask);
@@ -80,27 +80,56 @@ test('uses each sealing key to decrypt only one share', async () => {
   await expect(scene.ask(b.card.account, again)).rejects.toThrow('deleted its sealing key');
 });
 
-test.each([ATTEMPT_SECONDS + 1, -ATTEMPT_SECONDS - 1])('refuses an attempt that began %i seconds ago', async (seconds) => {
+test.each([ATTEMPT_SECONDS + 1, -ATTEMPT_SECONDS - 1])('an authority refuses an attempt that began %i seconds ago', async (seconds) => {
   const { scene, a } = await sceneWith(1);
   const { document } = scene.begin([a]);
   scene.wait(seconds);
   await expect(scene.ask(a.card.account, document)).rejects.toThrow('has expired');
 });
 
-test('limits, per proposer, the shares that it stores for unfinished attempts', async () => {
+test('an authority stores a limited number of pending shares for each proposer', async () => {
   const { scene, a, b } = await sceneWith(0);
   const add = ({ card } = a) => a.shares.add(2, toHex(scene.random.bytes(8)), engine.g2, { proposer: card.account, until: 1 });
   for (let count = 0; count < PENDING_SHARES_MAX; count++) await add();
-  await expect(add()).rejects.toThrow('unfinished attempts');
-  await add(b);
+  expect([await add(), await add(b)]).toEqual([false, true]);
   expect(storedShares(a)).toHaveLength(PENDING_SHARES_MAX + 1);
 });
 
-test('an interrupted change to a shorter list leaves the old list working, and its call cannot be replayed', async () => {
+test('after an interrupted change the old authorities still make keys, and a later change makes the signed call invalid', async () => {
   const { scene, a, b, c } = await sceneWith(3);
   const withheld = await scene.drive([a]);
   expect([await scene.canMakeKey([a]), await scene.canMakeKey([b, c])]).toEqual([false, true]);
   expect([scene.send(await scene.drive([a, b])), scene.send(withheld)]).toEqual([true, false]);
   expect(await scene.canMakeKey([a, b])).toBe(true);
   expect(storedShares(a)).toEqual([2]);
+});
+
+test('an authority refuses a further attempt of a proposer that has too many unfinished attempts', async () => {
+  const { scene, a } = await sceneWith(1);
+  for (let count = 0; count < PENDING_SHARES_MAX; count++) await scene.drive([a]);
+  expect(JSON.stringify(await scene.drive([a]))).toContain('unfinished attempts');
+});
+
+test('a keeper must exit once a change is final, but not while the change is in progress', async () => {
+  const { scene, a, b, c } = await sceneWith(2);
+  const mustExit = async () => {
+    await scene.canMakeKey([a, b, c]);
+    return [a, b, c].map(({ keeper }) => keeper.mustExit);
+  };
+  expect(await mustExit()).toEqual([true, true, false]);
+  for (const company of [a, b]) company.keeper = scene.newKeeper(company.documents);
+  const signed = await scene.drive([b, c]);
+  expect(await mustExit()).toEqual([false, false, false]);
+  scene.send(signed);
+  expect(await mustExit()).toEqual([true, true, true]);
+});
+
+test('a keeper must exit once the sealing keys of all abandoned attempts have expired', async () => {
+  const { a, b } = await sceneWith(0);
+  await a.keeper.newSealingKey(a.card.account, 1, 100);
+  await a.keeper.newSealingKey(b.card.account, 1, 200);
+  await a.keeper.forgetSealingKeys(101_000, 0);
+  expect(a.keeper.mustExit).toBe(false);
+  await a.keeper.forgetSealingKeys(201_000, 0);
+  expect(a.keeper.mustExit).toBe(true);
 });

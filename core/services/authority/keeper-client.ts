@@ -1,0 +1,116 @@
+/**
+ * Runs an authority's share keeper in a child process, and replaces that process whenever the keeper has dropped a secret.
+ * Invariant: the old process has exited before the call that dropped the secret returns. No copy of the secret then stays in memory.
+ */
+import type { ChildProcess } from 'node:child_process';
+import type { HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
+import { startOwnProcess } from '../../adapters/system/own-process.ts';
+import { AppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import { takeTurns } from '../../base/in-turn.ts';
+import { say, verbatim } from '../../base/sentence.ts';
+import type { KeeperCall, KeeperReply } from './keeper-process.ts';
+import type { Keeper } from './share-keeper.ts';
+
+/** A call takes milliseconds. A process that stays silent for this long is killed, and the next call starts a new one. */
+const ANSWER_MS_MAX = 60_000;
+
+export interface RunningKeeper extends Keeper {
+  /** Waits for the current calls, then ends the process. */
+  stop(): Promise<void>;
+}
+
+/** Starts the keeper of an open home. Stop the keeper before closing the home. Calls may throw AppError `AUTHORITY_KEEPER_FAILED`. */
+export function startKeeper(store: HomeStore): RunningKeeper {
+  const inTurn = takeTurns();
+  let child = new KeeperProcess(store.accessForChild());
+  let isStopped = false;
+  const replace = async () => {
+    await child.end();
+    child = new KeeperProcess(store.accessForChild());
+  };
+  const remote = <Method extends keyof Keeper>(method: Method) => {
+    const call = async (args: readonly unknown[]) => {
+      assert(!isStopped, 'the keeper must be running');
+      if (child.hasEnded) await replace();
+      const reply = await child.call({ method, args });
+      if (reply.mustExit) await replace();
+      if ('fault' in reply) throw keeperFailed(reply.fault);
+      if ('code' in reply) throw new AppError(reply.code, reply.sentences, { data: reply.data });
+      return reply.result;
+    };
+    return ((...args: unknown[]) => inTurn(() => call(args))) as Keeper[Method];
+  };
+  return {
+    accountKey: remote('accountKey'),
+    currentTwins: remote('currentTwins'),
+    keyPart: remote('keyPart'),
+    pending: remote('pending'),
+    discardIfUnusable: remote('discardIfUnusable'),
+    newSealingKey: remote('newSealingKey'),
+    forgetSealingKeys: remote('forgetSealingKeys'),
+    foundingDeal: remote('foundingDeal'),
+    deal: remote('deal'),
+    receive: remote('receive'),
+    foundAlone: remote('foundAlone'),
+    stop: () =>
+      inTurn(() => {
+        isStopped = true;
+        return child.end();
+      }),
+  };
+}
+
+class KeeperProcess {
+  hasEnded = false;
+  readonly #child: ChildProcess;
+  readonly #ended = Promise.withResolvers<void>();
+  /** Set until the first call has passed it to the process. */
+  #home: HomeAccess | undefined;
+  readonly #ready = Promise.withResolvers<void>();
+  #onReply: (reply: KeeperReply) => void = () => undefined;
+  #killReason: string | undefined;
+
+  constructor(home: HomeAccess) {
+    this.#home = home;
+    this.#child = startOwnProcess('keeper', [], ['ignore', 'ignore', 'ignore', 'ipc'], 'advanced');
+    this.#child.on('message', (message: 'ready' | KeeperReply) => (message === 'ready' ? this.#ready.resolve() : this.#onReply(message)));
+    this.#child.on('error', (error) => (this.#child.pid === undefined ? this.#onEnd(error.message) : this.#kill(error.message)));
+    this.#child.once('exit', (status, signal) => this.#onEnd(this.#killReason ?? String(signal ?? status)));
+  }
+
+  /** Always resolves. If the process ends before it answers, the reply has a `fault`. */
+  call(call: KeeperCall): Promise<KeeperReply> {
+    const { promise, resolve } = Promise.withResolvers<KeeperReply>();
+    const timer = setTimeout(() => this.#kill('ETIMEDOUT'), ANSWER_MS_MAX);
+    const message = { ...call, ...(this.#home && { home: this.#home }) };
+    this.#home = undefined;
+    this.#onReply = resolve;
+    void this.#ready.promise.then(() => this.#child.send(message));
+    return promise.finally(() => clearTimeout(timer));
+  }
+
+  end(): Promise<void> {
+    if (this.#child.pid !== undefined) this.#child.kill('SIGKILL');
+    return this.#ended.promise;
+  }
+
+  #kill(reason: string): void {
+    this.#killReason ??= reason;
+    this.#child.kill('SIGKILL');
+  }
+
+  #onEnd(fault: string): void {
+    this.hasEnded = true;
+    this.#onReply({ fault, mustExit: false });
+    this.#ended.resolve();
+  }
+}
+
+function keeperFailed(reason: string): AppError {
+  return new AppError('AUTHORITY_KEEPER_FAILED', {
+    what: say`The process that holds this authority's share failed (${verbatim(reason)}).`,
+    consequence: 'This step was not done. The stored share is safe.',
+    remedy: 'Repeat the step. If it fails again, the operator should free memory and restart the authority.',
+  });
+}

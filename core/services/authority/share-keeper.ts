@@ -1,0 +1,166 @@
+/**
+ * The keeper does every computation with an authority's share, its sealing secrets and its founding secrets.
+ * It runs in its own process (keeper-client.ts), because JavaScript can erase a secret from memory only by exiting.
+ * Invariants: no result contains one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
+ * A new share is on disk before the keeper returns a key part made from that share.
+ */
+import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import type { Random } from '../../base/ports.ts';
+import {
+  decodePublishedShares,
+  decodeSealingKey,
+  encodeContribution,
+  encodeDeal,
+  encodePublishedShares,
+  encodeSealingKey,
+  encodeTwins,
+} from '../../crypto/authority-encodings.ts';
+import { contribute } from '../../crypto/founding.ts';
+import { setUp } from '../../crypto/identity-encryption.ts';
+import { makeKeyPart, wholeShareOf } from '../../crypto/key-parts.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import { randomScalar, type Scalar } from '../../crypto/scalar.ts';
+import { encodeIdentityKey, encodePublicParameters } from '../../crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
+import { isTwin, makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../crypto/sealed-shares.ts';
+import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { openAccountKey } from './account.ts';
+import { type Pending, Shares } from './shares.ts';
+
+/** The calls that cross the boundary of the keeper's process. Their arguments and results are plain data. */
+export type Keeper = Omit<ShareKeeper, 'mustExit'>;
+
+/** Tells the keeper which encrypted share is its own, and how to store that share. */
+interface NewShare {
+  /** The number of the change. */
+  readonly number: number;
+  /** The encrypted shares of all `count` authorities. This authority's share is at `position`. */
+  readonly published: Hex;
+  readonly count: number;
+  readonly position: number;
+  readonly pending: Pending;
+}
+
+export class ShareKeeper {
+  readonly #documents: Documents;
+  readonly #engine: PairingEngine;
+  readonly #random: Random;
+  readonly #shares: Shares;
+  /** The sealing secret of each proposer's latest attempt. */
+  readonly #sealing = new Map<Hex, { secret: Scalar; number: number; until: number }>();
+  #hasDroppedSecret = false;
+
+  constructor(documents: Documents, engine: PairingEngine, random: Random) {
+    this.#documents = documents;
+    this.#engine = engine;
+    this.#random = random;
+    this.#shares = new Shares(documents, engine, () => {
+      this.#hasDroppedSecret = true;
+    });
+  }
+
+  /**
+   * True if memory may hold a secret that is not needed any more. It stays false while an attempt needs a sealing secret, because an
+   * exit would end that attempt.
+   */
+  get mustExit(): boolean {
+    return this.#hasDroppedSecret && this.#sealing.size === 0;
+  }
+
+  /** The keeper reads the account's key for the service, because the same document can hold a master secret. */
+  accountKey(): Promise<Hex> {
+    return openAccountKey(this.#documents, this.#random);
+  }
+
+  /** Deletes replaced and expired shares. Returns the public points Ha and Hb of the current share, or null if there is no such share. */
+  async currentTwins(state: AuthoritiesState | null): Promise<Uint8Array | null> {
+    const held = await this.#shares.current(state);
+    return held && encodeTwins(this.#engine, held.twins);
+  }
+
+  /** Returns null if this authority has no current share. */
+  async keyPart(state: AuthoritiesState | null, identity: string): Promise<Uint8Array | null> {
+    const held = await this.#shares.current(state);
+    return held && encodeIdentityKey(this.#engine, makeKeyPart(this.#engine, held, identity, this.#random));
+  }
+
+  /** See {@link Shares.pending}. */
+  pending(): ReturnType<Shares['pending']> {
+    return this.#shares.pending();
+  }
+
+  /** See {@link Shares.discardIfUnusable}. */
+  discardIfUnusable(published: Hex, state: AuthoritiesState): Promise<void> {
+    return this.#shares.discardIfUnusable(published, state);
+  }
+
+  /** Returns a fresh sealing key for an attempt to make change `number`. `until` is the attempt's expiry in Unix seconds. */
+  async newSealingKey(proposer: Hex, number: number, until: number): Promise<Uint8Array> {
+    const secret = randomScalar(this.#random);
+    this.#hasDroppedSecret ||= this.#sealing.has(proposer);
+    this.#sealing.set(proposer, { secret, number, until });
+    return encodeSealingKey(this.#engine, sealingKeyOf(this.#engine, secret));
+  }
+
+  /** Deletes the sealing secrets of expired attempts, and those for changes up to the number `finalChanges`. */
+  async forgetSealingKeys(nowMs: number, finalChanges: number): Promise<void> {
+    for (const [proposer, { number, until }] of this.#sealing) {
+      if (until * 1000 >= nowMs && number > finalChanges) continue;
+      this.#sealing.delete(proposer);
+      this.#hasDroppedSecret = true;
+    }
+  }
+
+  /** Generates a founder's secret. Returns a deal of that secret, followed by the founder's contribution. */
+  async foundingDeal(sealingKeys: readonly Uint8Array[], context: Uint8Array): Promise<Uint8Array> {
+    const engine = this.#engine;
+    const keys = sealingKeys.map((key) => decodeSealingKey(engine, key));
+    const { contribution, deal } = contribute(engine, keys, context, this.#random);
+    return concatBytes(encodeDeal(engine, deal), encodeContribution(engine, contribution));
+  }
+
+  /** Returns a deal of the current share, followed by Ha and Hb. Returns null if this authority has no current share. */
+  async deal(state: AuthoritiesState, sealingKeys: readonly Uint8Array[]): Promise<Uint8Array | null> {
+    const engine = this.#engine;
+    const held = await this.#shares.current(state);
+    if (held === null) return null;
+    const keys = sealingKeys.map((key) => decodeSealingKey(engine, key));
+    return concatBytes(encodeDeal(engine, makeDeal(engine, held.share, keys, this.#random)), encodeTwins(engine, held.twins));
+  }
+
+  /** Decrypts and stores a new share. Returns its key part for `identity`, or the reason why the share was not stored. */
+  async receive(offered: NewShare, identity: string): Promise<Uint8Array | 'no sealing key' | 'too many shares'> {
+    const engine = this.#engine;
+    const { number, published, count, position, pending } = offered;
+    const { twins, deal } = decodePublishedShares(engine, fromHex(published), count);
+    const sealed = deal[position] as SealedShare;
+    const secret = this.#sealing.get(pending.proposer)?.secret;
+    if (secret === undefined || !isTwin(engine, sealed.recipient, sealingKeyOf(engine, secret).twin)) return 'no sealing key';
+    this.#sealing.delete(pending.proposer);
+    const share = openShare(engine, sealed, secret);
+    let isStored = false;
+    try {
+      isStored = await this.#shares.add(number, published, share, pending);
+    } finally {
+      // A stored share needs no exit yet. The keeper exits when that share becomes current or is deleted.
+      this.#hasDroppedSecret ||= !isStored;
+    }
+    return isStored ? encodeIdentityKey(engine, makeKeyPart(engine, { twins, share }, identity, this.#random)) : 'too many shares';
+  }
+
+  /** Generates the secret of a new network with one authority, and stores only the share. The caller must then stop the keeper. */
+  async foundAlone(): Promise<{ published: Hex; parameters: Hex; parametersHash: Hex }> {
+    const [engine, random] = [this.#engine, this.#random];
+    const { masterSecret, publicParameters } = setUp(engine, random);
+    const { twins, share } = wholeShareOf(engine, masterSecret);
+    const deal = makeDeal(engine, share, [sealingKeyOf(engine, randomScalar(random))], random);
+    const published = toHex(encodePublishedShares(engine, { twins, deal }));
+    await this.#shares.add(1, published, share);
+    return {
+      published,
+      parameters: toHex(encodePublicParameters(engine, publicParameters)),
+      parametersHash: toHex(publicParametersHash(engine, publicParameters)),
+    };
+  }
+}
