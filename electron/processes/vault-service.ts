@@ -21,6 +21,7 @@ import type { DatasetPlace } from '../../core/version-1/dataset-work.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext, Handlers, Link } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
+import { withRepeats } from './repeats.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { awaitAdmission, enrolFirst } from './vault-admission.ts';
 import { tradeAnswers } from './vault-answers.ts';
@@ -140,6 +141,8 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
     }
     changed('offers', 'requirements', 'identity', 'activity', 'outbox');
   };
+  // The authorities may serve a new network file only some seconds after its block, and no further block may follow.
+  const follow = withRepeats(() => void followNetwork(participant, surroundings).catch(fault), closing.signal);
   const agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
@@ -155,7 +158,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
       wasOnline = online;
       changed('network', 'outbox', ...(newBlock ? (['offers', 'requirements', 'activity', 'identity'] as const) : []));
       if (newBlock) void notices.look(vault).catch(fault);
-      void followNetwork(participant, surroundings).catch(fault);
+      follow();
     },
     onFault: fault,
   });
