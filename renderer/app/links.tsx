@@ -34,8 +34,8 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    // Only deep links need confirmation. A membership application is always opened from a notification, so show it at once.
-    if (about.kind === 'application') navigate(route);
+    // Only deep links need confirmation. Applications and proposals are always opened from a notification, so show them at once.
+    if (about.kind === 'application' || about.kind === 'proposal') navigate(route);
     else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });
   });
