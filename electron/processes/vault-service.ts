@@ -111,6 +111,7 @@ async function renewed(participant: Participant, log: (line: string) => void): P
   }
 }
 
+/** Repeat this check after each block, because the authorities may need some seconds before they serve a newly approved network file. */
 async function followNetwork(participant: Participant, { main, log }: Surroundings): Promise<void> {
   if (await renewed(participant, log)) main.tell('renewed', {});
   else await participant.reportPseudonyms();
@@ -127,11 +128,9 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
   const shown = new Map<string, Shown>();
   const notices = new VaultNotices((notice) => main.tell('notice', notice));
   const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
-  // Most interrupted transactions are resumed by the agenda step that sent them. A payment has no agenda step, so `finishOutbox`
-  // resumes it.
   const closing = new AbortController();
-  let wasOnline = false;
-  let finishing = Promise.resolve();
+  let [wasOnline, finishing] = [false, Promise.resolve()];
+  // The agenda resumes the interrupted transactions of its own steps. A payment has no step on the agenda, so it is resumed here.
   const finishOutbox = async (): Promise<void> => {
     try {
       await participant.outbox.finish(closing.signal);
@@ -141,7 +140,6 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
     }
     changed('offers', 'requirements', 'identity', 'activity', 'outbox');
   };
-  // The authorities may serve a new network file only some seconds after its block, and no further block may follow.
   const follow = withRepeats(() => void followNetwork(participant, surroundings).catch(fault), closing.signal);
   const agenda = await Agenda.open({
     documents: participant.documents,
