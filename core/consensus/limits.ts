@@ -37,7 +37,7 @@ export const transactionSpreadMs = 500;
 /** How long another group's leader counts as active after the last message from that leader. */
 export const leaderHintMs = 1_000;
 
-/** A view change starts if this many final blocks omit an executable transaction although they have room for it. */
+/** A view change starts if this many final blocks omit an executable transaction of a funded account but include a newer transaction. */
 export const blocksLeftOutMax = 5;
 
 /**
