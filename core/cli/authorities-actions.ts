@@ -19,7 +19,10 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
     print(
       `${member.name.padEnd(width)}  ${stateOf(member).padEnd(15)}  ${member.account}  ${new URL(member.url).origin}${member.isOwn ? '  (yours)' : ''}`,
     );
-  const reserve = mayFail < 0 ? 'Too few are working, so keys, enrolments and verdicts wait.' : `${mayFail || 'No'} more may fail.`;
+  const reserve =
+    mayFail < 0
+      ? 'Too few authorities are working, so no keys, enrolments or verdicts can be issued.'
+      : `${mayFail || 'No'} more may fail.`;
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
   if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
     warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
@@ -55,7 +58,7 @@ async function showChange(options: HomeOptions, { isNew, faulty, unfunded }: Cha
   addResult({ isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
   print(isNew ? 'The change is in effect.' : 'The change is already in effect.');
   await list(options);
-  for (const company of faulty) warn(`The authority of ${company} sent an invalid piece. The change succeeded without that piece.`);
+  for (const company of faulty) warn(`The authority of ${company} sent invalid data. The change succeeded without that data.`);
   for (const { name, account } of unfunded)
     warn(`The authority of ${name} has no coins for fees. Send a coin to ${account} with \`vouchsafe network fund\`.`);
   print('Every company should now make a new backup and destroy its old ones. Old backups hold old shares.');

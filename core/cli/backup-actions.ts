@@ -53,7 +53,7 @@ export async function check(file: string, options: BackupOptions): Promise<void>
   const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
   addResult({ file, ...summaryView(summary) });
   printFields({ saved: new Date(summary.createdAtMs).toISOString(), bytes: summary.bytes, ...contentsOf(summary) });
-  print('The backup is whole: it can be restored.');
+  print('The backup is intact and can be restored.');
 }
 
 /** Restores a home from a backup. */

@@ -12,7 +12,7 @@ export function consumerCommands(): Command[] {
 function requirementCommand(): Command {
   const requirement = new Command('requirement').description('publish requests for data, and see their offers');
   homeCommand(requirement, 'publish', 'publish a request; no money is locked until you buy')
-    .option('--file <file>', 'the conditions as JSON (docs/formats.md), for up to four columns')
+    .option('--file <file>', 'the conditions as JSON, for up to eight columns (docs/data-and-proofs.md, section 7)')
     .option('--title <title>', 'title of the request')
     .option('--column <name>', 'name of the column')
     .option('--unit <unit>', 'unit of the column', '')

@@ -121,7 +121,7 @@ export async function publish(participant: Participant, datasetId: string, home:
   print(`Encrypted, at the proxies, and recorded${block}; dataset root ${work.datasetRoot}`);
   await proveReadings(participant, id, { onProgress: printProgress });
   print(`Every reading is proved, once for all buyers. ${proverWords[await participant.prover.engine()]}`);
-  print(`Which requirements are open: ${command('requirement open', home)}`);
+  print(`To list the open requests, run: ${command('requirement open', home)}`);
 }
 
 /** Returns the id of the dataset to use. A version 1 dataset is imported again and gets a new id. */

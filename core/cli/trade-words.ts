@@ -89,8 +89,8 @@ export const stateSentences: Readonly<Record<SaleState, string>> = {
   open: 'The offer has not been bought.',
   sold: 'The offer has been bought.',
   paid: 'The owner has received the price.',
-  'at-fault': 'The data was not as recorded, so the buyer got the price and the deposit.',
-  'no-verdict': 'Nobody confirmed or checked the data in time. The buyer got the price back, and the owner the deposit.',
+  'at-fault': 'The data did not match what the owner recorded, so the buyer got the price and the deposit.',
+  'no-verdict': 'Nobody confirmed or checked the data in time. The buyer got the price back, and the owner got the deposit back.',
   unsold: 'The offer was taken back or not bought in time. The owner got the deposit back.',
 };
 
@@ -182,5 +182,5 @@ export function unanswered(error: AppError): string {
 }
 
 export function reportFaultyProxy(index: number): void {
-  tell(`Proxy ${index} gave something wrong; it was not used. Tell the network's operator.`);
+  tell(`Proxy ${index} sent invalid data, which was not used. Tell the network's operator.`);
 }

@@ -39,7 +39,9 @@ export function trustLines(network: Network): string[] {
   if (names.length === 1 && contributors.length === 0) return [];
   const judges = [
     `If a buyer does not confirm, ${checkClause(network)}.`,
-    names.length === 1 ? 'The operator can read all traded data.' : `Any ${needed} of them together could read all traded data.`,
+    names.length === 1
+      ? 'The operator can read all traded data.'
+      : `If any ${needed} of these companies worked together, they could read all traded data.`,
   ];
   if (contributors.length === 0) return [...judges, 'The network uses development keys. The party that made them could forge proofs.'];
   return [

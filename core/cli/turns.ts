@@ -27,7 +27,7 @@ export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, h
       accepted: mine('offer continue'),
       granted: `Granted. The consumer's turn to receive and confirm, ${until}; look again before that: ${command(`offer continue ${offerId}`, home)}`,
       delivered: `Delivered. The consumer's turn to confirm, ${until}; ${after('offer claim')}`,
-      paid: `Paid. What the market holds for you: ${command('identity withdraw --to ADDRESS', home)}`,
+      paid: `Paid. To withdraw any coins that the market holds for you, run: ${command('identity withdraw --to ADDRESS', home)}`,
     },
     consumer: {
       proving: `The owner's turn to prove, ${until}.`,
@@ -40,6 +40,6 @@ export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, h
   };
   return (
     turns[side][offer.state] ??
-    `The trade is over: ${offer.state}. What the market holds for you: ${command('identity withdraw --to ADDRESS', home)}`
+    `The trade is over: ${offer.state}. To withdraw any coins that the market holds for you, run: ${command('identity withdraw --to ADDRESS', home)}`
   );
 }

@@ -235,7 +235,7 @@ function wrongLock(name: string, lock: DocumentLock): AppError {
         {
           what: say`The stored key does not open ${name}.`,
           consequence: 'The document is intact and was not changed.',
-          remedy: 'Use the keychain that was used to create this home, or restore from the 24 words.',
+          remedy: 'Use the keychain that was used to create this home, or restore the home from your recovery phrase.',
         },
         { data: { name } },
       );

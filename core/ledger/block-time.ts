@@ -12,5 +12,5 @@ export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampS
 export function clockComplaint(head: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): string | null {
   const seconds = secondsAhead(head, clock);
   if (seconds <= clockDriftSecondsMax) return null;
-  return `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, set it. If it is right, there is nothing to do. The chain keeps running, and deadlines wait until the clock has caught up.`;
+  return `The clock of this machine is ${seconds} seconds behind the chain. If the clock is wrong, correct it. Otherwise you need not do anything. The chain keeps running, and deadlines wait until the clock has caught up.`;
 }

@@ -124,7 +124,7 @@ export class Mempool {
       }
     }
     if (lacksRoom())
-      return limited('transaction pool is full. The transaction was not taken. Try again later; accounts with coins are served first.');
+      return limited('transaction pool is full. The transaction was refused. Try again later; accounts with coins are served first.');
     for (const { hash } of evicted) this.remove(hash);
     this.#byHash.set(transaction.hash, transaction);
     this.#arrivedAt.set(transaction.hash, this.#blocks);
@@ -236,12 +236,12 @@ export class Mempool {
     if (!isFunded(account)) {
       const poor = `account ${sender} holds less than 0.01 coin`;
       if (gasLimit > unfundedTransactionGasMax)
-        return `${poor}, so its transactions may have at most ${unfundedTransactionGasMax} gas; this one has ${gasLimit}. The transaction was not taken. Get coins from the network's operator, or send one with less gas.`;
+        return `${poor}, so its transactions may have at most ${unfundedTransactionGasMax} gas; this one has ${gasLimit}. The transaction was refused. Get coins from the network's operator, or send one with less gas.`;
       if (nonce > account.nonce)
-        return `${poor}, so only one transaction of it may wait, with nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was not taken. Wait until the one before it is final, or get coins from the network's operator.`;
+        return `${poor}, so it may have only one waiting transaction, which must have nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was refused. Wait until the one before it is final, or get coins from the network's operator.`;
       return null;
     }
-    const later = 'The transaction was not taken. Wait until some of them are final, then send it again.';
+    const later = 'The transaction was refused. Wait until some of them are final, then send it again.';
     if ((waiting?.size ?? 0) >= accountTransactionsMax)
       return `account ${sender} has ${accountTransactionsMax} waiting transactions already. ${later}`;
     let gas = gasLimit - (waiting?.get(nonce)?.gasLimit ?? 0n);

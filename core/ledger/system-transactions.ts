@@ -149,13 +149,13 @@ export function checkSystem(transaction: SignedTransaction, state: SystemState):
 const validWithoutRecord: SystemVerdict = { ok: true, recordId: null };
 
 function checkRecord({ value, data, gasLimit }: SignedTransaction, { verify, committeeOf, isRecorded }: SystemState): SystemVerdict {
-  const refused = (fault: string): SystemVerdict => ({ ok: false, reason: `it records no misbehaviour: ${fault}` });
+  const refused = (fault: string): SystemVerdict => ({ ok: false, reason: `this report of misbehaviour is refused: ${fault}` });
   if (value !== 0n) return refused('it sends coins, which nobody could get back');
   if (gasLimit < recordGasMin) return refused(`it has less than ${recordGasMin} gas`);
   const decoded = decodeRecordCall(data, verify, committeeOf);
   if (decoded === null) return refused('its data is not a valid proof');
   const recordId = recordIdOf(decoded.committee, decoded.misbehaviour);
-  return isRecorded(recordId) ? refused('it is recorded already') : { ok: true, recordId };
+  return isRecorded(recordId) ? refused('the misbehaviour is recorded already') : { ok: true, recordId };
 }
 
 function membershipFaultOf(
@@ -178,7 +178,7 @@ export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: Ledg
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;
   if (order.authorities === epoch.authorities) return validatorChangeFault(epoch.validators, order.validators);
-  if (epoch.authorities !== undefined) return say`it does not name the contract of the authorities`;
+  if (epoch.authorities !== undefined) return say`it does not contain the address of the current Authorities contract`;
   const isSameList = equalBytes(encodeAs(validatorListFormat, order.validators), encodeAs(validatorListFormat, epoch.validators));
   return isSameList ? null : say`a hand-over must keep all validators`;
 }

@@ -66,7 +66,7 @@ export async function readEntries(
     throw new AppError(
       'CATALOGUE_UNREACHABLE',
       {
-        what: say`Too few storage nodes show the catalogue: ${answered} of ${proxies.length}.`,
+        what: say`Too few storage nodes sent their copy of the catalogue: ${answered} of ${proxies.length}.`,
         consequence: 'Nothing was changed.',
         remedy: cause?.sentences.remedy ?? say`Try again later. If the problem persists, tell the operator of the network.`,
       },

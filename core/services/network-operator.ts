@@ -296,7 +296,7 @@ async function requireBlocksAfter(
   throw new AppError('MEMBERSHIP_CHANGE_REFUSED', {
     what: 'Too many validators are down. After this change the network would make no blocks unless the new validator works.',
     consequence: 'Nothing was sent; the validators are as before.',
-    remedy: 'Look at the list of validators, and start those that are not connected or replace them first.',
+    remedy: 'Look at the list of validators. Start or replace each validator that is not connected, then repeat the change.',
   });
 }
 

@@ -378,7 +378,7 @@ export class Participant {
         {
           what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
           consequence: 'No pseudonym was enrolled.',
-          remedy: 'Ask for fewer at a time, and repeat the step for more.',
+          remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
         },
         { data: { count } },
       );
@@ -465,7 +465,7 @@ export class Participant {
     if (applicationId !== null) return applicationId;
     throw new AppError('IDENTITY_NOT_APPLIED', {
       what: 'This home has not applied at the PKG yet.',
-      consequence: 'There is nothing to ask about and nothing to enrol.',
+      consequence: 'Without an application, no pseudonym can be enrolled.',
       remedy: 'Apply under your name first; the operator approves it once.',
     });
   }

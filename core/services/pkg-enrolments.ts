@@ -294,7 +294,7 @@ export class PkgEnrolments {
       });
     if ((pseudonym.roles & ~application.roles) !== 0)
       throw new AppError('PKG_ROLES_NOT_APPROVED', {
-        what: 'A pseudonym asks for a role that was not approved for you.',
+        what: 'You requested a role for a pseudonym, but that role was not approved for you.',
         consequence: 'No pseudonym of this request was enrolled.',
         remedy: 'Ask for the approved roles only, or ask the operator to approve more.',
       });

@@ -180,7 +180,7 @@ export class ProxyGrants {
       throw new AppError('PROXY_SHARE_DELETED', {
         what: 'The storage node has deleted its key share of this offer, and signed a receipt for that.',
         consequence: 'It does not accept the key share again.',
-        remedy: 'Make a new offer if the data is to be shared again.',
+        remedy: 'To share the data again, make a new offer.',
       });
     log({ event: 'share-kept', data: { offerId: offerName } });
   }

@@ -509,7 +509,7 @@ function storageFull(): AppError {
   return new AppError('PROXY_STORAGE_FULL', {
     what: 'The storage node cannot write the file: its disk is full.',
     consequence: 'This part was not stored. Earlier parts are kept, and the upload can resume later.',
-    remedy: 'Ask the operator of the storage node to make room, or use another storage node; then repeat the upload.',
+    remedy: 'Ask the operator of the storage node to free disk space, or use another storage node. Then repeat the upload.',
   });
 }
 

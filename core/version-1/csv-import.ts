@@ -154,7 +154,7 @@ function requireColumns(schema: Schema, headers: readonly string[]): void {
   const beyond = schema.columns.find((column) => column.source >= headers.length);
   if (beyond === undefined) return;
   throw new AppError('DATASET_SCHEMA_INVALID', {
-    what: say`The column "${beyond.name}" is number ${beyond.source + 1}, but the file has ${headers.length}.`,
+    what: say`The column "${beyond.name}" is expected at position ${beyond.source + 1}, but the file ends with column ${headers.length}.`,
     consequence: 'Nothing was imported.',
     remedy: 'Inspect the file again and choose from its columns. It may use a different delimiter.',
   });

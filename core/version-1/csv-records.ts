@@ -84,7 +84,7 @@ function notText(line: number, reason: Sentence, cause?: unknown): AppError {
   return new AppError(
     'DATASET_NOT_TEXT',
     {
-      what: say`The file cannot be read as text: near line ${line} ${reason}.`,
+      what: say`The file cannot be read as text: ${reason}. The problem is near line ${line}.`,
       consequence: 'Nothing was imported.',
       remedy: 'Save the data as CSV in UTF-8 and import that file.',
     },

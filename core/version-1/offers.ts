@@ -38,7 +38,7 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
   throw new AppError(
     'DATASET_NOT_READY',
     {
-      what: say`The dataset ${datasetId} of this offer is not in this home with its key.`,
+      what: say`This offer needs the dataset ${datasetId} and its key, but this home lacks one or both.`,
       consequence: 'The offer cannot continue. Its deposit is returned when the offer expires.',
       remedy: 'Restore the home from a backup.',
     },

@@ -413,7 +413,7 @@ function deliveryRefused(verdict: Extract<OpenVerdict, { opened: false }>): AppE
     ' and ',
   );
   const culprit = {
-    receiver: say`your own key of the receiving identity`,
+    receiver: say`your own decryption key for this offer`,
     supplier: named,
     proxies: verdict.faultyProxies.length > 0 ? named : say`nobody: too few storage nodes answered`,
     owner: say`the owner of the data`,

@@ -167,7 +167,7 @@ export function parseRequirementFields(value: unknown): RequirementFields {
 export function invalidRequirement(problem: Sentence): AppError<'REQUIREMENT_INVALID'> {
   return new AppError('REQUIREMENT_INVALID', {
     what: say`The requirement cannot be used: ${problem}.`,
-    consequence: 'No data can be shown to meet it; nothing was published or proved.',
+    consequence: 'Nobody could prove that data meets it. Nothing was published or proved.',
     remedy: 'Correct the requirement and try again.',
   });
 }

@@ -138,7 +138,7 @@ async function ownDelivery(home: FirstHome, offerId: string): Promise<PostedDeli
   if (work.state === 'granted' || work.state === 'grant-recorded')
     return deliveryToPost(engine, parameters, await offeredDataset(home, work), work, random);
   throw new AppError('OFFER_NOT_GRANTED', {
-    what: 'The offer is not granted yet, or is over, so there is nothing to post.',
+    what: 'The offer is not granted yet, or has ended, so no delivery can be posted.',
     consequence: 'Nothing was sent.',
     remedy: 'Continue the offer first.',
   });

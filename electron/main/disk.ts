@@ -15,7 +15,7 @@ export function writingTo<Result>(folder: string, write: () => Result): Result {
       {
         what: say`Vouchsafe cannot write to its folder ${folder} (${reason}).`,
         consequence: 'The change was not saved. Earlier data is unchanged.',
-        remedy: 'Make room on the disk, or check that the folder may be written to, and repeat the step.',
+        remedy: 'Free some disk space, or check that you may write to the folder. Then repeat the step.',
       },
       { data: { reason }, cause },
     );

@@ -359,7 +359,7 @@ export class Networks {
     const network = this.#ports.installation.state.networks.find((known) => known.id === id);
     if (network !== undefined) return network;
     throw new AppError('NETWORK_UNKNOWN', {
-      what: 'This installation has made no such network.',
+      what: 'This network is not among the networks that were created on this computer.',
       consequence: 'Nothing was changed.',
       remedy: 'Choose one of the networks that are listed.',
     });

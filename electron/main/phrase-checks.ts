@@ -32,7 +32,7 @@ export function confirmationProblem(phrase: string, positions: readonly number[]
 export function rehearsalProblem(phrase: string, text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);
-  if (given.length !== words.length) return say`These are ${given.length} words; the phrase has ${words.length}.`;
+  if (given.length !== words.length) return say`The recovery phrase has ${words.length} words, but you entered ${given.length}.`;
   const wrong = words.findIndex((word, position) => given[position] !== word);
   return wrong === -1 ? null : say`Word ${wrong + 1} is wrong. If you wrote it down wrongly, correct your copy.`;
 }

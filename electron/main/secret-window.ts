@@ -51,7 +51,7 @@ export class SecretWindow {
       return Promise.reject(
         new AppError('SECRET_WINDOW_BUSY', {
           what: 'Another window is already asking for a recovery phrase or passphrase.',
-          consequence: 'This step was not begun.',
+          consequence: 'This step did not start.',
           remedy: 'Answer or close the open window, then try again.',
         }),
       );

@@ -344,7 +344,7 @@ function notRunning(id: string): AppError {
   return new AppError(
     'SERVICE_STOPPED',
     {
-      what: 'The part of Vouchsafe that does this is not running.',
+      what: 'The part of Vouchsafe that performs this step is not running.',
       consequence: 'Nothing was done and nothing was changed.',
       remedy: 'Unlock Vouchsafe, or start the network, and try again.',
     },

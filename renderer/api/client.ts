@@ -57,7 +57,7 @@ export function errorViewOf(error: unknown): ErrorView {
   return {
     code: 'window-failed',
     what: error instanceof Error ? error.message : String(error),
-    consequence: 'This window could not go on with what you asked for. Nothing that is stored was changed by it.',
+    consequence: 'This window could not finish your action. The error did not change your saved data.',
     remedy: 'Try it once more. If it fails again, save a diagnostics bundle in the settings and send it to your support contact.',
     data: {},
   };
@@ -73,8 +73,8 @@ function bridge(): Bridge {
     throw new CallError({
       code: 'bridge-missing',
       what: 'This page runs outside the application.',
-      consequence: 'It can reach no data.',
-      remedy: 'Open it from the application.',
+      consequence: 'The page cannot access your data.',
+      remedy: 'Open the page in the Vouchsafe app.',
       data: {},
     });
   }
@@ -84,8 +84,8 @@ function bridge(): Bridge {
 function answerNotUnderstood(channel: string, detail: string): CallError {
   return new CallError({
     code: 'answer-not-understood',
-    what: say`The answer to ${channel} has a shape that this window does not know: ${detail.slice(0, 500)}`,
-    consequence: 'The window shows nothing of it. What is stored is as it was.',
+    what: say`The answer to ${channel} has an unexpected format: ${detail.slice(0, 500)}`,
+    consequence: 'The window cannot show the answer. Your saved data is unchanged.',
     remedy: 'Restart the application. If it happens again, save a diagnostics bundle in the settings.',
     data: { channel },
   });

@@ -12,7 +12,11 @@ const FILES_MAX = 500;
 export async function droppedFile(items: readonly DropItem[]): Promise<readonly [FileView]> {
   const [item] = items;
   if (items.length === 1 && item !== undefined && isFileDropItem(item)) return [await dropFile(await item.getFile())];
-  throw refusal('FILE_NOT_ONE', 'This is a folder, or several files.', 'Drop one file from a folder of this computer.');
+  throw refusal(
+    'FILE_NOT_ONE',
+    'You dropped a folder or several files, but only one file is accepted here.',
+    'Drop a single file that is stored on this computer.',
+  );
 }
 
 /**
@@ -26,9 +30,14 @@ export async function droppedDataFiles(items: readonly DropItem[]): Promise<read
     if (isDirectoryDropItem(item)) files.push(...(await dataFilesIn(item, FILES_MAX + 1)));
   }
   if (files.length > FILES_MAX)
-    throw refusal('FILES_TOO_MANY', say`These are more than ${FILES_MAX} files.`, 'Drop fewer at a time, or join them before.');
+    throw refusal(
+      'FILES_TOO_MANY',
+      say`You dropped more than ${FILES_MAX} files.`,
+      'Drop fewer files at a time, or combine them into one file first.',
+    );
   const [first, ...others] = files.toSorted((left, right) => left.name.localeCompare(right.name, undefined, { numeric: true }));
-  if (first === undefined) throw refusal('FILE_NO_DATA', 'There is no file with data in it.', 'Drop CSV, Excel, Parquet or JSON files.');
+  if (first === undefined)
+    throw refusal('FILE_NO_DATA', 'None of the dropped items is a data file or contains one.', 'Drop CSV, Excel, Parquet or JSON files.');
   const views: [FileView, ...FileView[]] = [await dropFile(first)];
   for (const file of others) views.push(await dropFile(file));
   return views;

@@ -94,7 +94,7 @@ describe('a full disk', () => {
     });
     const notify = window.getByRole('switch').first();
     await notify.click({ force: true });
-    expect(await alertOf(window, 'DISK_FULL')).toMatch(/cannot write.*unchanged.*Make room/s);
+    expect(await alertOf(window, 'DISK_FULL')).toMatch(/cannot write.*unchanged.*Free some disk space/s);
     await picture(running.app, 'disk-full-settings');
     expect(readFileSync(path, 'utf8')).toBe(kept);
     expect((await ask(window, 'app.get', {})).settings.notifications).toBe(true);

@@ -66,7 +66,7 @@ async function goesOn(datasets: number): Promise<void> {
 
 describe('invalid data files', () => {
   test.each([
-    ['an empty folder', () => mkdir('a folder'), 'FILE_NO_DATA', /no file with data/],
+    ['an empty folder', () => mkdir('a folder'), 'FILE_NO_DATA', /None of the dropped items is a data file/],
     [
       'a picture',
       () =>

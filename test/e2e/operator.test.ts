@@ -205,7 +205,7 @@ describe('an operator', () => {
     await goTo('/network/validators');
     await says(window, 'You run none yet');
     expect.soft(await lookAt(running, 'operator-no-validator')).toEqual([]);
-    await hands.press('Make it and start it');
+    await hands.press('Make and start the validator');
     await window.getByText(/^It follows the chain and has block [1-9]/).waitFor({ timeout: 120_000 });
     expect.soft(await lookAt(running, 'operator-validator')).toEqual([]);
     const path = join(newFolder(), 'validator.json');
@@ -223,7 +223,7 @@ describe('an operator', () => {
     await createValidator({ ...place, genesis: await genesisAt(network), host: '127.0.0.1', port: 0, rpcPort: 0 });
     await goTo('/validators');
     await hands.pick('Actions for group 4', 'Add a validator to group 4');
-    await window.getByText('One that somebody else runs', { exact: true }).click();
+    await window.getByText('A validator that somebody else runs', { exact: true }).click();
     await willChoose(app, join(network, 'network.json'));
     await hands.press('Choose a file');
     await window.getByText('VALIDATOR_FILE_INVALID').waitFor();
@@ -280,7 +280,7 @@ describe('an operator', () => {
     await settled(window);
     await open(1, 1);
     await hands.press('Replace');
-    await window.getByText('A new one on this computer', { exact: true }).click();
+    await window.getByText('A new validator on this computer', { exact: true }).click();
     await hands.agree('Replace');
     const after = await until(
       'the next epoch',

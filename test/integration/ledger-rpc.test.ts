@@ -213,7 +213,7 @@ describe('bad input', () => {
     const fields = { to: testWallet(1).address, nonce: 0, gasPrice: 0n, type: 0, chainId: 7331 };
     const heavy = await testWallet(13).signTransaction({ ...fields, gasLimit: unfundedTransactionGasMax + 1n });
     expect(await rpc('eth_sendRawTransaction', heavy)).toMatchObject({
-      error: { code: -32_005, message: expect.stringMatching(/less than 0\.01 coin, .*\. The transaction was not taken\. Get coins /) },
+      error: { code: -32_005, message: expect.stringMatching(/less than 0\.01 coin, .*\. The transaction was refused\. Get coins /) },
     });
     const light = await testWallet(13).signTransaction({ ...fields, gasLimit: unfundedTransactionGasMax });
     expect(await rpc('eth_sendRawTransaction', light)).toMatchObject({ result: expect.stringMatching(/^0x/) });

@@ -163,7 +163,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
   test('pay after the second approval, although one company refuses', async () => {
     const account = repeated('a1', 20);
     await expect(fund(birch, account)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING', data: { missing: 'Alder, Cedar' } });
-    const words = `Pay 1 coins from the treasury to the unknown account ${account}.`;
+    const words = `Pay 1 coin from the treasury to the unknown account ${account}.`;
     expect(await decide(alder, account, 'refused')).toMatchObject({ words, proposer: 'Birch', signed: ['Birch'], needed: 2 });
     expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
     expect(await provider.getBalance(account)).toBe(0n);

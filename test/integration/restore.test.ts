@@ -176,7 +176,7 @@ describe('restoring a lost home', () => {
     const saved = await command(['backup', 'save', backup, '--home', at('owner')], passphrase, 'another passphrase');
     expect(saved).toMatchObject({ code: 0, errors: '' });
     expect(saved.output).toMatch(/datasets +1\n/);
-    expect((await command(['backup', 'check', backup], undefined, 'another passphrase')).output).toContain('The backup is whole');
+    expect((await command(['backup', 'check', backup], undefined, 'another passphrase')).output).toContain('The backup is intact');
     expect((await command(['backup', 'check', backup], undefined, passphrase)).errors).toContain('BACKUP_WRONG_PASSPHRASE');
     const target = ['backup', 'restore', backup, '--home', at('ada-elsewhere')];
     expect((await command(target, 'a new passphrase', 'another passphrase')).code).toBe(0);

@@ -161,7 +161,8 @@ export class EthersTransactionSender implements TransactionSender {
       const receipt = await finalReceipt(this.provider, transaction, this.#confirmations, signal);
       return receipt === null ? { kind: 'replaced' } : await this.#fateOf(receipt, transaction);
     } catch (error) {
-      if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(transaction.from, say`a step that was signed before`, error);
+      if (isError(error, 'INSUFFICIENT_FUNDS'))
+        throw insufficientFunds(transaction.from, say`a transaction that was signed earlier`, error);
       throw chainFailure(error);
     }
   }

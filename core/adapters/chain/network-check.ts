@@ -38,7 +38,8 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   if (authorities !== undefined) {
     if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
     for (const name of ['entityRegistry', 'dataRecords'] as const)
-      if ((await ask(name, contracts[name], 'earlier')) !== (earlier?.[name] ?? noContract)) yield say`it reads other earlier contracts`;
+      if ((await ask(name, contracts[name], 'earlier')) !== (earlier?.[name] ?? noContract))
+        yield say`its contracts refer to earlier contracts that differ from those in the file`;
   }
   if (sharingMarket !== noContract)
     yield* marketDifferences(
@@ -53,7 +54,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
     if ((await ask('tradeMarket', address, 'threshold')) !== String(threshold))
       yield say`its market requires a different number of storage nodes`;
     if ((await ask('tradeMarket', address, 'proxies')) !== proxies.map(({ account }) => account).join(','))
-      yield say`its market takes the receipts of other storage nodes`;
+      yield say`its market has a different list of storage nodes`;
   }
 }
 
@@ -88,7 +89,7 @@ async function* marketDifferences(
   if ((await ask(contract, address, 'registry')) !== contracts.entityRegistry) yield say`its market belongs to another registry`;
   if ((await ask(contract, address, 'records')) !== contracts.dataRecords) yield say`its market belongs to other data records`;
   if ((await ask(contract, address, 'verifier')) !== verifier) yield say`its market uses a different verifier`;
-  if ((await ask('groth16Verifier', verifier, 'isSealed')) !== 'true') yield say`its list of verifying keys is still open`;
+  if ((await ask('groth16Verifier', verifier, 'isSealed')) !== 'true') yield say`verifying keys can still be added to its verifier`;
   for (const [circuit, { verifyingKey }] of Object.entries(circuits)) {
     const { alpha, beta, gamma, delta, ic } = contractVerifyingKey(parseVerifyingKey(verifyingKey));
     const words = [alpha, beta, gamma, delta, ic].flat(3).map((value) => toBeHex(value, 32));

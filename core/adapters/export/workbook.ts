@@ -35,7 +35,7 @@ const parts = {
 
 /** @throws AppError `EXPORT_NOT_POSSIBLE` */
 export function workbookOf(table: Table): AsyncIterable<Uint8Array> {
-  if (table.rows > ROWS_MAX) throw notPossible(say`The table has ${table.rows} rows; Excel takes ${ROWS_MAX}.`);
+  if (table.rows > ROWS_MAX) throw notPossible(say`The table has ${table.rows} rows, but Excel allows at most ${ROWS_MAX}.`);
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
   const sheet = Readable.from(sheetOf(table));
@@ -79,7 +79,7 @@ function numberCell(column: Column, integer: bigint, zone: Zone | null): string 
 function textCell(text: string, style = 0): string {
   if (text === '') return '<c/>';
   if (text.length > TEXT_LENGTH_MAX)
-    throw notPossible(say`A text of the table has ${text.length} characters; Excel takes ${TEXT_LENGTH_MAX}.`);
+    throw notPossible(say`A text in the table has ${text.length} characters, but Excel allows at most ${TEXT_LENGTH_MAX} in a cell.`);
   return `<c t="inlineStr"${style === 0 ? '' : ` s="${style}"`}><is><t xml:space="preserve">${escaped(text)}</t></is></c>`;
 }
 

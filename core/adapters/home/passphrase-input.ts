@@ -68,7 +68,7 @@ async function readSecretLine({
   terminal = { input: stdin, output: stderr },
 }: PassphraseRequest): Promise<string> {
   if (fd !== undefined) return readLine(fd);
-  if (!terminal.input.isTTY) throw unavailable(say`there is no terminal to ask at`);
+  if (!terminal.input.isTTY) throw unavailable(say`the command cannot ask for it without a terminal`);
   return ask(prompt, terminal);
 }
 

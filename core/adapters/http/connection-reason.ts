@@ -12,7 +12,7 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
   if (error instanceof WebProxyError)
     return {
       reason: error.reason,
-      remedy: say`Check HTTPS_PROXY and the proxy settings of this computer. To reach a host directly, name it in NO_PROXY.`,
+      remedy: say`Check HTTPS_PROXY and the proxy settings of this computer. To reach a host without the proxy, add the host to NO_PROXY.`,
     };
   if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return null;
   if (skippedProxyScript() && (silence.test(error.code) || noRoute.test(error.code)))

@@ -297,9 +297,9 @@ function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void 
     });
   if (request.raw.url?.includes('?'))
     throw new AppError('REQUEST_MALFORMED', {
-      what: 'The address of the request has a query.',
+      what: 'The URL of the request contains a query string (a part that begins with "?").',
       consequence: 'It was refused and changed nothing.',
-      remedy: 'Remove the query. This service does not accept queries.',
+      remedy: 'Remove the query string. This service does not accept query strings.',
     });
 }
 

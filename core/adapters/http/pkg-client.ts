@@ -185,7 +185,7 @@ export class PkgClient {
     const good = enrolments.length === wanted.length && enrolments.every((entry, position) => this.#isEnrolmentOf(entry, wanted[position]));
     if (good) return enrolments;
     throw new AppError('PKG_ENROLMENT_INVALID', {
-      what: "An enrolment from the PKG is not for the pseudonym asked for, or not signed by the network's enrolment account.",
+      what: "The PKG sent an enrolment that does not match the requested pseudonym, or that the network's enrolment account did not sign.",
       consequence: 'It was not used and not sent to the chain.',
       remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
     });

@@ -74,7 +74,7 @@ export async function openLevel(folder: string): Promise<LedgerStore> {
           {
             what: 'The ledger could not be written to the disk.',
             consequence: 'This validator stops without saving the last block. All confirmed blocks are safe.',
-            remedy: 'Make room on the disk or repair it, then start the validator again.',
+            remedy: 'Free some disk space or repair the disk, then start the validator again.',
           },
           { cause: error },
         );
@@ -114,7 +114,7 @@ function openingError(folder: string, error: unknown): AppError {
       {
         what: say`The ledger folder ${folder} is in use by another process.`,
         consequence: 'Nothing was changed.',
-        remedy: 'Stop the other validator, or give this one a folder of its own.',
+        remedy: 'Stop the other validator, or choose a different folder for this validator.',
       },
       { data: { folder }, cause: error },
     );

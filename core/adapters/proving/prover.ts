@@ -160,7 +160,7 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
     {
       what: say`The circuit ${circuit} refuses the statement: it is not true of this data.`,
       consequence: 'No proof was made.',
-      remedy: 'Run the dry run to see which condition fails and where.',
+      remedy: 'Check the dataset against the request, in the app or with `vouchsafe offer check`. The check shows which condition fails.',
     },
     { data: { circuit, reason } },
   );
@@ -202,7 +202,7 @@ function memoryShort(): AppError<'PROOF_MEMORY_SHORT'> {
 function queueFull(): AppError<'PROOF_QUEUE_FULL'> {
   return new AppError('PROOF_QUEUE_FULL', {
     what: say`More than ${JOBS_MAX} proofs are queued.`,
-    consequence: 'This one was not queued.',
+    consequence: 'This proof was not queued.',
     remedy: 'Wait until some are done, then try again.',
   });
 }

@@ -5,22 +5,22 @@ import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 const otherValidators = 'This validator keeps working with the other validators.';
 const texts = {
   PEER_UNREACHABLE: {
-    what: 'The validator cannot be reached',
+    what: 'The other validator cannot be reached',
     consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
     remedy: 'Check that the other validator runs, that its address in the network file is right, and that no firewall blocks it.',
   },
   PEER_HUNG_UP: {
-    what: 'The validator closed the connection before it had introduced itself',
+    what: 'The other validator closed the connection before it had introduced itself',
     consequence: say`${sentenceOf(otherValidators)} It keeps trying to connect.`,
     remedy: "The other validator may still be starting, or may not know this validator's key. Compare their network files.",
   },
   PEER_LOST: {
-    what: 'The connection to the validator was lost',
+    what: 'The connection to the other validator was lost',
     consequence: say`${sentenceOf(otherValidators)} It reconnects as soon as possible.`,
     remedy: 'If this continues, check that the other validator runs.',
   },
   PEER_SILENT: {
-    what: 'The validator stopped responding',
+    what: 'The other validator stopped responding',
     consequence: say`The connection was closed. ${sentenceOf(otherValidators)}`,
     remedy: 'If this continues, check the other machine and the network connection.',
   },
@@ -40,27 +40,27 @@ const texts = {
     remedy: 'If it was not a validator, restrict access to the port.',
   },
   PEER_OTHER_NETWORK: {
-    what: 'The validator belongs to another network: its genesis block differs',
+    what: 'The other validator belongs to another network: its genesis block differs',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
     remedy: 'Give both validators the genesis document of the same network.',
   },
   PEER_OTHER_VERSION: {
-    what: 'The validator speaks another version of the protocol',
+    what: 'The other validator speaks another version of the protocol',
     consequence: say`Nothing was sent or accepted. ${sentenceOf(otherValidators)}`,
     remedy: 'Install the same version of Vouchsafe on both machines.',
   },
   PEER_GARBAGE: {
-    what: 'The validator sent a malformed message',
+    what: 'The other validator sent a malformed message',
     consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'If this continues, ask its operator. The program may be damaged, or may not be Vouchsafe.',
   },
   PEER_FLOOD: {
-    what: 'The validator sent more data than allowed',
+    what: 'The other validator sent more data than allowed',
     consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'If this continues, ask its operator to check it.',
   },
   PEER_LIES: {
-    what: 'The validator kept sending invalid messages',
+    what: 'The other validator kept sending invalid messages',
     consequence: say`That peer is blocked for a while. ${sentenceOf(otherValidators)}`,
     remedy: 'Warn its operator: the machine may be compromised.',
   },

@@ -142,7 +142,7 @@ function checksum(bytes: Uint8Array): Uint8Array {
 const lostVotes = {
   consequence:
     'The validator did not start, and the file was not changed. Without its vote log, the validator could cast conflicting votes, which looks like fraud.',
-  remedy: 'If the file was moved, put it back. Otherwise give this validator a new key, and replace the old key in the list of members.',
+  remedy: 'If the file was moved, put it back. Otherwise give this validator a new key, and replace the old key in the list of validators.',
 };
 
 export function missingLog(path: string): AppError {

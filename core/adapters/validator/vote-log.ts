@@ -334,7 +334,7 @@ function failure(folder: string, cause: NodeJS.ErrnoException): AppError {
         ? say`There is no room on the disk for the vote log in ${folder}.`
         : say`The vote log in ${folder} could not be written (${cause.code ?? 'unknown'}).`,
       consequence: 'The validator stops voting at once. All votes that it has sent are saved.',
-      remedy: isFull ? 'Make room on the disk, then start the validator again.' : 'Check the disk, then start the validator again.',
+      remedy: isFull ? 'Free some disk space, then start the validator again.' : 'Check the disk, then start the validator again.',
     },
     { data: { folder, reason: cause.code ?? 'unknown' }, cause },
   );

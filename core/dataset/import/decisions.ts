@@ -135,7 +135,7 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
   const isDecimal = example.includes(mark);
   const other = mark === '.' ? ',' : '.';
   return {
-    about: say`Is "${example}" a number with three decimals, or one above a thousand?`,
+    about: say`Is "${example}" a number with three decimals, or a number above a thousand?`,
     choices: [say`three decimals`, say`above a thousand`],
     suggested: isDecimal ? say`three decimals` : say`above a thousand`,
     answers: isDecimal ? [{ decimalMark: mark }, { decimalMark: other }] : [{ decimalMark: other }, { decimalMark: mark }],

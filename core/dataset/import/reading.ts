@@ -324,7 +324,7 @@ function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pas
   if (empty > 0) warnings.push(say`Number of rows with an empty time: ${empty}. They are kept.`);
   if (isPartlyZoned) warnings.push(say`Only some times name a zone. The others are read as UTC.`);
   if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < count + 1000)
-    warnings.push(say`The times jump back by up to an hour (jumps: ${stepsBack}). Perhaps summer time ended.`);
+    warnings.push(say`The times jump back by up to an hour, perhaps because summer time ended. Number of such jumps: ${stepsBack}.`);
   if (series.size === 0 && repeated > 0) warnings.push(say`Number of rows that repeat an earlier time: ${repeated}. They are kept.`);
   return warnings;
 }

@@ -163,7 +163,7 @@ export class ChangeProposer {
 function obstacleWords(name: string, reason: Obstacle['reason']): Sentence {
   if (reason === 'waiting') return say`${name} has not approved the change.`;
   if (reason === 'refused') return say`${name} refused the change.`;
-  return reason === 'invalid' ? say`The authority of ${name} sent an invalid piece of the change.` : reason.sentences.what;
+  return reason === 'invalid' ? say`The authority of ${name} sent invalid data during the change.` : reason.sentences.what;
 }
 
 export function changeOvertaken(): AppError {

@@ -63,7 +63,7 @@ export class KeyRights {
       identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
     if (!isOwned)
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
-        what: 'On the final chain the id in the identity does not belong to this pseudonym.',
+        what: 'According to the final chain, the id in the identity does not belong to this pseudonym.',
         consequence: 'No key was issued.',
         remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
       });

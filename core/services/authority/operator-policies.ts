@@ -27,7 +27,9 @@ export function paymentPolicy({ followed, provider, applications }: AuthorityCon
     async rule({ target, value, data }) {
       if (data !== '0x') return null;
       if (BigInt(value) > (await treasuryWei())) return { kind: 'refuse', reason: say`the treasury does not hold enough coins` };
-      return { kind: 'ask', words: say`Pay ${formatCoins(BigInt(value))} coins from the treasury to ${recipient(target)}.` };
+      const coins = formatCoins(BigInt(value));
+      if (coins === '1') return { kind: 'ask', words: say`Pay 1 coin from the treasury to ${recipient(target)}.` };
+      return { kind: 'ask', words: say`Pay ${coins} coins from the treasury to ${recipient(target)}.` };
     },
   };
 }

@@ -152,7 +152,10 @@ export class CeremonyHost {
     if (!this.step.has(id)) this.turn.requireHolder(member);
     return this.step.poll(id, async (watch) => {
       try {
-        const stale = contributionRefused(say`The files do not add one contribution to the latest files.`, say`Contribute again.`);
+        const stale = contributionRefused(
+          say`The uploaded files must contain exactly one more contribution than the latest files of the ceremony.`,
+          say`Contribute again.`,
+        );
         if (!growByOneContribution(state.phase === 1 ? [state.powers] : state.keys, files)) throw stale;
         await this.#takeUploads(member, files);
         const next = state.phase === 1 ? { ...state, powers: files[0] as CeremonyFile } : { ...state, keys: files };

@@ -26,7 +26,7 @@ export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
       say`Add the storage node at ${shownUrl(url)} (key ${signingKey}, message key ${messageKey}, account ${account}).`,
   );
   const market = say`Open a new market, in which a delivery needs ${next.threshold} of ${next.proxies.length} storage nodes.`;
-  const before = next.threshold === present.threshold ? [] : [say`The present market needs ${present.threshold}.`];
+  const before = next.threshold === present.threshold ? [] : [say`In the current market, a delivery needs ${present.threshold}.`];
   return listed([market, ...before, ...removed, ...added], ' ');
 }
 

@@ -74,7 +74,7 @@ describe('checking a network file against its chain', () => {
     ['different verifier', (n) => withMarket(n, ({ verifier }) => ({ verifier: other(verifier) }))],
     ['different number of storage nodes', (n) => withMarket(n, ({ threshold }) => ({ threshold: threshold + 1 }))],
     [
-      'receipts of other storage nodes',
+      'a different list of storage nodes',
       (n) => withMarket(n, (m) => ({ proxies: m.proxies.map((p) => ({ ...p, account: other(p.account) })) })),
     ],
     ['requirement with another key', (n) => withMarket(n, ({ circuits }) => ({ circuits: otherKey(circuits) }))],

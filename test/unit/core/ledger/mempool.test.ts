@@ -122,7 +122,7 @@ describe('the mempool', () => {
     expect(mempool.add(transaction(2, Number(heavy), 0n, transactionGasMax))).toMatchObject({
       kind: 'refused',
       quota: true,
-      reason: expect.stringMatching(/gas in waiting .*\. The transaction was not taken\. Wait /),
+      reason: expect.stringMatching(/gas in waiting .*\. The transaction was refused\. Wait /),
     });
     expect(mempool.add(transaction(2, Number(heavy), 0n, accountWaitingGasMax % transactionGasMax)).kind).toBe('added');
   });
@@ -131,7 +131,7 @@ describe('the mempool', () => {
     const poor = { [address(1)]: fundedWeiMin - 1n };
     const nonces = { [address(1)]: 0 };
     const mempool = pool(nonces, poor);
-    const refusal = /^account 0x0+1 holds less than 0\.01 coin, so .*\. The transaction was not taken\. .*\.$/;
+    const refusal = /^account 0x0+1 holds less than 0\.01 coin, so .*\. The transaction was refused\. .*\.$/;
     expect(reasonOf(mempool, transaction(1, 0, 0n, unfundedTransactionGasMax + 1n))).toMatch(refusal);
     expect(reasonOf(mempool, transaction(1, 1))).toMatch(refusal);
     const enrolment = transaction(1, 0, 0n, unfundedTransactionGasMax);

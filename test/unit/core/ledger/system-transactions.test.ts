@@ -333,7 +333,9 @@ describe('the validator list under the control of the authorities', () => {
   test('never returns to the control of the operator', async () => {
     const ledger = await handedOver();
     await include(ledger, await approval(order(ledger, change)));
-    expect(await refusal(ledger, await signed(0, { ...order(ledger, change), nonce: 1 }))).toContain('does not name the contract');
+    expect(await refusal(ledger, await signed(0, { ...order(ledger, change), nonce: 1 }))).toContain(
+      'address of the current Authorities contract',
+    );
   });
 });
 
@@ -393,9 +395,11 @@ describe('misbehaviour', () => {
     expect(receipts.map(({ succeeded, logs }) => [succeeded, logs.length])).toEqual(kinds.map(() => [true, 1]));
     expect(await recordsOf(ledger)).toEqual(kinds.map(([, accused, kind]) => [listed(accused).key, kind, 0n, 2n, 1n]));
     // Duplicate reports from other accounts are now invalid on every validator.
-    expect(dropped).toEqual(kinds.map(() => 'it records no misbehaviour: it is recorded already'));
+    expect(dropped).toEqual(kinds.map(() => 'this report of misbehaviour is refused: the misbehaviour is recorded already'));
     expect(ledger.hasExecutable()).toBe(false);
-    expect(await refusal(ledger, await record(committee, twoProposals(committee), {}, 40))).toContain('it is recorded already');
+    expect(await refusal(ledger, await record(committee, twoProposals(committee), {}, 40))).toContain(
+      'the misbehaviour is recorded already',
+    );
     const other = await openLedger();
     expect(await other.verify(block, { checkClock: true })).toMatchObject({ ok: true });
     expect(
@@ -449,7 +453,10 @@ describe('misbehaviour', () => {
     ];
     for (const evidence of forged) {
       const raw = await record(committee, evidence);
-      expect(await ledger.submit(raw)).toMatchObject({ ok: false, reason: 'it records no misbehaviour: its data is not a valid proof' });
+      expect(await ledger.submit(raw)).toMatchObject({
+        ok: false,
+        reason: 'this report of misbehaviour is refused: its data is not a valid proof',
+      });
       expect(await refusal(ledger, raw)).toContain('its data is not a valid proof');
     }
     // A valid proof is refused if the call has the wrong validator, kind, epoch, height or view, or the wrong length.

@@ -123,7 +123,7 @@ describe('the import refuses', () => {
       { columns: [value(7)] },
       'DATASET_SCHEMA_INVALID',
       undefined,
-      /number 8, but the file has 2/,
+      /position 8, but the file ends with column 2/,
     ],
   ];
   test.each(cases)('%s', async (_, content, schema, code, line, message) => {

@@ -40,7 +40,7 @@ describe('answers', () => {
     const said = reading.questions.map(({ about, choices, answers }) => [english(about), choices.length, answers.length]);
     expect(said).toEqual([
       ['Is -200 a reading? It lies far from all others.', 2, 2],
-      ['Is "1,234" a number with three decimals, or one above a thousand?', 2, 2],
+      ['Is "1,234" a number with three decimals, or a number above a thousand?', 2, 2],
       ['Is "03/04/2026 10:00" written with the month first or the day first?', 2, 2],
       ['In which time zone are the times?', 2, 0],
     ]);
@@ -214,7 +214,9 @@ describe('numbers', () => {
 
   test('asks about 1,234 if the decimal mark is ambiguous', async () => {
     const { questions } = await read(rows(['1,234', '2,345']));
-    expect(questions.map(({ about }) => english(about))).toContain('Is "1,234" a number with three decimals, or one above a thousand?');
+    expect(questions.map(({ about }) => english(about))).toContain(
+      'Is "1,234" a number with three decimals, or a number above a thousand?',
+    );
   });
 });
 
@@ -262,7 +264,9 @@ describe('times', () => {
 
   test('reports a possible end of summer time', async () => {
     const { decisions } = await read(rows(['2024-10-27 02:30', '2024-10-27 02:45', '2024-10-27 02:00', '2024-10-27 02:15']));
-    expect(decisions.map(english)).toContain('The times jump back by up to an hour (jumps: 1). Perhaps summer time ended.');
+    expect(decisions.map(english)).toContain(
+      'The times jump back by up to an hour, perhaps because summer time ended. Number of such jumps: 1.',
+    );
   });
 
   test('counts repeated times of unsorted rows', async () => {
