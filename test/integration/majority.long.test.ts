@@ -241,7 +241,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     const propose = (text: string, support = text, previous = known.text) =>
       askBirch(nameEffect(contract, networkFileHash(previous), networkFileHash(text)), support);
     await expect(propose(file({}), known.text)).rejects.toThrow('is missing');
-    await expect(propose(file({}), file({}), firstFile)).rejects.toThrow('not based on the present file');
+    await expect(propose(file({}), file({}), firstFile)).rejects.toThrow('not based on the current network file');
     for (const change of [{ name: 'Other' }, { serial: 99 }, { chain: { ...content.chain, confirmations: 9 } }])
       await expect(propose(file({}, change))).rejects.toThrow('only by one new market');
     for (const market of [{}, { address: contract }]) await expect(propose(file(market))).rejects.toThrow('was not deployed from code');

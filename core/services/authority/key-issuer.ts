@@ -42,7 +42,7 @@ export class KeyIssuer {
     try {
       if (!(await issuer.#confirm(await issuer.state()))) context.log({ event: 'share-missing', data: { service: 'PKG' } });
     } catch (error) {
-      // The service starts even if the chain is offline. It accepts applications, but issues no keys until the chain answers.
+      // The service starts even if the chain is offline. The service then accepts applications, but issues no keys until the chain answers.
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
       context.log({ event: 'chain-unreachable', data: { service: 'PKG' } });
     }
@@ -122,7 +122,7 @@ export class KeyIssuer {
         'PKG_PARAMETERS_MISMATCH',
         {
           what: 'The public parameters on the chain do not match the master secret of this PKG.',
-          consequence: 'No key is issued: it would open nothing. The master secret was not touched.',
+          consequence: 'No key is issued, because the key could not decrypt any data. The master secret was not touched.',
           remedy: 'Start the PKG with the home and the network file that belong together.',
         },
         { data: { onChain, own } },

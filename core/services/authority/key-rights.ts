@@ -1,6 +1,6 @@
 /**
  * Decides who may have the key of an identity (paper section 6.2; docs/authorities.md). Every rule reads only final blocks.
- * Only an offer's buyer gets the key of the offer's receiving identity.
+ * A buyer has a separate identity for each offer. Only that buyer gets the key of that identity.
  * A dataset's key goes to its owner, to its buyers, and to a judge during that judge's turn.
  */
 import { id } from 'ethers/hash';
@@ -63,7 +63,7 @@ export class KeyRights {
       identity.kind === 'dataset' ? await this.#isRecorded(identity.datasetId, text) : (await this.#buyerOf(identity)) === entity.pseudonym;
     if (!isOwned)
       throw new AppError('PKG_IDENTITY_NOT_OWNED', {
-        what: 'According to the final chain, the id in the identity does not belong to this pseudonym.',
+        what: 'The dataset or offer in the identity is not recorded for this pseudonym in a final block.',
         consequence: 'No key was issued.',
         remedy: 'Record the dataset, or wait until the offer is on chain and final, then ask again.',
       });

@@ -1,6 +1,7 @@
 /**
  * Checks a proposed network file before the operator sees the proposal.
- * Invariant: an accepted file either adds one market or changes the chain nodes. Otherwise only its serial number and signer differ.
+ * Invariant: an accepted file either adds one market or changes the chain nodes. All other content is unchanged,
+ * except for the serial number and the signer.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -35,10 +36,10 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
     async rule(call, text, { networkFile }) {
       if (!isNaming(call)) return null;
       if (text === undefined || !isSameEffect(call, nameEffect(call.target, networkFile, networkFileHash(text))))
-        return refuse(say`its network file is missing or is not based on the present file`);
+        return refuse(say`its network file is missing or is not based on the current network file`);
       const isCurrent = () => networkFileHash(followed.text) === (networkFile ?? networkFileHash(text));
       if (!isCurrent()) await followed.refresh();
-      if (!isCurrent()) return refuse(say`its network file is missing or is not based on the present file`);
+      if (!isCurrent()) return refuse(say`its network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const keepsNodes = isDeepStrictEqual(readNetworkFile(text).network.chain.rpcUrls, followed.network.chain.rpcUrls);
       return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
@@ -54,7 +55,7 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
   const [known, proposed] = [network.chain.rpcUrls, readNetworkFile(text).network.chain.rpcUrls];
-  // Rebuilding the list rules out a new order, which the description would not show.
+  // Rebuild the list from the added and removed nodes. A reordered list is then refused, because the operator would not see the reordering.
   const rpcUrls = nextNodes(network, {
     add: proposed.filter((url) => !known.includes(url)),
     remove: known.filter((url) => !proposed.includes(url)),
@@ -88,7 +89,7 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }
 
-/** Comparisons need the raw content, because the parser drops fields that only later programs know. */
+/** Comparisons need the raw content, because the parser drops fields that only later versions of this program know. */
 function rawContent(text: string): NetworkContent {
   return (JSON.parse(text) as { network: NetworkContent }).network;
 }

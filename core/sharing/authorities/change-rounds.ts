@@ -106,7 +106,7 @@ export class ChangeRounds {
       throw changeInvalid(say`The change does not match the authorities on the chain.`);
     for (const round of pieces) {
       if (!round.every((piece) => this.add(piece)) || this.missing.length > 0)
-        throw changeInvalid(say`A piece of the round "${this.round}" is missing or invalid.`);
+        throw changeInvalid(say`An authority's answer in the round "${this.round}" is missing or invalid.`);
       this.completeRound();
     }
   }
