@@ -1,6 +1,6 @@
 /**
  * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md). A build
- * does not break a running app: it replaces a folder only when the new version is complete. Old chunks are kept for a day, because a
+ * does not break a running app: the build replaces a folder only when the new version is complete. Old chunks are kept for a day, because a
  * running app may still load them. `--package` removes them at once.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ const folders = {
   pages: join(root, 'build', 'app', 'renderer'),
 } as const;
 const dayMs = 86_400_000;
-/** Main loads the command line, the prover, the ceremony and the share keeper from source, on demand. */
+/** The main process loads the command line, the prover, the ceremony and the share keeper from source, on demand. */
 const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|\w+[\\/]\w+[\\/](?:prover|ceremony|keeper)-process)\.ts$/;
 
 if (import.meta.main) {
@@ -31,7 +31,7 @@ if (import.meta.main) {
   writeFileSync(join(root, 'build', 'window-modules.json'), JSON.stringify(await buildPages()));
 }
 
-/** Bundles main and returns its source files. `debugging` adds source maps. */
+/** Bundles the main process and returns its source files. `debugging` adds source maps. */
 export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   const dir = begin(folders.main);
   const bundle = await rolldown({
@@ -61,7 +61,10 @@ function buildIcons(): void {
 
 export async function buildPreloadScripts(): Promise<void> {
   const dir = begin(folders.preload);
-  /** Gives the preload scripts only the channel names of ipc-contract.ts. Creating the schemas would delay the page's first frame. */
+  /**
+   * Gives the preload scripts only the channel names from ipc-contract.ts, without the schemas.
+   * Creating the schemas would delay the page's first frame.
+   */
   const namesOfContract = {
     name: 'names-of-contract',
     load: (id: string) =>
@@ -120,7 +123,10 @@ function begin(folder: string): string {
   return `${folder}.new`;
 }
 
-/** Replaces `folder` with its staged version. Old files in the subfolder `parts` are kept, so their names must include a content hash. */
+/**
+ * Replaces `folder` with its staged version. Old files in the subfolder `parts` are kept.
+ * Their names must include a content hash, so that an old and a new file never have the same name.
+ */
 function settle(folder: string, parts?: string): void {
   const earlier = parts === undefined ? undefined : join(folder, parts);
   const kept = earlier !== undefined && existsSync(earlier) && !process.argv.includes('--package') ? readdirSync(earlier) : [];
@@ -134,7 +140,10 @@ function settle(folder: string, parts?: string): void {
   rmSync(`${folder}.old`, { recursive: true, force: true });
 }
 
-/** Checks that the set-up script lists every source file of main. A change to an unlisted file would not trigger a rebuild. */
+/**
+ * Checks that the set-up script lists every source file of the main process.
+ * A change to an unlisted file would not trigger a rebuild.
+ */
 async function requireKnownInputs(modules: readonly string[]): Promise<void> {
   const steps = (await import(new URL('../scripts/setup/build-steps.mjs', import.meta.url).href)) as { inputsOf(step: string): string[] };
   const known = new Set(steps.inputsOf('windows').map((file) => join(root, file)));

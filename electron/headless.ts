@@ -16,7 +16,7 @@ export function isHeadless(argv: readonly string[]): boolean {
  * afterwards.
  */
 export function runHeadless(argv: readonly string[]): void {
-  // This must happen before Electron is ready and connects to the display.
+  // Set this switch before Electron is ready, because Electron then connects to the display.
   if (process.platform === 'linux') app.commandLine.appendSwitch('ozone-platform', 'headless');
   // Keep Chromium's non-fatal messages (no message bus, no GPU) out of the command's output.
   app.commandLine.appendSwitch('log-level', '3');

@@ -175,7 +175,7 @@ export class DemoCompanies {
   }
 }
 
-/** Awaits `work`, and returns whether it still needs the signatures of other companies. */
+/** Awaits `work`, and returns whether the proposed action still needs the signatures of other companies. */
 export function isWaiting(work: Promise<unknown>): Promise<boolean> {
   return work.then(
     () => false,

@@ -2,7 +2,7 @@
  * Builds an identity key from key parts, made by any t of the n authorities (docs/authorities.md). Comments write all groups
  * multiplicatively.
  * The network's secret is H = h^c. Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
- * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal that authority's part for every identity.
+ * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal their maker's part for every identity.
  */
 import type { Random } from '../base/ports.ts';
 import { checkIdentityKey } from './identity-encryption.ts';

@@ -87,7 +87,7 @@ const element1 = (value: Uint32Array): G1Element => value as unknown as G1Elemen
 const element2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
 const elementT = (value: Uint32Array): GtElement => value as unknown as GtElement;
 
-/** mcl writes each Fp2 with c1 first, and our format has c0 first. This converts in both directions. */
+/** mcl writes each Fp2 with c1 first, and our format has c0 first. This function converts in both directions. */
 function swapCoefficients(bytes: Uint8Array): Uint8Array {
   const swapped = new Uint8Array(bytes.length);
   for (let offset = 0; offset < bytes.length; offset += 96) {

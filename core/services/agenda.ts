@@ -9,7 +9,7 @@ import type { Clock } from '../base/ports.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { passingErrors } from '../sharing/service-ports.ts';
 
-/** Polling intervals for the chain. `open` applies while an entry is running or waiting, and `quiet` applies otherwise. */
+/** The intervals at which the chain is polled. `open` applies while an entry is running or waiting, and `quiet` applies otherwise. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
 /**
  * A waiting entry is checked at least this often. Checking after each block is not enough, because a deadline can pass while the
@@ -155,7 +155,7 @@ export class Agenda {
     return this.#online;
   }
 
-  /** Returns undefined if the entry is not on the list. */
+  /** Returns undefined if the agenda has no such entry. */
   view(name: EntryName): EntryView | undefined {
     const item = this.#items.get(keyOf(name));
     return item && viewOf(item);

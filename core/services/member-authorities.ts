@@ -1,4 +1,7 @@
-/** A member's client of all authorities: the application, enrolments and identity keys. It follows changes of the list. */
+/**
+ * The client through which a member applies, enrols pseudonyms and gets identity keys from the authorities.
+ * The client follows changes of the list of authorities.
+ */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
@@ -106,7 +109,7 @@ export class MemberAuthorities implements TradePkg {
     });
   }
 
-  /** Sends the first `count` pseudonyms to each authority that may lack some. A later call retries the authorities that fail. */
+  /** Sends the first `count` pseudonyms to each authority that may lack some. If an authority fails, a later call tries it again. */
   async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
     const { applicant, documents } = this.#options;
     const authorities = this.#listed();
@@ -155,7 +158,7 @@ export class MemberAuthorities implements TradePkg {
 
   /**
    * Returns the applicant's details. The first release did not store them in the member's home.
-   * In that case they are fetched from the authority that was originally the network's only PKG.
+   * If the details are missing there, they are fetched from the authority that was originally the network's only PKG.
    */
   async #details(): Promise<Applicant | undefined> {
     const { applicant, documents } = this.#options;

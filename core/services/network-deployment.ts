@@ -43,7 +43,7 @@ export const finalHeight = asking(async ({ provider, network }: NetworkSite) =>
 /** Deploys a network whose only authority runs at `url`. Returns the network file. */
 export async function deployAlone(site: NetworkSite, url: string): Promise<string> {
   const documents = homeDocuments(site.pkg);
-  // The authority has the network's name, with spaces in place of characters that an `AuthorityCard` does not allow.
+  // The authority has the network's name, with spaces in place of characters that an authority's name must not contain.
   const name = site.network.name.replaceAll(/[\p{C}\p{Z}]/gu, ' ');
   const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
   const firstBlock = await finalHeight(site);

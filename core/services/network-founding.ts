@@ -1,5 +1,5 @@
 /**
- * Founds a network together with other companies (docs/authorities.md). The company that runs this code is the first founder.
+ * Founds a network together with other companies (docs/authorities.md). The company that runs this module is the first founder.
  * Invariant: the founders get control of the treasury and the validators only after the network file's hash is on the chain.
  * Until then, the list of founders can still change.
  */
@@ -46,11 +46,11 @@ const draftDocument = 'founding';
 const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
 
 export interface Founding {
-  /** The name of the first founder. The default is the name of its existing authority, or the name of the network. */
+  /** The name of the first founder. The default is the name of its authority if one exists, and otherwise the network's name. */
   readonly company?: string | undefined;
   /** The addresses of the other founders' authorities. */
   readonly founders: readonly string[];
-  /** Called when the list of missing approvals changes. The operators compare `code` before they approve. */
+  /** Called when the list of missing approvals changes. Before they approve, the operators check that they all see the same `code`. */
   readonly onWaiting?: (names: readonly string[], code: string) => void;
 }
 
@@ -61,7 +61,7 @@ interface FoundingPlan extends Omit<Parameters<typeof createAuthorityHome>[0], '
 }
 
 /**
- * Fetches the other founders' cards and creates the first founder's authority on `port`. Returns all cards.
+ * Fetches the other founders' cards (name, URL and public keys), and creates the first founder's authority on `port`. Returns all cards.
  * @throws AppError `NETWORK_PLAN_INVALID`, `AUTHORITY_*`, `CHANGE_INVALID`, `SERVICE_*`
  */
 export async function gatherFounders(plan: FoundingPlan, founding: Founding, port: number): Promise<AuthorityCard[]> {
@@ -149,7 +149,7 @@ async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { 
   }
 }
 
-/** Asks every founder to check and sign the network file, then records its hash on the chain. */
+/** Asks every founder to check and sign the network file, then records the file's hash on the chain. */
 async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: string, signal: AbortSignal | undefined): Promise<void> {
   const { provider, keys } = site;
   const { contract, next, network } = proposal;

@@ -28,7 +28,7 @@ import { networkAnswerSchema } from '../sharing/trade/messages.ts';
 import { storedNetworkFile } from './authority/network-files.ts';
 import { networkFileName } from './person-home.ts';
 
-/** The time that the known chain nodes get before the search for newer nodes begins. */
+/** How long to wait for the known chain nodes before looking for other nodes in a newer network file. */
 const KNOWN_NODES_MS = 1000;
 
 /** A network with the text of its file. */
@@ -45,11 +45,14 @@ interface Asking {
   readonly rpcUrl?: string | undefined;
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
-  /** Asks the chain even if the known file lists only one authority. That authority may serve an outdated file for some seconds. */
+  /**
+   * Asks the chain even if the known file lists only one authority.
+   * Asking that authority is not always enough, because it may serve an outdated file for some seconds.
+   */
   readonly asksChain?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
-  /** A further candidate: a file that the operator has put into the home of a running service. */
+  /** A further candidate for the newer file: a file that the operator has put into the home of a running service. */
   readonly stored?: HeldNetwork;
   /** Runs before the new file is written. */
   readonly onAccepted?: (next: HeldNetwork) => Promise<void>;
@@ -79,7 +82,7 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   const { stored = known } = asking;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
   let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
-  // A lagging node must not make one operator's signature count again.
+  // A lagging node may report that no file is approved yet. With several authorities, one operator's signature is still not enough.
   if (named === null && hasSeveral) return undefined;
   let files = [stored];
   if (named === null) {
@@ -116,7 +119,7 @@ async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise
   return files.filter((file) => file !== null);
 }
 
-/** Reads the named hash from the known nodes. If they are silent, also asks the nodes of a newer file. */
+/** Reads the hash of the approved file from the known chain nodes. If they do not answer, also asks the nodes that a newer file lists. */
 async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
   if (asking.rpcUrl !== undefined) return namedHash(network, asking);
   const done = new AbortController();
@@ -137,7 +140,10 @@ async function currentHash(known: HeldNetwork, network: Network, asking: Asking)
   }
 }
 
-/** Returns a newer file that a majority of the known authorities serves. With one authority, the pinned signer must sign the file. */
+/**
+ * Returns a newer file that a majority of the known authorities serves.
+ * With one authority, the newer file must have the same signer as the known file.
+ */
 async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
   const members = network.authorities?.members ?? [];
@@ -153,7 +159,10 @@ async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetw
   return Promise.race([agreed.promise, Promise.all(asked).then(() => undefined)]);
 }
 
-/** Returns the hash that the authorities have named, null if they have named none, or undefined if the chain does not answer. */
+/**
+ * Returns the hash of the network file that the authorities have approved on the chain.
+ * Returns null if they have approved none, and undefined if the chain does not answer.
+ */
 async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<Hex | null | undefined> {
   if (network.authorities === undefined) return null;
   const provider = providerOf(network, rpcUrl);

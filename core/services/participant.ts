@@ -1,7 +1,7 @@
 /**
  * A person's open home on one network: identity, keys, and the clients that the workflows need. The command line and the app both use
  * it.
- * Invariant: the recovery phrase and its derived keys stay in this process and in the sealed home.
+ * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
  */
 
 import { join } from 'node:path';
@@ -146,7 +146,7 @@ export class Participant {
   #tables: Promise<TableWorkshop> | undefined;
   #checked: Promise<void> | undefined;
 
-  /** The dependencies that the owner's and the buyer's workflows share. */
+  /** The dependencies that are common to the owner's and the buyer's workflows. */
   get tools() {
     const { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf } = this;
     return { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf };
@@ -355,7 +355,10 @@ export class Participant {
     return this.#enrolling(() => this.#enrol(count));
   }
 
-  /** Sends the pseudonyms to the authorities that missed their enrolment. An authority can revoke only the pseudonyms that it knows. */
+  /**
+   * Sends the pseudonyms to each authority that took no part in enrolling them.
+   * An authority can revoke only the pseudonyms that it knows.
+   */
   async reportPseudonyms(): Promise<void> {
     const { applicationId, pseudonyms } = this.#identity;
     if (applicationId !== null && pseudonyms.length > 0)

@@ -1,5 +1,6 @@
 /**
- * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md). A network's only authority is its PKG.
+ * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md).
+ * If a network has only one authority, that authority is the PKG.
  * This file builds the context and connects the modules.
  */
 

@@ -4,7 +4,8 @@ const FIRST_WAIT_MS = 5000;
 const WAIT_MS_MAX = 10 * 60_000;
 
 /**
- * Returns a function that runs `check` at once, and then again after waits that double from 5 seconds to 10 minutes.
+ * Returns a function that runs `check` at once, and then again after each of a series of waits.
+ * The first wait is 5 seconds, and each further wait is twice as long, up to 10 minutes.
  * Each call of the function starts again with the shortest wait. All checks end when `stopped` aborts.
  */
 export function withRepeats(check: () => void, stopped: AbortSignal): () => void {

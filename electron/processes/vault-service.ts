@@ -1,7 +1,8 @@
 /**
  * The vault holds one profile's keys and runs its workflows, also in the background. The data process handles heavy work and untrusted
  * files.
- * Invariant: no answer contains a key. Only main can ask for the recovery phrase, which main shows in a separate window for secrets.
+ * Invariant: no answer contains a key. Only the main process ("main") can ask for the recovery phrase.
+ * Main shows the phrase in a separate window for secrets.
  */
 
 import { z } from 'zod';
@@ -100,7 +101,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   }
 }
 
-/** Looks for a newer network file. Returns true if there is one, and the home must then be reopened. */
+/** Looks for a newer network file. Returns true if there is one. The caller must then reopen the home. */
 async function renewed(participant: Participant, log: (line: string) => void): Promise<boolean> {
   try {
     return await participant.renewNetwork();
@@ -111,7 +112,10 @@ async function renewed(participant: Participant, log: (line: string) => void): P
   }
 }
 
-/** Repeat this check after each block, because the authorities may need some seconds before they serve a newly approved network file. */
+/**
+ * Looks for a newer network file. Call this function several times after a new block.
+ * The authorities may need some seconds before they serve a newly approved file.
+ */
 async function followNetwork(participant: Participant, { main, log }: Surroundings): Promise<void> {
   if (await renewed(participant, log)) main.tell('renewed', {});
   else await participant.reportPseudonyms();
@@ -135,7 +139,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
     try {
       await participant.outbox.finish(closing.signal);
     } catch (error) {
-      // This is retried when the chain is reachable again, or at the next start.
+      // The pending transactions are retried when the chain is reachable again, or at the next start.
       if (!closing.signal.aborted && !isAppError(error, 'CHAIN_UNREACHABLE')) fault(error);
     }
     changed('offers', 'requirements', 'identity', 'activity', 'outbox');
@@ -208,7 +212,10 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
   };
 }
 
-/** Hands pending proofs of readings to the data process before the vault stops. Returns whether there are any. */
+/**
+ * Before the vault stops, asks the data process to prove the readings of the datasets that wait to be recorded.
+ * Returns whether the data process got any such work.
+ */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
   const asked = new Set(agenda.views().flatMap(({ entry }) => (entry.kind === 'dataset' && !entry.paused ? [entry.id] : [])));
   const open = (await datasets(participant)).filter((work) => work.version === 2 && work.state === 'ready' && asked.has(work.datasetId));

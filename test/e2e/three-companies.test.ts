@@ -55,7 +55,7 @@ test('a company invites two others to found a network, and a wrong address leave
   await looksRight(birch, 'founding-invitation');
 });
 
-test('the founding resumes after the app was locked, and finishes when both companies have compared the code and approved', async () => {
+test('the founding resumes after the app was locked, and finishes when both companies have checked its short code and approved', async () => {
   await approveProposal(birch, code);
   await says(alder, /^These companies have not approved yet: Cedar\./);
   await ask(alder.window, 'lock.lock', {});
@@ -69,7 +69,7 @@ test('the founding resumes after the app was locked, and finishes when both comp
   await looksRight(birch, 'authorities-three');
 });
 
-test('a company makes its authority read the chain from the validator of that company', async () => {
+test('a company makes its authority read the chain from its own validator', async () => {
   const { open, press } = handsAt(birch.window);
   await press('Run a validator here');
   await says(birch, /^Your authority reads the chain only from http:\/\/127\.0\.0\.1:/);

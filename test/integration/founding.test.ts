@@ -1,5 +1,5 @@
 /**
- * Tests the founding of a network by three companies over HTTPS, with bad input and interruptions. The tests run in order and share the
+ * Tests the founding of a network by three companies over HTTPS, with bad input and interruptions. The tests run in order on the same
  * network.
  */
 
@@ -110,7 +110,7 @@ test('does not let a company that waits for an invitation create a network alone
   await expect(save(birch)).rejects.toMatchObject({ code: 'BACKUP_BEFORE_JOINING' });
 });
 
-test('shows the founding code to an invited operator, and names a company that refuses', async () => {
+test('shows the founding code to an invited operator, and reports which company refuses', async () => {
   const { code } = await invite(birch);
   const authority = await openOwnAuthority(birch.home, site.plan.lock);
   const [invitation] = await authority.approvals();

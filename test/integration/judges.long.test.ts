@@ -97,7 +97,7 @@ test('the fourth judge replaces a judge that cannot get the file, and the fifth 
   for (const judge of judges.slice(1, 3)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
   expect(await decide(judges[3])).toBe('JUDGE_NOT_IN_TURN');
   await net.wait(6 * HOUR);
-  // An authority checks at startup which sales it must judge.
+  // Restart both authorities, because an authority checks at startup which sales it must judge.
   for (const { pkg } of [judges[4], judges[3]]) await net.stop(pkg).then(() => net.start(pkg));
   await expect.poll(async () => (await offer()).state, { timeout: 120_000, interval: 500 }).toBe('paid');
   const issuedTo = ({ card }: Company) => ['sold-key-issued', expect.objectContaining({ to: card.account })];
@@ -108,7 +108,7 @@ test('the fourth judge replaces a judge that cannot get the file, and the fifth 
 test.each<[string, 'good' | 'bad', Judgement, string]>([
   ['buyer', 'good', { ok: false, step: 4, reason: 'a lie' }, 'paid'],
   ['owner', 'bad', { ok: true }, 'at-fault'],
-])('two judges that lie for the %s are outvoted and named', async (_, quality, lie, state) => {
+])('two judges that lie for the %s are outvoted and logged', async (_, quality, lie, state) => {
   const { offerId, offer, judges, decide } = await sold(quality);
   const liars = judges.slice(0, 2);
   for (const liar of liars) await tamper(liar, (documents) => documents.save(`verdict-${offerId.toString(16)}`, judgementSchema, lie));
@@ -131,7 +131,7 @@ test('a comparison of two datasets needs the approval of two other companies', a
   expect(await compare()).toMatchObject({ isSameFile: true, common: 50 });
 });
 
-test('a buyer gets the data despite one lying and one stopped authority, and the command names both', async () => {
+test('a buyer gets the data despite one lying and one stopped authority, and the command reports both authorities', async () => {
   const offerId = await offered('good');
   const [stopped, liar] = net.companies as Five;
   const { engine, home } = net.buyer;

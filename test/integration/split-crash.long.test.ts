@@ -1,5 +1,5 @@
 /**
- * Kills the command `authorities split` and the PKG at each step of a split. The tests run in order, and each repeats the command.
+ * Kills the command `authorities split` and the PKG at each step of a split. The tests run in order, and each test repeats the command.
  * After each kill, the PKG must hold the master secret, or every authority must hold its share.
  */
 
@@ -113,7 +113,7 @@ test('after a kill at the final call, the other companies make keys and see the 
   for (const name of joining)
     await expect.poll(() => surveyAuthorities(at(name)), patiently).toMatchObject({ mayFail: 0, handOverPending: true });
   expect((await vouchsafe(['authorities', 'list', '--home', at('Birch')])).errors).toContain('The hand-over is incomplete');
-  // Members with the old file know only the stopped PKG, so this home gets the file from a new company.
+  // The old network file lists only the stopped PKG, so this home gets the new network file from a company that has joined.
   const networkFile = (await networkIn(at('Birch'))).text;
   const { participant } = await createParticipant({ home: at('informed'), lock, networkFile, phrase: owner.phrase });
   await expectKey(participant).finally(() => participant.close());

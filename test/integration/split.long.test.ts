@@ -227,7 +227,7 @@ test('the buyer sees which requests get no more offers', async () => {
   expect(closed.map(({ requestId }) => requestId).sort()).toEqual([before.open.requestId, before.sold.requestId].sort());
 });
 
-test('an owner with only its phrase and the version 1 network file recovers all data', async () => {
+test('an owner with only the recovery phrase and the version 1 network file recovers all data', async () => {
   const config = { home: at('recovered'), lock };
   await (await createParticipant({ ...config, networkFile: firstFile, phrase: owner.phrase })).participant.close();
   const { participant, report } = await restoreHome(config);

@@ -130,7 +130,7 @@ export class ChangeScene {
   }
 }
 
-/** For each share on a company's disk, returns the number of the change of authorities that created the share. */
+/** For each share on a company's disk, returns which change of the authorities created the share, as the change's number. */
 export function storedShares({ documents }: Company): number[] {
   const { shares = [] } = JSON.parse(documents.texts.get('authority-shares') ?? '{}') as { shares?: { number: number }[] };
   return shares.map(({ number }) => number);

@@ -17,7 +17,7 @@ import type { Documents } from '../../core/sharing/documents.ts';
 import { type Network, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';
 import { operatorKey, paperNetwork } from './network-file.ts';
 
-/** Sends nothing, so the PKG can read the chain only through the fake readers that the test supplies. */
+/** This provider sends no requests, so the PKG can read the chain only through the fake readers that the test supplies. */
 class OfflineProvider extends ChainProvider {
   override async _send(): Promise<never> {
     throw new Error('this test has no node');

@@ -26,7 +26,7 @@ const { owner, requestKey, operatorKey, parameters } = JSON.parse(readFileSync(j
 if (!owner || !requestKey || !operatorKey || !parameters) throw new Error('chain.json is not complete');
 const chain = new MemoryChain();
 chain.entities.set(owner, { pseudonym: owner, requestKey, messageKey: requestKey, roles: 31, expiry: 1n << 40n, revoked: false });
-// The owner has one dataset, whose id is the owner's request key.
+// The owner has one dataset, and the owner's request key also serves as that dataset's id.
 chain.records.set(requestKey, {
   datasetId: requestKey,
   owner,

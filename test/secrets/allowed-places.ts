@@ -83,7 +83,7 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   },
 ];
 
-/** Returns the place that allows this hit, if any. */
+/** Returns the entry that allows the found secret in this file, if there is one. */
 export function placeOf({ pattern }: Hit, file: string, places = allowedPlaces): AllowedPlace | undefined {
   return places.find((allowed) => allowed.file.test(file) && allowed.secret.test(pattern.secret.name));
 }

@@ -78,7 +78,7 @@ class AppRun {
     this.#running = running;
     const { window } = running;
     running.app.context().setDefaultTimeout(patienceMs);
-    // Plant a control value in the page. A memory dump of the window that lacks this value is broken.
+    // Plant a control value in the page. If a memory dump of the window lacks this value, the dump is broken.
     const control = `planted in the page ${toHex(systemRandom.bytes(16))}`;
     await window.evaluate((text) => Reflect.set(globalThis, 'planted', text), control);
 
@@ -289,7 +289,7 @@ class AppRun {
     await this.#keepCores('main window');
   }
 
-  /** Archives the core files, and returns whether there were any. The kernel writes them to the user's data folder. */
+  /** Archives the core dumps, and returns whether there were any. The kernel writes them to the user's data folder. */
   async #keepCores(name: string): Promise<boolean> {
     const cores = (await readdir(this.#path('user-data'))).filter((file) => /^core(\.\d+)?$/.test(file));
     for (const core of cores) await packSparse(this.#path('user-data'), core, this.#path(join('crashes', name)));

@@ -41,7 +41,7 @@ export const authoritiesPlaces: readonly AllowedPlace[] = [
     const reason = "a contribution's own process, which exits before the command does";
     return [must(file, secret, reason), may(file, secret + orItsBytes, reason)];
   }),
-  // Public values prove that the recordings work.
+  // The search must find these public values, which proves that the traffic was recorded.
   ...['chain', 'B', 'C', 'D'].map(
     (service): AllowedPlace => ({
       file: new RegExp(`^traffic/${service}-\\d+-request$`),

@@ -1,6 +1,6 @@
 /**
  * Founds a network of three authorities on anvil, replaces one, and rehearses both phases of a ceremony.
- * Then searches files, decrypted documents, logs, traffic, memory and a core file. Linux only.
+ * Then searches files, decrypted documents, logs, traffic, memory and a core dump. Linux only.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Derives the secrets of authorities-run.ts. Public values confirm the shares, the sealing keys and the contributions. */
+/**
+ * Derives the secrets that the run in authorities-run.ts creates.
+ * The shares, the sealing keys and the secrets of ceremony contributions are checked against public values.
+ */
 import assert from 'node:assert/strict';
 import { invert } from '@noble/curves/abstract/modular.js';
 import { multiply } from '../../core/adapters/ceremony/points.ts';
@@ -23,7 +26,7 @@ export interface HeldShare {
 
 const scalarOf = ({ bytes }: Draw) => randomScalar({ bytes: () => Uint8Array.from(bytes) });
 
-/** Returns the shares, the network's secret, and every scalar that an authority drew. */
+/** Returns the shares, the network's secret, and every random scalar that an authority generated. */
 export async function authoritySecrets(draws: readonly Draw[], held: readonly HeldShare[], parameters: Hex): Promise<Secret[]> {
   const engine = await createMclEngine();
   const shares = held.map(({ company, moment, published, share }) => {
@@ -48,7 +51,10 @@ export async function authoritySecrets(draws: readonly Draw[], held: readonly He
   ];
 }
 
-/** Returns tau, alpha, beta and delta. `hosted` has the host's files after the only contribution to each phase. */
+/**
+ * Returns the ceremony's secrets tau, alpha, beta and delta.
+ * Each phase has one contribution, and `hosted` holds the host's file after each of them.
+ */
 export async function contributionSecrets(draws: readonly Draw[], hosted: readonly Buffer[]): Promise<Secret[]> {
   const curve = await singleThreadedCurve();
   const drawn = draws.filter(({ kind }) => kind === 'contribution');

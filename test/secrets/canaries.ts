@@ -1,4 +1,4 @@
-/** Creates deliberate leaks that the search must find. Shares no code with the search. */
+/** Creates deliberate leaks that the search must find. This file uses none of the search's code. */
 import type { Secret } from './encodings.ts';
 
 /** Returns the secret in each encoding that a program might leak, with a description. */

@@ -1,10 +1,10 @@
-/** Enables core files for processes killed by SIGABRT, if the kernel writes them as plain files. */
+/** Enables core dumps for processes killed by SIGABRT, if the kernel writes the dumps as plain files. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /**
- * Changes to `folder` and enables core files for this process and its future children. Returns the reason if the machine does not allow
- * it.
+ * Changes to `folder` and enables core dumps for this process and its future children.
+ * If the machine does not allow core dumps, returns the reason.
  */
 export function allowCoreFiles(folder: string): string | undefined {
   if (process.platform !== 'linux') return `core files on ${process.platform} are not supported by this check`;

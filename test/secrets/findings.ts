@@ -66,7 +66,7 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
 
 /** For each encoding, writes all secrets into a copy of a file. Reports the secrets that the search fails to find there. */
 async function canaries(search: Search, secrets: readonly Secret[], { from, copy }: { from: string; copy: string }): Promise<string[]> {
-  // Pad the file so that the first leak spans a chunk boundary.
+  // Pad the file so that the first leak crosses the boundary between two chunks that the search reads.
   const before = Buffer.alloc(chunkBytes - 10, await beginningOf(from));
   const violations: string[] = [];
   const leaks = secrets.flatMap((secret) => leaksOf(secret).map(([encoding, leak]) => ({ secret, encoding, leak })));

@@ -63,7 +63,7 @@ const key = (name: string, value: Hex | Uint8Array): Secret => ({
   form: 'number',
 });
 
-/** Uses the second half of a compressed G2 point. It is a coordinate without flags, so every encoding of the point contains it. */
+/** Uses the second half of a compressed G2 point. That half is a coordinate without flags, so every encoding of the point contains it. */
 function point(engine: PairingEngine, name: string, element: G2Element): Secret {
   return key(name, engine.encodeG2(element).subarray(g2Bytes / 2));
 }
@@ -196,7 +196,7 @@ async function homeKey(who: string, home: string, lock: DocumentLock): Promise<S
   return key(`the home key of ${who}`, opened.key);
 }
 
-/** Returns the readings as rows of text, and as column integers in their memory layout. */
+/** Returns the readings as rows of text, and as a column's integers in the form that they have in memory. */
 async function readings(ownerHome: string, datasetId: Hex, data: string): Promise<Secret[]> {
   const lines = (await readFile(data, 'utf8')).trim().split('\n').slice(1);
   const rows = lines.slice(0, -rowsInARow).map((_, first) => lines.slice(first, first + rowsInARow));

@@ -1,6 +1,6 @@
 /**
  * Records every IPC message of the app as a structured clone, the form in which it is sent.
- * recorded-app.ts imports this file first. It wraps Electron's API, so the main process and the services run unchanged.
+ * recorded-app.ts imports this file first. This file wraps Electron's API, so the main process and the services run unchanged.
  * Each kind of message has a file in the folder VOUCHSAFE_RECORDED: `bridge/<call|secret>/<channel>/<request|answer>`,
  * `bridge/event/<name>` or `ports/<one>--<other>/<method>/<request|answer|progress|event>`.
  */
@@ -27,7 +27,7 @@ interface LinkMessage {
   readonly name?: string;
 }
 
-/** Records both directions of a link. An answer is matched to the other side's call by its number. */
+/** Records both directions of a link. The call number links each answer to the other side's call. */
 function linkRecorder(place: string) {
   const called = { one: new Map<number, string>(), other: new Map<number, string>() };
   return (from: 'one' | 'other', message: unknown): void => {

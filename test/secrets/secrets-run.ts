@@ -139,7 +139,7 @@ class SecretsRun {
     }
   }
 
-  /** Runs the story. At the stage whose title starts with `untilStage`, it dumps the story's memory and stops the process. */
+  /** Runs the story. At the stage whose title starts with `untilStage`, dumps the memory of the story's process and stops that process. */
   async #runStory(data: string, names: readonly string[], untilStage?: string): Promise<void> {
     const story = spawn(process.execPath, [storyProcess, this.#folder, data, ...names], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: this.#path('cache') },

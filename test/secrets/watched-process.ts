@@ -13,7 +13,7 @@ const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' }
 const program = process.argv[1] ?? '';
 const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : program.endsWith('keeper-process.ts') ? '-keeper' : '');
 
-/** The first pattern that matches the call stack names the secret. */
+/** The first pattern that matches the call stack determines the kind of secret. */
 const kinds = [
   [/randomSecret/, 'contribution'],
   [/randomScalar.*setUp/s, 'founding secret'],
@@ -26,7 +26,7 @@ const parentPid = process.ppid;
 let draws = 0;
 let isPauseDue = false;
 
-/** Blocks until the watcher deletes the marker or the parent exits. */
+/** Writes a marker file, then blocks until the watcher deletes that file or the parent process exits. */
 function pause(): void {
   isPauseDue = false;
   const marker = join(folder, 'paused', `${name}.${process.pid}`);
@@ -46,5 +46,5 @@ function record(bytes: Buffer): Buffer {
 
 crypto.randomBytes = new Proxy(crypto.randomBytes, { apply: (draw, self, args) => record(Reflect.apply(draw, self, args)) });
 syncBuiltinESMExports();
-// A keeper exits by itself only if its parent is gone, and the watcher would then find no process to copy.
+// A share keeper does not pause at exit. It exits by itself only if its parent is gone, and the watcher would then find no process.
 if (isMainThread && !name.endsWith('-keeper')) process.once('exit', pause);

@@ -44,7 +44,7 @@ export class Watcher {
     };
   }
 
-  /** Copies and resumes each paused process, until `signal` aborts. */
+  /** Copies the memory of each paused process and resumes the process, until `signal` aborts. */
   async watch(signal: AbortSignal): Promise<void> {
     for (; !signal.aborted; await delay(50))
       for (const marker of readdirSync(join(this.#folder, 'paused'))) {

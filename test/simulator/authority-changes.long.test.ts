@@ -1,5 +1,6 @@
 /**
- * Simulates changes of the authorities with the real code and a seed. Two proposers compete. Messages are reordered, lost or falsified.
+ * Simulates changes of the authorities with the production code and seeded randomness.
+ * Two proposers compete. Messages are reordered, lost or falsified.
  * Processes restart, contract calls arrive late, and one disk is lost or restored from an old backup.
  * Invariants: a majority can make keys after every step, and an authority that has read the chain holds no outdated share.
  */

@@ -116,7 +116,8 @@ export class HomeStore {
   }
 
   /**
-   * Turns a folder of restored documents into a home by sealing their key with `lock`. File names must follow {@link documentFile}.
+   * Turns a folder of restored documents into a home by sealing the documents' key with `lock`.
+   * File names must follow {@link documentFile}.
    * @throws AppError `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
    */
   static async adopt(folder: string, lock: DocumentLock, key: Uint8Array, ports = systemSealing): Promise<void> {

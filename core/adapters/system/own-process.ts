@@ -1,7 +1,7 @@
 /**
  * Starts the command line, the prover, a ceremony job or a share keeper as a child process.
  * When Electron runs as Node, the child runs a source file. A packaged app cannot run as Node, because the RunAsNode fuse is off.
- * The app therefore starts itself without windows, and arguments select the program.
+ * A packaged app therefore starts a second copy of itself without windows, and arguments select the program.
  */
 import { type ChildProcess, type SerializationType, type StdioOptions, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -18,7 +18,10 @@ type OwnProgram = keyof typeof programs;
 export const headlessSwitch = '--headless';
 /** After {@link headlessSwitch}, these arguments select a program. Any other argument is treated as a `vouchsafe` command. */
 export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process', keeper: 'keeper-process' } as const;
-/** This environment variable gives services the path of the packaged app. On macOS, a service's `execPath` is a different program. */
+/**
+ * This environment variable tells the app's services the path of the packaged app.
+ * A service cannot use its own `execPath`, because on macOS that path points to a different program.
+ */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
 
 /** Electron's additions to Node's `process`. */

@@ -1,5 +1,5 @@
 /**
- * Stores the proposals that this authority's operator must decide. This also works before the authority has joined a network.
+ * Stores the proposals that this authority's operator must decide. The store also works before the authority has joined a network.
  * Invariant: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -19,7 +19,7 @@ import {
 } from '../../sharing/authorities/approvals.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** Limits for the proposals of one company. They ensure that there is room for the other companies' proposals. */
+/** Limits for the proposals of one company. The limits leave room for the other companies' proposals. */
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
@@ -69,7 +69,10 @@ export class Approvals {
     return state;
   }
 
-  /** Stores the operator's decision. Only a refusal can be reversed. @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL` */
+  /**
+   * Stores the operator's decision. A refusal can be reversed, but an approval cannot.
+   * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`
+   */
   async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<StoredApproval> {
     let isChanged = false;
     const decided = await this.#update(id, (known) => {

@@ -42,7 +42,8 @@ export class ChangeAnswers {
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
     const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);
-    // A current authority needs no approval from its operator to receive its new share. The request proves that a majority has consented.
+    // A current authority receives its new share even without its operator's approval.
+    // In the two rounds that deliver the share, the request already proves that a majority has consented.
     const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';
     if (decision !== 'approved' && !onlyReceives) return decision === 'waiting' ? 'waiting' : 'refused';
     const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
@@ -55,12 +56,13 @@ export class ChangeAnswers {
   }
 
   /**
-   * Cleans up after changes that are final or can never become final. Deletes their unused secrets and closes their approvals.
+   * Cleans up after changes that are final or can never become final.
+   * Deletes the unused secrets of those changes, and closes their approvals.
    * Returns whether a change is still open.
    */
   async settle(): Promise<boolean> {
     const { keeper, clock } = this.#base;
-    // Expired sealing keys are deleted first, because reading the chain can fail.
+    // A sealing key is a temporary key that decrypts a new share. Delete the expired ones first, because reading the chain can fail.
     await keeper.forgetSealingKeys(clock.nowMs(), 0);
     const state = await this.#seat.follow();
     if (state !== undefined) await keeper.forgetSealingKeys(clock.nowMs(), state.changes);
@@ -92,7 +94,7 @@ export class ChangeAnswers {
   }
 }
 
-/** Identifies a final change by its number and its accounts. */
+/** Identifies a final change by its number and by the accounts of the authorities after the change. */
 export function outcomeOf({ changes, accounts }: Pick<AuthoritiesState, 'changes' | 'accounts'>): string {
   return `change ${changes} ${accounts.join()}`;
 }

@@ -1,4 +1,7 @@
-/** Makes one authority's pieces: its signed answers in the rounds of a change (docs/authorities.md, "Changing the list"). */
+/**
+ * Makes this authority's pieces. A piece is a signed answer in one round of a change of the authorities
+ * (docs/authorities.md, "Changing the list").
+ */
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { encodeSealingKey } from '../../crypto/authority-encodings.ts';
@@ -47,7 +50,7 @@ async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isI
   const sealingKeys = change.sealingKeys.map((key) => encodeSealingKey(engine, key));
   if (change.isFounding) return keeper.foundingDeal(sealingKeys, change.contextOf(keys.account.address));
   // An invited authority must not use a stored share here.
-  // The inviter chooses the chain, and could forge a state that selects the share from a different invitation.
+  // The inviter chooses the chain, so it could forge a chain state that selects a share stored for a different invitation.
   const deal = isInvited ? null : await keeper.deal(change.state, sealingKeys);
   if (deal === null) throw changeInvalid(say`This authority has no current share.`);
   return deal;

@@ -1,7 +1,7 @@
 /**
  * Carries out the change of the authorities that this authority's operator proposed.
  * The proposal is stored and retried until it takes effect, becomes impossible or expires.
- * The last approval therefore completes a change, even after a crash or while the proposing operator is away.
+ * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 import { z } from 'zod';
 import { authorityConnection } from '../../adapters/http/authority-client.ts';
@@ -58,7 +58,7 @@ export class ChangeProposer {
     this.#parts = { ...base, ...parts };
   }
 
-  /** Approves a proposal and makes one attempt. The proposal replaces the operator's previous one. */
+  /** Approves a proposal and makes one attempt. The proposal replaces the operator's previous proposal. */
   propose(proposal: Proposal): Promise<ChangeProgress> {
     return this.#inTurn(() => this.#advance(proposal, true)).catch((error: unknown) => {
       if (!isAppError(error)) throw error;

@@ -1,7 +1,7 @@
 /**
  * A seat is an authority's role in a change of the authorities.
- * A member already belongs to a network, and checks proposals against that network.
- * A newcomer has no network yet, and relies on its operator's approval.
+ * A member is an authority that already belongs to a network. It checks proposals against that network.
+ * A newcomer is an authority that has no network yet. It relies on its operator's approval.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -31,15 +31,15 @@ import { requireKnownContracts } from '../network-renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
 import type { Signatures } from './signatures.ts';
 
-/** An invited authority stores the invitation with its new share. The invitation tells it which chain to watch for the final change. */
+/** An invited authority stores the invitation with its new share. The invitation says which chain to watch for the final change. */
 export const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
 type Invitation = z.infer<typeof invitationSchema>;
 
 export interface Seat {
-  /** Returns the present authorities, or null for a newcomer. */
+  /** Returns the current authorities, or null for a newcomer. */
   present(): readonly AuthorityCard[] | null;
   /**
-   * Checks an attempt before the operator sees it, and returns the state of the contract `Authorities`.
+   * Checks an attempt before the operator sees its proposal, and returns the state of the contract `Authorities`.
    * A newcomer returns null, because it contacts a chain only after its operator has approved.
    */
   check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
@@ -120,7 +120,7 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   });
   const results = await Promise.allSettled(checks);
   const final = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-  // The chain of an abandoned founding may be unreachable. Ignore such an error if a different invitation has become final.
+  // The chain of an abandoned founding may be unreachable. Ignore that error if the change of another invitation is final.
   for (const result of results) if (result.status === 'rejected' && (final.length === 0 || !isAppError(result.reason))) throw result.reason;
   return final;
 }
@@ -132,7 +132,7 @@ function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityB
 }
 
 /**
- * Checks that every contract in an invitation has known code.
+ * Checks that every contract in an invitation has bytecode that this program knows.
  * With a forged `EntityRegistry`, the inviting company could request the keys of any owner.
  */
 async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {

@@ -20,7 +20,7 @@ import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
 const POLL_MS = 2000;
 /**
  * The polling interval right after a new share has arrived.
- * It is short, because the changed network may have no working majority until the new authorities have seen the change and joined.
+ * The interval is short, because the network may have no working majority until the new authorities have seen the change and joined.
  */
 const EAGER_POLL_MS = 250;
 /** The longest time that the operator's request waits for a result. If there is no result yet, the operator's program asks again. */
@@ -71,7 +71,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
     // A newcomer knows no other authority's key, so it accepts any signer.
-    // Its operator confirms the proposer by comparing the proposal's code, for example by phone.
+    // Instead, the two operators check that they see the same short code for the proposal, for example by phone.
     if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
     return keyId;
   };

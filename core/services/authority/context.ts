@@ -1,4 +1,4 @@
-/** The dependencies that the modules of an authority's service share. */
+/** The dependencies that are common to all modules of an authority's service. */
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
@@ -20,7 +20,7 @@ import type { Keeper } from './share-keeper.ts';
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {
   readonly home: string;
-  /** The company's own chain node. If it is set, the authority must read no other node. */
+  /** The URL of the company's own chain node. If the URL is set, the authority must read no other node. */
   readonly rpcUrl?: string | undefined;
   readonly documents: Documents;
   /** Holds the used nonces and the log of issued keys. */

@@ -2,7 +2,7 @@
  * The last step of founding a network.
  * Each founder checks the first network file, signs the file's hash, and waits until the chain has recorded that hash.
  * Invariant: a founder signs only if the file matches the approved proposal and the public parameters that the founders generated.
- * All contracts in the file must also have known code.
+ * All contracts in the file must also have bytecode that this program knows.
  */
 
 import type { FastifyInstance } from 'fastify';
@@ -36,7 +36,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
     const sender = await base.authentication.signer(request, (keyId) => keyId);
     const { file, until } = readJsonBody(bodyBytes(request), foundingRequestSchema);
     const { network } = readNetworkFile(file);
-    // The file's author chooses the storage nodes and the proving keys, so only the first founder may send it.
+    // The file's author chooses the storage nodes and the proving keys, so only the first founder may send the file.
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))

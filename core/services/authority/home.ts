@@ -29,7 +29,10 @@ interface AuthorityPlan extends PlacePlan {
   readonly name: string;
 }
 
-/** Creates the folder. A repeated call returns the same card. @throws AppError `AUTHORITY_PLAN_INVALID`, `HOME_*`, `SERVICE_*` */
+/**
+ * Creates the folder, and returns the authority's card (name, URL and public keys). A repeated call returns the same card.
+ * @throws AppError `AUTHORITY_PLAN_INVALID`, `HOME_*`, `SERVICE_*`
+ */
 export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: AuthorityCard; address: string }> {
   const { home, name } = plan;
   if (!authorityCard.shape.name.safeParse(name).success || name !== name.trim())

@@ -5,7 +5,10 @@ import type { AuthorityCard } from '../../sharing/network-file.ts';
 import type { AuthorityContext } from './context.ts';
 import { publicKeysOf } from './keys.ts';
 
-/** @param stored The card in `service.json`. A PKG that was created together with its network has none. */
+/**
+ * @param stored The card (name, URL and public keys) in `service.json`.
+ * A PKG that was created together with its network has no stored card.
+ */
 export function addInfo(app: FastifyInstance, { followed, keys }: AuthorityContext, stored: AuthorityCard | undefined): void {
   app.get('/v3/info', async (request): Promise<AuthorityInfo> => {
     const { name, chain, authorities } = followed.network;

@@ -1,6 +1,7 @@
 /**
  * Gives an authority's judge access to sold data.
- * It finds the sales that the judge may check now, fetches their datasets' keys, and provides a signer that proxies accept.
+ * This module finds the sales that the judge may check now, and fetches the keys of the sold datasets.
+ * It also signs the judge's requests to the proxies.
  */
 import { Wallet } from 'ethers';
 import { KeyCollector } from '../../adapters/http/key-collector.ts';
@@ -21,7 +22,7 @@ import type { AuthorityContext } from './context.ts';
 import type { KeyIssuer } from './key-issuer.ts';
 import { publicKeysOf } from './keys.ts';
 
-/** This must stay below two years. Splitting a PKG into several authorities shortens any longer enrolment. */
+/** The lifetime of the PKG's own enrolment. It must stay below two years, because a split shortens any longer enrolment. */
 const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
 export class JudgeAccess {
@@ -45,7 +46,7 @@ export class JudgeAccess {
   }
 
   /**
-   * Returns the key of an offer's dataset. If the network has several authorities, it must be this judge's turn.
+   * Returns the key of an offer's dataset. If the network has several authorities, this judge gets the key only during its turn.
    * @throws AppError `JUDGE_NOT_IN_TURN`
    */
   async saleKey(identity: string, offer: TradeOffer): Promise<IdentityKey> {

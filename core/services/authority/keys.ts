@@ -1,4 +1,4 @@
-/** Stores an authority's account, request key and message key. Its share of the network's secret is in share-keeper.ts. */
+/** Stores an authority's account, request key and message key. The authority's share is stored by share-keeper.ts. */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -17,7 +17,8 @@ export type AuthorityKeys = Pick<PseudonymKeys, 'account' | 'requestKey' | 'mess
 
 /**
  * Loads the authority's keys. The first call generates and stores them.
- * @param accountKey A running service passes the key from its share keeper. The service then never reads a master secret.
+ * @param accountKey A running service gets this key from its share keeper, the process that holds the share.
+ * The service then never opens the account's document, which may also hold a master secret.
  */
 export async function openAuthorityKeys(documents: Documents, random: Random, accountKey?: Hex): Promise<AuthorityKeys> {
   const privateKey = fromHex(accountKey ?? (await openAccountKey(documents, random)));

@@ -1,6 +1,6 @@
 /**
  * Stores network files by hash. An authority stores a file before it signs the file's hash.
- * It can therefore serve the file as soon as the chain has recorded that hash.
+ * The authority can therefore serve the file as soon as the chain has recorded that hash.
  */
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';

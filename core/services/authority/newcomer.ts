@@ -17,7 +17,8 @@ export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoine
     const joinNetwork = async (file: string): Promise<void> => {
       const { name, serial, pkg } = readNetworkFile(file).network;
       const company = join(base.home, '..');
-      // In the first founder's company folder, `network.json` marks the founding as complete. So only `createNetwork` writes it there.
+      // In the first founder's company folder, `network.json` marks the founding as complete.
+      // Only `createNetwork` may therefore write that file there.
       const isFirstFounder = serial === 1 && pkg.url === card.url;
       if (!isFirstFounder && existsSync(join(company, 'operator'))) await writeFileAtomically(join(company, 'network.json'), utf8(file));
       await writeFileAtomically(join(base.home, 'network.json'), utf8(file));

@@ -94,8 +94,8 @@ export function validatorPolicy({ followed, provider, random }: AuthorityContext
       if (order === null) return;
       const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
       try {
-        // Any account may send an approved order (the new list of validators), without fees.
-        // Use a fresh account, because the authority's own account could reuse a nonce of its outbox.
+        // An order is the instruction to use a new list of validators. Any account may send an approved order, without fees.
+        // Use a fresh account, because a transaction from the authority's own account could take a nonce that the outbox also uses.
         if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
       } catch (error) {
         // Another authority may have sent the order first.

@@ -1,6 +1,6 @@
 /**
  * Sets the chain node that a company's authority reads.
- * The node must be trustworthy, because it could obtain key parts by reporting a sale that never happened.
+ * The node must be trustworthy, because a dishonest node could obtain key parts by reporting a sale that never happened.
  */
 import { join } from 'node:path';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -18,7 +18,7 @@ export async function ownNodeOf(home: string): Promise<string | null> {
 }
 
 /**
- * Stores the node, which the authority uses after its next start. Null selects the nodes in the network file.
+ * Stores the node's URL. The authority uses that node after its next start. Null selects the nodes in the network file.
  * @throws AppError `AUTHORITY_NODE_INVALID`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE`
  */
 export async function setOwnNode(home: string, url: string | null): Promise<void> {

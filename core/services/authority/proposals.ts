@@ -1,6 +1,6 @@
 /**
  * Carries out the contract calls that this authority's operator proposed or approved. Each call is retried until it is final or expires.
- * A call is therefore executed after its last approval, even after a crash or while the proposing operator is away.
+ * A call is therefore executed once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

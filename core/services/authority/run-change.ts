@@ -24,7 +24,7 @@ interface ChangeOrder {
 }
 
 /**
- * Approves a proposal and returns once the change is final. Safe to repeat. `faulty` names the companies that sent an invalid answer.
+ * Approves a proposal and returns once the change is final. Safe to repeat. `faulty` lists the companies that sent an invalid answer.
  * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function runChange({ home, keys, proposal, signal }: ChangeOrder): Promise<{ parameters: Hex; faulty: string[] }> {

@@ -29,9 +29,9 @@ export interface ServerConfig
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** A module's work outside of requests. */
+/** The work that a module does outside of requests. */
 export interface BackgroundTask {
-  /** Runs after the port is bound, so no other process serves this home. */
+  /** Runs after the port is bound. By then it is certain that no other process serves this home. */
   start?(): Promise<void> | void;
   /** Runs after `stopped` has aborted and the last request is answered. */
   stop?(): Promise<void> | void;

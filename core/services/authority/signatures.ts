@@ -1,5 +1,6 @@
 /**
- * Signs calls of the contract `Authorities` for other authorities, and collects their signatures (docs/authorities.md).
+ * Signs calls of the contract `Authorities` when other authorities ask, and collects their signatures for this authority's calls
+ * (docs/authorities.md).
  * Invariant: another authority gets a signature only if a policy accepts the call. Only that policy describes the call to the operator.
  */
 import { setTimeout as delay } from 'node:timers/promises';
@@ -43,11 +44,11 @@ export type Ruling =
 
 /** Decides about one kind of call. */
 export interface CallPolicy {
-  /** Returns null for other kinds of call. It must check the call's target, value and data, and answer within a few seconds. */
+  /** Returns null for other kinds of call. The method must check the call's target, value and data, and answer within a few seconds. */
   rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling | null>;
   /** Runs before the authority signs a call of any kind. */
   beforeSigning?(call: AuthoritiesCall, support: string | undefined): Promise<void>;
-  /** Runs after an approved call of any kind is final. It must be safe to repeat. */
+  /** Runs after an approved call of any kind is final. The method must be safe to repeat. */
   afterMade?(call: AuthoritiesCall): Promise<void>;
 }
 

@@ -8,7 +8,7 @@ import { addressOfPrivateKey } from '../../crypto/key-derivation.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';
 import type { Keeper } from './share-keeper.ts';
 
-/** The contract `Authorities` after its first change, and the network's public parameters. */
+/** The contract `Authorities` of a newly founded network, and the network's public parameters. */
 export interface FoundedSecret {
   readonly contract: Hex;
   readonly parameters: Hex;

@@ -1,6 +1,7 @@
 /**
  * Stores this judge's verdicts, signs them for the other judges, and sends a verdict once a majority has signed it.
- * Invariant: a verdict is on disk before it is signed, and never changes. An offer is sold only once, so its id identifies the sale.
+ * Invariant: a verdict is on disk before it is signed, and never changes.
+ * An offer is sold only once, so the offer's id identifies the sale.
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
@@ -24,7 +25,10 @@ import type { CallPolicy, Ruling, Signatures } from './signatures.ts';
 /** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
 const LOW_WEI = 5n * 10n ** 17n;
 
-/** The other judges get this long to show an opposite verdict. A stalling judge must not delay every sale by a minute. */
+/**
+ * How long this judge waits when it asks the other judges whether they sign the opposite verdict.
+ * The time is short, because a stalling judge must not delay every sale by a minute.
+ */
 const DISSENT_MS = 3000;
 
 const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;

@@ -31,7 +31,7 @@ test('a PKG keeps its master secret until the change that splits the secret amon
   expect(await a.documents.load(accountDocument, accountSchema)).toEqual(account);
 });
 
-test('a majority removes an authority that sends a false deal or never answers', async () => {
+test('a majority removes an authority that distributes false shares or never answers', async () => {
   const { scene, a, b, c } = await sceneWith(3);
   const despiteLie = await scene.drive([b], async (account, document) => {
     if (account !== a.card.account || rounds[document.pieces.length] !== 'deal') return scene.ask(account, document);

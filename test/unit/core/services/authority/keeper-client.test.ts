@@ -57,7 +57,7 @@ test('a call fails clearly if its process is killed, and a new process removes a
   expect(readdirSync(store.folder).filter((name) => name.endsWith('.partial'))).toEqual([partialFiles[1]]);
 });
 
-test('a keeper exits without its parent, and the next keeper then continues with the same documents', async () => {
+test('a keeper exits when its parent disconnects, and the next keeper then continues with the same documents', async () => {
   const accountKey = await keeper.accountKey();
   const next = startKeeper(store);
   const answer = next.accountKey().finally(() => next.stop());
@@ -67,7 +67,7 @@ test('a keeper exits without its parent, and the next keeper then continues with
   expect(await answer).toBe(accountKey);
 });
 
-test('the error for a damaged document reaches the caller with its code', async () => {
+test('the error for a damaged document reaches the caller with its error code', async () => {
   writeFileSync(join(store.folder, 'authority-shares.sealed'), 'damaged');
   await expect(keeper.pending()).rejects.toMatchObject({ code: 'SEALED_DAMAGED' });
 });
