@@ -1,6 +1,6 @@
 /** Constants for the hash functions whose results are elements of BN254's scalar field. */
 
-/** The order r of BN254's scalar field: every field element is a non-negative integer below it. */
+/** The order r of BN254's scalar field. Every field element is a non-negative integer below r. */
 export const FIELD_ORDER = 21888242871839275222246405745257275088548364400416034343698204186575808495617n;
 
 /** The number of children of a Poseidon tree node. */

@@ -40,7 +40,7 @@ export interface FixedPoint {
   readonly error: Decimal;
 }
 
-/** Returns `round-half-even(value * 10^scale)`, or null if that needs a power of ten above 10^40. */
+/** Returns `round-half-even(value * 10^scale)`. Returns null if `value.digits` would have to be multiplied by more than 10^40. */
 export function toFixedPoint(value: Decimal, scale: number): FixedPoint | null {
   const shift = value.exponent + scale;
   if (value.digits === 0n) return { integer: 0n, error: DECIMAL_ZERO };
@@ -56,7 +56,7 @@ export function toFixedPoint(value: Decimal, scale: number): FixedPoint | null {
   return { integer: value.digits < 0n ? -rounded : rounded, error: { digits: error, exponent: value.exponent } };
 }
 
-/** Returns the fewest decimal places that hold the value exactly. */
+/** Returns the smallest number of decimal places needed to write the value exactly. */
 export function decimalPlaces(value: Decimal): number {
   if (value.digits === 0n) return 0;
   let places = -value.exponent;

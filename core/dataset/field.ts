@@ -1,6 +1,6 @@
 /**
- * Maps data to elements of BN254's scalar field with SHA-256 (docs/formats.md, "Notation"), and defines the port for Poseidon.
- * Every result is a canonical field element.
+ * Maps data to elements of BN254's scalar field with SHA-256 (docs/formats.md, "Notation").
+ * Every result is a canonical field element. This file also defines the interface of the Poseidon hash.
  */
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -31,7 +31,7 @@ export function toField(integer: bigint): bigint {
   return integer < 0n ? integer + FIELD_ORDER : integer;
 }
 
-/** Returns the SHA-256 of the length-prefixed tag followed by the encoding. */
+/** Returns the SHA-256 hash of two concatenated parts: `tag` with a length prefix, then `encoding`. */
 export function taggedDigest(tag: string, encoding: Uint8Array): Uint8Array {
   return sha256(concatBytes(new Encoder().text(tag).finish(), encoding));
 }

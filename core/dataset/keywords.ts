@@ -2,7 +2,7 @@
 
 export const KEYWORD_LENGTH_MAX = 64;
 
-/** Returns the form that is hashed: NFC, trimmed and lower case. The function is idempotent. */
+/** Returns a keyword in the form in which it is hashed: Unicode NFC, trimmed and in lower case. The function is idempotent. */
 export function normalizeKeyword(keyword: string): string {
   return keyword.normalize('NFC').toLowerCase().normalize('NFC').trim();
 }

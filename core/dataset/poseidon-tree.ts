@@ -16,7 +16,7 @@ export function fillChildren(nodes: readonly bigint[]): bigint[] {
   return Array.from({ length: TREE_ARITY }, (_, index) => nodes[index] ?? 0n);
 }
 
-/** Returns the root of the smallest tree that holds the leaves. A single leaf is its own root. */
+/** Returns the root of the smallest tree that has room for all the leaves. If there is only one leaf, that leaf is the root. */
 export function treeRoot(hash: FieldHash, leaves: readonly bigint[]): bigint {
   assert(leaves.length > 0, 'a tree must have at least one leaf');
   let level = leaves;
@@ -36,8 +36,8 @@ function parentLevel(hash: FieldHash, level: readonly bigint[]): bigint[] {
   const parents: bigint[] = [];
   for (let first = 0; first < level.length; first += TREE_ARITY) {
     const children = fillChildren(level.slice(first, first + TREE_ARITY));
-    // Reuse the previous hash if the children are the same, which is common for regular times and constant readings. Hashing is the
-    // slowest part of recording a dataset.
+    // If this node has the same children as the previous node, reuse the previous hash.
+    // Equal children are common for evenly spaced times and constant readings. Hashing is the slowest part of recording a dataset.
     const repeats = children.every((child, index) => child === level[first - TREE_ARITY + index]);
     parents.push(repeats ? (parents.at(-1) as bigint) : hash.hash(children));
   }

@@ -24,7 +24,8 @@ function parseCalendar(text: string, zoneOffsetMinutes: number): FixedPoint | nu
   if (match === null) return null;
   const [, year, month, day, hour = '00', minute = '00', second = '00', fraction = '0', zone] = match;
   const date = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day), Number(hour), Number(minute), Number(second)));
-  // Refuse February 30, 24:00 and leap seconds. Date.UTC silently rolls them over, so compare its result with the input.
+  // Refuse February 30, 24:00 and leap seconds.
+  // Date.UTC silently turns such values into a later date or time, so compare its result with the input.
   if (!date.toISOString().startsWith(`${year}-${month}-${day}T${hour}:${minute}:${second}`)) return null;
   const offset = zone === undefined ? zoneOffsetMinutes : parseZone(zone);
   if (offset === null) return null;

@@ -21,8 +21,8 @@ interface BlockBase {
 }
 
 /**
- * The result of adding a transaction. Only an `executed` transaction enters the block. `repeated` means that the transaction reports
- * misbehaviour that this block already records.
+ * The result of adding a transaction. Only an `executed` transaction becomes part of the block.
+ * `repeated` means that the transaction reports misbehaviour that an earlier transaction in this block has already reported.
  */
 type Addition =
   | { readonly kind: 'executed'; readonly gasUsed: bigint }

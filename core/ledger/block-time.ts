@@ -8,7 +8,7 @@ export function secondsAhead({ timestampSeconds }: Pick<BlockHeader, 'timestampS
   return timestampSeconds - Math.floor(clock.nowMs() / 1000);
 }
 
-/** Returns a warning if the last final block is ahead of the local clock, and null otherwise. */
+/** Returns a warning if the timestamp of the last final block is too far ahead of the local clock. Otherwise returns null. */
 export function clockComplaint(head: Pick<BlockHeader, 'timestampSeconds'>, clock: Clock): string | null {
   const seconds = secondsAhead(head, clock);
   if (seconds <= clockDriftSecondsMax) return null;

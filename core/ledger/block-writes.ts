@@ -1,4 +1,4 @@
-/** The store entries of a final block: the block, its certificate, its receipts and their indexes. */
+/** Builds the store entries for a final block: the block, its certificate, its receipts, and the index entries for looking them up. */
 import { encodeAs } from '../base/binary-format.ts';
 import { concatBytes, toBigEndian } from '../base/bytes.ts';
 import { type BlockCertificate, encodeBlock, encodeCertificate } from './block.ts';
@@ -18,7 +18,7 @@ import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
 /**
- * Returns the store writes for any block except the genesis block.
+ * Returns the store writes that save a final block. Do not use this function for the genesis block.
  * The writes also remove the block's transactions from the journal of pending transactions.
  */
 export function blockWrites(

@@ -1,6 +1,6 @@
 /**
- * Blocks and their encoding (docs/formats-ledger.md, "Blocks"). The header's hash identifies a block. The hash does not cover the certificate,
- * because two valid certificates for one block may have different signers.
+ * Blocks and their encoding (docs/formats-ledger.md, "Blocks"). The hash of the header identifies a block.
+ * The certificate is not an input to that hash, because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
@@ -10,18 +10,18 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 const headerTag = 'vouchsafe:block-header:1';
 const certificateBytesMax = 1_048_576;
 
-/** The fields that the block hash covers. */
+/** The fields from which the block hash is computed. */
 export interface BlockHeader {
   readonly chainId: number;
   /** 0 is the genesis block. */
   readonly height: number;
   /** The hash of the previous block. In the genesis block, this is the hash of the genesis document. */
   readonly parentHash: Hex;
-  /** Membership epoch in which the block was first proposed. */
+  /** The epoch in which the block was first proposed. An epoch is a run of blocks with the same validators. */
   readonly epoch: number;
   /** View in which the block was first proposed. */
   readonly view: number;
-  /** Unix time in seconds. It is never earlier than the parent's timestamp. */
+  /** Unix time in seconds. The timestamp is never earlier than that of the parent block. */
   readonly timestampSeconds: number;
   readonly transactionsRoot: Hex;
   readonly stateRoot: Hex;
@@ -38,7 +38,7 @@ export interface Block {
 
 /** The proof that a block is final. It consists of the name of a consensus protocol, and the votes in that protocol's encoding. */
 export interface BlockCertificate {
-  /** The name of the consensus protocol, or `local` for a single proposer without votes. */
+  /** The name of the consensus protocol. The kind is `local` if a single proposer makes the blocks without any votes. */
   readonly kind: string;
   readonly votes: Uint8Array;
 }

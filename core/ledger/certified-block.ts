@@ -9,7 +9,7 @@ import { type Certificate, isCertificate } from '../consensus/vote.ts';
 import { type Block, type BlockCertificate, blockHash, decodeBlock } from './block.ts';
 import { type Keccak256, orderedTrieRoot } from './merkle-patricia-trie.ts';
 
-/** The `kind` of an RBFT certificate in the ledger. */
+/** The value of `BlockCertificate.kind` for certificates of the RBFT consensus protocol (docs/consensus.md). */
 export const rbftCertificate = 'rbft';
 
 /** An encoded block with its certificate. */
@@ -18,7 +18,7 @@ export interface CertifiedBytes {
   readonly certificate: BlockCertificate;
 }
 
-/** The trusted context for the check. */
+/** The values that the caller already trusts. The block is checked against them. */
 interface TrustedContext {
   readonly chainId: number;
   readonly height: number;

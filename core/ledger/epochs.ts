@@ -1,6 +1,7 @@
 /**
  * Tracks the validators of the current and past epochs, and their recorded misbehaviour.
- * An epoch is a run of blocks with the same validators. System transactions (system-transactions.ts) are checked against this state.
+ * An epoch is a run of blocks with the same validators.
+ * The checks of system transactions (system-transactions.ts) use the state in this module.
  */
 import { decodeAs } from '../base/binary-format.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -42,7 +43,7 @@ export class Epochs implements SystemState {
     this.verify = verify;
     this.#store = store;
     this.evm = evm;
-    // If the last block changed the validators, the following epoch is already in the store and is the current one.
+    // If the last block changed the validators, the store already has the epoch after that block. That epoch is then the current one.
     const epoch = this.at(headEpoch + 1) ?? this.at(headEpoch);
     if (epoch === undefined) throw corruptStore(say`The members of epoch ${headEpoch} are missing.`);
     this.#epoch = epoch;
@@ -77,7 +78,10 @@ export class Epochs implements SystemState {
 
   readonly isRecorded = (id: Hex): boolean => this.evm.storage(misbehaviourAddress, recordSlotOf(id)).some((byte) => byte !== 0);
 
-  /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
+  /**
+   * Returns the call data for a transaction that records a proof of misbehaviour on the chain.
+   * Returns null if the proof is invalid or already recorded.
+   */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null {
     const committee = this.committeeOf(misbehaviour.epoch);
     if (committee === undefined || !isProof(committee, this.verify, misbehaviour.evidence)) return null;

@@ -17,7 +17,7 @@ export async function callContract(ledger: Ledger, fields: CallFields, client: R
   return outcome.data;
 }
 
-/** Returns a gas limit at which the call succeeds. Gas is free, so the limit may be higher than necessary. */
+/** Returns a gas limit at which the call succeeds. The limit may be higher than necessary, which does no harm because gas is free. */
 export async function estimateGas(ledger: Ledger, fields: CallFields, client: RpcClient): Promise<bigint> {
   const request = callRequest(fields, transactionGasMax, client);
   const first = await run(ledger, request, client);

@@ -17,7 +17,7 @@ export function quantity(value: number | bigint): string {
   return `0x${value.toString(16)}`;
 }
 
-/** Formats a block header. Ethereum fields that this chain lacks get their empty values. */
+/** Formats a block header. Some Ethereum fields do not exist on this chain, and get zero or empty values. */
 export function headerJson({ hash, block: { header } }: Pick<FinalBlock, 'hash' | 'block'>): Record<string, unknown> {
   return {
     hash,

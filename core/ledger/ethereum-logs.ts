@@ -1,6 +1,6 @@
 /**
- * Implements log queries, filters and subscriptions. Remote clients cannot create filters, because a filter uses memory until it is
- * removed.
+ * Implements log queries, filters and subscriptions.
+ * Remote clients cannot create filters, because a filter uses the node's memory until the filter is removed.
  */
 import { toHex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
@@ -15,7 +15,7 @@ import { type LogFilter, matchesLog } from './log-filter.ts';
 interface Filter {
   /** Null if the filter reports new blocks instead of logs. */
   readonly query: LogQuery | null;
-  /** The height of the last block whose changes the client has fetched. */
+  /** The height up to which the client has already fetched the changes. */
   height: number;
   polledMs: number;
 }
@@ -62,7 +62,7 @@ export class LogQueries {
     return this.#filters.delete(id);
   }
 
-  /** Returns the logs or block hashes since the last poll. */
+  /** Returns the logs or block hashes that are new since the client last polled this filter. */
   async filterChanges(id: string, client: RpcClient): Promise<unknown[]> {
     const filter = this.#filterAt(id);
     const from = filter.height + 1;

@@ -1,8 +1,8 @@
 /**
  * The Ethereum JSON-RPC methods. Every block is final, so `latest`, `safe`, `finalized` and `pending` are the same block.
- * Only the latest state is kept, and requests for older state are refused.
- * Calls and gas estimates run with the next block's height and the current time.
- * They do not use the last block's time, because that time may be long past on an idle chain.
+ * The node keeps only the latest state, and refuses requests for older state.
+ * `eth_call` and `eth_estimateGas` run with the next block's height and the current time.
+ * The last block's time would be unsuitable, because on an idle chain that block may be very old.
  */
 import { z } from 'zod';
 import { type Hex, toHex } from '../base/bytes.ts';

@@ -1,7 +1,7 @@
 /**
- * The ledger's port to the EVM. A block's state changes are first kept in memory.
+ * The interface through which the ledger uses the EVM. A block's state changes are first kept in memory.
  * After the ledger has saved the changes to disk, `adopt` makes them part of the committed state.
- * Execution must be deterministic. Its result may depend only on the state, the block context and the transactions.
+ * Execution must be deterministic. The result may depend only on the state, the block context and the transactions.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { GenesisAccount } from './genesis.ts';
@@ -17,7 +17,7 @@ export interface BlockContext {
   blockHash(height: number): Hex | undefined;
 }
 
-/** A transaction's result, or the reason why it cannot be in this block. */
+/** A transaction's result, or the reason why the transaction cannot be included in this block. */
 export type TransactionOutcome =
   | {
       readonly kind: 'executed';
@@ -28,7 +28,7 @@ export type TransactionOutcome =
     }
   | { readonly kind: 'invalid'; readonly reason: string };
 
-/** The state after a block, not yet part of the committed state. */
+/** The state changes of an executed block. The changes are not yet part of the committed state. */
 export interface StateChange {
   readonly stateRoot: Hex;
   /** The store updates. They must be written in the same batch as the block. */
@@ -64,7 +64,7 @@ export interface AccountState {
   readonly balance: bigint;
 }
 
-/** An EVM over the committed state. */
+/** An EVM that reads and updates the committed state. */
 export interface Evm {
   /** Builds the genesis state. The committed state must be empty. */
   genesis(accounts: readonly GenesisAccount[]): StateChange;

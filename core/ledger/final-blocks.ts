@@ -91,7 +91,7 @@ export class FinalBlocks {
     return bytes === undefined ? undefined : new Decoder(bytes).count(8);
   }
 
-  /** Returns a transaction's block height and index, or undefined if it is not final. */
+  /** Returns the height of a transaction's block, and the transaction's index in that block. Undefined if no final block contains it. */
   placeOf(transactionHash: Hex): { readonly height: number; readonly index: number } | undefined {
     const bytes = this.#options.store.get(transactionKey(transactionHash));
     if (bytes === undefined) return undefined;

@@ -32,7 +32,7 @@ const code = z
   .regex(/^0x([0-9a-f]{2})+$/, "must be a contract's code in lower-case hexadecimal")
   .max(2 + 2 * codeBytesMax);
 
-/** The highest chain id for a network that runs its own validators. */
+/** The highest chain id allowed for a network that runs its own validators. */
 export const chainIdMax = 4_294_967_295;
 
 const schema = z.strictObject({
@@ -44,7 +44,7 @@ const schema = z.strictObject({
   alloc: z.record(address, z.strictObject({ balance: coins, code: code.optional() })),
   /** The account that may change the validators, or null if the validator list is fixed. */
   operator: address.nullable(),
-  /** The validators by group. The list is empty only in tests with a single proposer. */
+  /** The validators, as one list per consensus group (docs/consensus.md). The outer list is empty only in tests with a single proposer. */
   validators: z
     .array(z.array(listedValidatorSchema).max(groupMembersMax))
     .max(groupsMax)
@@ -57,7 +57,7 @@ const schema = z.strictObject({
 /**
  * A genesis document. `timestamp` is in Unix seconds.
  * `alloc` maps each lower-case address to its balance (a decimal number of wei) and, for a contract, its bytecode.
- * `development` marks a network whose proving keys were made by a single party.
+ * `development` is true if a single party made the network's proving keys.
  */
 export type GenesisDocument = z.infer<typeof schema>;
 
@@ -70,7 +70,7 @@ export function createGenesisDocument(fields: {
   alloc: Readonly<Record<string, bigint>>;
   /** The deployed bytecode of each contract, by address. */
   contracts?: Readonly<Record<Hex, Hex>>;
-  /** The initial validators, by group. */
+  /** The initial validators, as one list per consensus group. */
   validators?: ValidatorList;
   /** The account that may change the validators. */
   operator?: Hex;

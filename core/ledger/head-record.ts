@@ -8,7 +8,7 @@ import { type Said, say } from '../base/sentence.ts';
 const tag = 'vouchsafe:ledger-store';
 const formatVersion = 1;
 
-/** The last final block. */
+/** Identifies the last final block, and the network to which the block belongs. */
 export interface HeadRecord {
   readonly genesisHash: Hex;
   readonly height: number;

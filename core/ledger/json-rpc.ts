@@ -37,8 +37,8 @@ export interface RpcClient {
 /** A remote client with a limited budget of processor time. */
 export interface RpcGuest {
   /**
-   * Waits until the client has time left in its budget, then runs `piece`.
-   * Only the time that `piece` runs synchronously is subtracted from the budget.
+   * Waits until the client has time left in its budget, then calls `piece`.
+   * Subtracts the time until `piece` returns from the budget. If `piece` returns a promise, the wait for that promise is not subtracted.
    */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
   /** Subtracts the running time of asynchronous work from the budget. */
@@ -48,7 +48,7 @@ export interface RpcGuest {
 /** A connection that can push events. */
 export interface RpcSession {
   notify(message: string): void;
-  /** Registers a listener for the disconnect. */
+  /** Registers a listener that is called when the connection closes. */
   onClose(listener: () => void): void;
 }
 
@@ -70,7 +70,7 @@ const requestSchema = z.object({
   params: z.array(z.unknown()).optional(),
 });
 
-/** Returns the response text, or null if the request contains only notifications. */
+/** Handles a request or batch, and returns the response text. Returns null if all calls are notifications, which get no response. */
 export async function answerRpc(handler: RpcHandler, text: string, client: RpcClient): Promise<string | null> {
   let body: unknown;
   try {
@@ -98,12 +98,12 @@ function workFor<Result>({ guest }: RpcClient, piece: () => Result): Result | Pr
   return guest === null ? piece() : guest.work(piece);
 }
 
-/** Returns the error response to a request that was not read, for example because it is too large. */
+/** Returns the error response for a request that the server refuses to read, for example because the request is too large. */
 export function refuseRpc(code: number, message: string): string {
   return JSON.stringify(failure(null, new RpcError(code, message)));
 }
 
-/** The number of characters that the response to one request may still use. */
+/** The remaining size limit of a response, in characters. All calls of a batch share this limit. */
 interface Room {
   length: number;
 }

@@ -1,6 +1,6 @@
 /**
  * Builds a ledger from an untrusted snapshot without executing the snapshot's blocks.
- * Each certificate is verified against the validators listed in earlier blocks.
+ * Each block's certificate is verified against the validators that earlier blocks have established.
  * Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger until `finish` has run.
  */
 import { RLP } from '@ethereumjs/rlp';
@@ -42,7 +42,7 @@ import { epochAfter, type LedgerEpoch, ledgerEpochFormat } from './system-transa
 import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
 import { membersOf } from './validators.ts';
 
-/** Reads consecutive final blocks, up to the size of one reply. */
+/** Reads consecutive final blocks, starting at `fromHeight`. Returns only as many as fit into one reply to another validator. */
 export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
   const blocks: PastBlock[] = [];
   let bytes = 0;
@@ -57,14 +57,14 @@ export function pastBlocks(store: StoreView, fromHeight: number): PastBlock[] {
 }
 
 /**
- * Reads the state entries that follow the key `after`, up to the size of one reply.
+ * Reads the state entries that follow the key `after`. Returns only as many as fit into one reply to another validator.
  * The entries are all of one kind: accounts, contract code or storage slots. Returns an empty list if no entries are left.
  */
 export async function statePart(store: StoreView, after: Uint8Array): Promise<StateEntry[]> {
   return entriesAfter(store, stateRanges, after);
 }
 
-/** Reads the entries that follow the key `after`. All returned entries come from the same range. */
+/** Reads the entries that follow the key `after`. All returned entries come from just one of the `ranges`. */
 async function entriesAfter(store: StoreView, ranges: readonly KeyRange[], after: Uint8Array): Promise<StateEntry[]> {
   const next = concatBytes(after, Uint8Array.of(0));
   for (const { from, to } of ranges) {
@@ -98,9 +98,9 @@ export class LedgerCopy {
   #head: Head;
   #committee: Committee;
   /**
-   * An upper bound for the state's size, in bytes.
+   * An upper bound for the size of the state, in bytes. `addState` rejects a snapshot whose state is larger.
    * The bound starts at the size of the genesis state.
-   * It grows with the gas that each block used, because every new byte of state costs gas.
+   * Each block raises the bound in proportion to the gas that the block used, because every new byte of state costs gas.
    */
   #stateBytesMax: number;
   #accounts: GrowingTrie;
@@ -131,7 +131,7 @@ export class LedgerCopy {
     }
     const { genesisHash, height, blockHash: hash } = decodeHeadRecord(own.get(headKey) as Uint8Array);
     const header = decodeBlockHeader(own.get(blockKey(height)) as Uint8Array);
-    // If the last block changed the validators, the following epoch is already in the store and is the current one.
+    // If the last block changed the validators, the store already has the epoch after that block. That epoch is then the current one.
     const epoch = own.get(epochKey(header.epoch + 1)) ?? (own.get(epochKey(header.epoch)) as Uint8Array);
     return new LedgerCopy(options, genesisHash, { header, hash }, decodeAs(ledgerEpochFormat, epoch), gasUsed);
   }
@@ -248,7 +248,7 @@ export class LedgerCopy {
     return true;
   }
 
-  /** Whether the accounts match the last block's state root. */
+  /** Whether the root of the copied accounts equals the state root in the last block's header. */
   get #hasAccounts(): boolean {
     return toHex(this.#accounts.root) === this.#head.header.stateRoot;
   }
@@ -257,7 +257,7 @@ export class LedgerCopy {
     return new GrowingTrie(this.#options.store, this.#options.keccak256, nodeKey);
   }
 
-  /** Returns whether the state is complete and matches the last block. */
+  /** Returns whether all of the state has been copied, and matches the state root in the last block's header. */
   async isWhole(): Promise<boolean> {
     const { store, keccak256 } = this.#options;
     if (!this.#hasAccounts) return false;
@@ -285,7 +285,7 @@ export class LedgerCopy {
 
 const noBytes = new Uint8Array(0);
 
-/** A trie that may outgrow memory. Its nodes are in the store, and only some are cached. */
+/** A trie that may be too large for memory. Its nodes are in the store, and only some of them are cached. */
 class GrowingTrie {
   readonly #store: LedgerStore;
   readonly #keccak256: Keccak256;
@@ -300,7 +300,7 @@ class GrowingTrie {
     this.#trie = this.#open();
   }
 
-  /** The root at the last commit. */
+  /** The trie's root hash as of the last call to `commit`. */
   get root(): Uint8Array {
     return this.#root;
   }
@@ -323,7 +323,7 @@ class GrowingTrie {
   }
 }
 
-/** Returns a block's verified receipts, or null if their root does not match. @throws DecodeError */
+/** Returns a block's verified receipts. Returns null if they do not match `root`, the header's receipts root. @throws DecodeError */
 function checkedReceipts(
   encoded: Uint8Array,
   { transactions, root, keccak256 }: { transactions: readonly SignedTransaction[]; root: Hex; keccak256: Keccak256 },
@@ -332,8 +332,8 @@ function checkedReceipts(
   if (given.length !== transactions.length) return null;
   const receipts = given.map((receipt, index): Receipt => {
     const { type, to, sender, nonce } = transactions[index] as SignedTransaction;
-    // The receipts root does not cover a receipt's own gas usage or its contract address.
-    // So recompute both instead of trusting the snapshot.
+    // A receipt's `gasUsed` and `contractAddress` are not inputs to the receipts root, so the root cannot reveal forged values.
+    // Recompute both fields instead of trusting the snapshot.
     const gasBefore = given[index - 1]?.cumulativeGasUsed ?? 0n;
     const created = to === null ? toHex(keccak256(RLP.encode([fromHex(sender), nonce])).slice(12)) : null;
     return { ...receipt, type, gasUsed: receipt.cumulativeGasUsed - gasBefore, contractAddress: created };

@@ -20,7 +20,7 @@ export const dateOrders = ['day-first', 'month-first', 'year-first'] as const;
 const text = z.string().max(1000);
 const texts = z.array(text).max(1000).readonly();
 
-/** Omitted settings are detected or guessed. Columns are identified by name or number. */
+/** If an answer is omitted, the importer detects or guesses the setting. An answer identifies a column by its name or its number. */
 export const readingAnswers = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
   /** The character between cells. A space means that the columns are aligned with any number of spaces. */
@@ -32,14 +32,14 @@ export const readingAnswers = z.strictObject({
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
   /** Which table to read, if the file has several. The first table is 1. */
   table: z.int().min(1).exactOptional(),
-  /** The line numbers of the header and of the units. 0 means that the file has no such line. */
+  /** The line number of the header, and the line number of the row of units. 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
   unitsLine: z.int().min(0).exactOptional(),
-  /** The columns that form the time of a row. An empty list means that rows have no time. */
+  /** The columns that together give the time of a row, such as a date and a time of day. An empty list means that rows have no time. */
   time: texts.exactOptional(),
-  /** The date and time at which the measurement started, for a file that has only elapsed times. */
+  /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */
   start: text.refine((start) => /^\d{4}-/.test(start) && new TimeScanner().date(start, 'year-first')).exactOptional(),
-  /** The columns that identify the sensor of a row. An empty list turns off the detection of sensors. */
+  /** The columns that say which sensor a row belongs to. If the list is empty, the importer does not look for such columns. */
   sensor: texts.exactOptional(),
   /** The column that holds the values, in a table with one row per sensor and time. */
   value: text.exactOptional(),
@@ -59,8 +59,8 @@ export const readingAnswers = z.strictObject({
    */
   defaultsToUtc: z.boolean().exactOptional(),
   /**
-   * One hour repeats when summer time ends.
-   * If the file contains that hour only once, this answer says whether the hour is in summer time or in standard time.
+   * When summer time ends, clocks go back, so one hour of local time occurs twice.
+   * A file may contain that hour only once. This answer then says whether the hour is in summer time or in standard time.
    */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });

@@ -7,7 +7,7 @@ export type CellClass = 'empty' | 'number' | 'time' | 'text';
 const scanner = new TimeScanner();
 export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
 
-/** Common marks for a missing value. */
+/** Texts that commonly stand for a missing value, in lower case. */
 const marks = new Set(
   'nan null none nil n/a na #n/a #n/v #nv #wert! -nan 1.#qnan -1.#ind #na - -- --- . ? * nanstt nonemsg missing unknown unavailable undefined #div/0! #value! #ref! #num! #name? #null! \\n'.split(
     ' ',

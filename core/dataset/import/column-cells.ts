@@ -33,11 +33,11 @@ export class ColumnCells {
   readonly kind: 'number' | 'text';
   readonly #decimals: number;
   readonly #reader: NumberReader;
-  /** Set for a date column other than the main time column. */
+  /** The reader for a column of dates. Null for the main time column, and for columns that do not contain dates. */
   readonly #dates: TimeReader | null;
   readonly #plan: Plan;
   readonly #range: readonly [Decimal, Decimal] | null;
-  /** Caches the cleaned form of the first `TEXTS_MAX` distinct texts, because most columns repeat a few values. */
+  /** Maps raw cell texts to their trimmed and normalized form. Most columns repeat a few values, so `TEXTS_MAX` entries are enough. */
   readonly #texts = new Map<string, string>();
   #isRounded = false;
 
@@ -109,8 +109,8 @@ export class ColumnCells {
 }
 
 /**
- * Builds the time column. If the gaps between times are too long to encode, the column is stored as numbers. If no row has a time, the
- * column is stored as text.
+ * Builds the time column. If a gap between two consecutive times is too long for a time column, the result is a number column.
+ * If no row has a time, the result is a text column.
  */
 export class TimeCells {
   readonly #title: string;
@@ -124,7 +124,8 @@ export class TimeCells {
     this.#zone = zone;
     this.#title = title;
     const needed = times.decimals;
-    // `times.gap` counts whole seconds only. If the times have fractions of a second, the real gap can be up to one second longer.
+    // `times.gap` is the longest gap between consecutive times, in whole seconds.
+    // If the times have fractions of a second, the real gap can be up to one second longer.
     const gap = times.gap + (needed > 0 ? 1 : 0);
     let decimals = needed;
     while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
@@ -190,7 +191,7 @@ function titleOf(name: string): string {
   return cutTo(name, TITLE_BYTES_MAX);
 }
 
-/** Truncates a text until its JSON encoding fits into `bytes`. */
+/** Truncates a text until its JSON encoding is at most `bytes` bytes long. */
 function cutTo(text: string, bytes: number): string {
   let cut = text.toWellFormed().normalize('NFC').trim();
   while (utf8(JSON.stringify(cut)).length > bytes) cut = cut.slice(0, -1).toWellFormed();

@@ -12,7 +12,7 @@ import { unitInLegend, unitMeant } from './units.ts';
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
 
-/** Finds words such as `MM` or `ERR` that appear in place of numbers in numeric columns. These words count as missing. */
+/** Finds words such as `MM` or `ERR` that appear in place of numbers in numeric columns. These words are treated as missing values. */
 function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
   const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
   return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
@@ -23,7 +23,7 @@ export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> 
   return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
 }
 
-/** Reports the values that count as missing, and asks the user to confirm them. */
+/** Reports the words and numbers that are treated as missing values. Asks the user to confirm those that are not yet in the answers. */
 export function describeMissing(
   recipes: readonly ColumnRecipe[],
   { missing = [] }: ReadingAnswers,
@@ -76,7 +76,7 @@ export function missingIn(column: ColumnSummary, { kind, words, sentinels }: Set
   return missing;
 }
 
-/** Decides whether a column is numeric, and which of its values count as missing. */
+/** Decides whether a column is numeric, and which words and numbers in the column stand for missing values. */
 function settleNumbers(
   name: string,
   column: ColumnSummary,
@@ -94,20 +94,21 @@ function settleNumbers(
   const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
   const settled = { ...plain, words, sentinels, odd };
   if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
-  // Some cells only look like numbers. The same `60min` in every row is a label. `007` in a column without a unit is an identifier.
+  // Some cells look like measurements but are not. If every row has the same value with a unit, such as `60min`, the value is a label.
+  // A number with a leading zero, such as `007`, is an identifier if the column has no unit.
   const isLabel = (units.size > 0 && isConstant(numbers) && numbers.count > 1) || (code !== null && unit === null);
   // A column without readings is still numeric if it has a unit or contains `NaN`.
   const isMeasured =
     numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
   if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel))) return { ...settled, kind: 'number' };
-  // In a column without numbers, no word counts as missing.
+  // If a column has no numbers, none of its words is treated as a missing value.
   // For example, `off` is a real value in such a column, even if it marks a missing number in another column.
   if (numbers.count === 0) return { ...plain, kind: column.words.size < 50 ? 'category' : 'text' };
   explainText(name, column, words, decisions);
   return { ...settled, sentinels: plain.sentinels, kind: 'text' };
 }
 
-/** Decides the kind and unit of each sensor. Applies to a table with one row per sensor and time. `column` holds the values. */
+/** Decides the kind and unit of each sensor, in a table with one row per sensor and time. `column` is the column of the readings. */
 export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
   const names = sensorNames([...series.keys()]);
   const position = column?.position ?? 0;
@@ -156,8 +157,8 @@ function explainText(name: string, { code, units, words: found }: ColumnSummary,
 }
 
 /**
- * Copies the unit from each "Unit" column to the numeric column that the unit describes.
- * This happens only if every row has the same unit, such as `kWh`.
+ * Handles columns with a name such as "Unit", whose cells give the unit of a nearby numeric column.
+ * If all these cells contain the same unit, such as `kWh`, the numeric column gets that unit.
  */
 export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
   const changed = [...columns];

@@ -5,7 +5,7 @@ import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from '.
 import { ownText } from './records.ts';
 import { Sketch } from './sketch.ts';
 
-/** A non-numeric text, with the number of cells that hold it and the first line on which it appears. */
+/** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
 export interface Word {
   readonly text: string;
   readonly line: number;
@@ -28,9 +28,9 @@ const ZERO = 0x30;
 
 /** Collects the cells of a column in file order. */
 export class ColumnSummary {
-  /** The number of cells that are empty or hold a mark for a missing value, such as `N/A`. */
+  /** The number of cells that are empty or contain a placeholder for a missing value, such as `N/A`. */
   missing = 0;
-  /** How often each mark for a missing value occurs. */
+  /** How often each placeholder for a missing value occurs. */
   readonly marks = new Map<string, number>();
   readonly numbers = new NumberSummary();
   readonly sketch = new Sketch();
@@ -43,7 +43,7 @@ export class ColumnSummary {
   code: Word | null = null;
   /** The units that follow numbers in the cells. */
   readonly units = new Set<string>();
-  /** Whether some cell is a number only if read with the opposite decimal mark, such as a comma instead of a point. */
+  /** Whether some cell would be a number with the other decimal mark, but is not a number with this column's decimal mark. */
   hasOtherMark = false;
   #row = -1;
   readonly #mark: DecimalMark;
@@ -82,7 +82,7 @@ export class ColumnSummary {
     }
   }
 
-  /** The texts in a mostly numeric column. Empty if the column has more texts than numbers. */
+  /** The distinct texts that occur in a mostly numeric column. The list is empty if the column has more text cells than number cells. */
   get odd(): readonly Word[] {
     return this.texts > this.numbers.count ? [] : [...this.words.values()];
   }
@@ -93,9 +93,9 @@ export class ColumnSummary {
   }
 
   /**
-   * Returns the sentinels that count as missing. The other possible sentinels are real readings, and are added to `numbers`.
-   * Call this method only once.
-   * @param hasNines whether any column uses a sentinel such as 999. If no column does, 99 is a normal reading.
+   * Decides which of the possible sentinels stand for missing values, and returns those sentinels.
+   * The others are real readings, and this method adds them to `numbers`. Call this method only once.
+   * @param hasNines whether any column of the file uses a sentinel such as 999. If no column does, 99 is a normal reading.
    */
   settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
     const missing = [...this.sentinels].filter(
@@ -136,7 +136,7 @@ export class ColumnSummary {
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // Stop parsing numbers once the column has shown many texts and no number.
+    // Save time: if a column has had many texts and no number so far, stop trying to parse its uncommon cells as numbers.
     let number = this.texts > CACHE_MAX && this.numbers.count === 0 ? null : this.#cache.get(text);
     if (number === undefined) {
       number = parseNumber(text, this.#mark);
@@ -170,8 +170,8 @@ export function toNumber({ digits, exponent }: Decimal): number {
 
 /**
  * Returns whether `value` is an outlier, given that the other values range from `least` to `greatest`.
- * A value is an outlier if it lies more than (greatest - least) outside that range.
- * A negative value is also an outlier if it occurs more than once and no other value is negative.
+ * `value` is an outlier if its distance from that range is greater than the width of the range.
+ * A negative `value` is also an outlier if it occurs more than once and all other values are at least 0.
  */
 function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
   if (value >= least && value <= greatest) return false;

@@ -4,7 +4,10 @@ import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();
 
-/** Chooses the order of day, month and year that best fits the sample. If the dates are ambiguous, `otherOrder` is the alternative. */
+/**
+ * Chooses the most likely order of day, month and year for the sample dates.
+ * If the dates are ambiguous, the result's `otherOrder` is the other possible order.
+ */
 export function orderOf(
   parts: TimePlan['parts'],
   cells: readonly (readonly string[])[],

@@ -1,4 +1,4 @@
-/** Detects whether a file uses a decimal point or a decimal comma. Also finds columns that use a different mark than the rest. */
+/** Detects whether a file uses a decimal point or a decimal comma. Also finds single columns that use the other decimal mark. */
 import type { DecimalMark } from '../decimal.ts';
 import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
@@ -29,7 +29,7 @@ export function decimalMarkOf(
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
-  // In other files, choose the interpretation whose value is closer to the integers in the same column.
+  // In other files, the cell may be a decimal number or have a thousands separator. Choose the value closer to the column's integers.
   // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>
@@ -39,15 +39,15 @@ export function decimalMarkOf(
 }
 
 /**
- * Sets the decimal mark to a point, which JSON and Parquet numbers always use. Changes nothing if a string in the sample may contain a
- * decimal comma.
+ * Sets the decimal mark to a point, because numbers in JSON and Parquet always use a point.
+ * Returns `source` unchanged if a string in the sample looks like a number with a decimal comma.
  */
 export function withPoints(source: RowSource): RowSource {
   const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
   return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
-/** Finds the columns whose numbers need a decimal comma although `mark` is a point, or the reverse. */
+/** Finds the columns that use the other decimal mark than `mark`, which is the decimal mark of the file as a whole. */
 export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): ReadonlyMap<number, DecimalMark> {
   const other = mark === '.' ? ',' : '.';
   const needs = (cell: string, one: DecimalMark, not: DecimalMark) =>
@@ -61,7 +61,7 @@ export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): Rea
 
 /**
  * Looks for a column in which all cells look like `52.121`. Returns the column's first cell, or null if there is no such column.
- * In such a column, the point may be a decimal mark or a thousands separator. This holds even if other columns have decimal commas.
+ * In such a column, the point may be a decimal mark or a thousands separator. Decimal commas in other columns do not rule out either.
  */
 function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
   return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;

@@ -14,7 +14,7 @@ export interface Question {
   readonly choices: readonly Said[];
   readonly suggested: Said;
   /**
-   * The answers to pass to `readTable` for each choice.
+   * For each entry of `choices`, the answers to pass to `readTable` if the user picks that choice.
    * The list is empty for questions about the zone, sheet or table, because the app has separate input fields for those.
    */
   readonly answers: readonly ReadingAnswers[];
@@ -111,8 +111,8 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
 }
 
 /**
- * Reports the time zone. One hour repeats when summer time ends. If the file has that hour only once, asks the user whether it is in
- * summer time or standard time.
+ * Reports the time zone. May also ask about the hour that occurs twice when summer time ends.
+ * If the file has that hour only once, the user must say whether the hour is in summer time or standard time.
  */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;

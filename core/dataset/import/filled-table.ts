@@ -1,4 +1,4 @@
-/** Fills a table with the cells of a file. Only the blocks that are being filled are in memory. */
+/** Fills a table with the cells of a file, in blocks of rows. Only the blocks that are being filled are in memory. */
 
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../table/constants.ts';
 import type { Cells } from '../table/exported.ts';
@@ -13,13 +13,16 @@ import { sensorOf } from './series.ts';
 import type { Moment } from './times.ts';
 
 export interface TableChoices {
-  /** The indexes of the columns to record, or of the sensors if the file has one row per sensor and time. The default is all of them. */
+  /**
+   * The indexes of the columns to include in the table. By default, all columns are included.
+   * If the file has one row per sensor and time, these are indexes of sensors instead.
+   */
   readonly columns?: ReadonlySet<number>;
 }
 
 /** The destination of a table. */
 export interface TableRoom {
-  /** Receives the next block of rows, one array per column. The arrays are reused after the call. */
+  /** Receives the next block of rows, one array per column. The caller reuses the arrays afterwards, so `put` must copy what it keeps. */
   put(block: readonly Cells[]): void;
   readonly scratch: Scratch;
 }
@@ -90,10 +93,10 @@ function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
  * Readings that different sensors took at the same time go into the same output row.
  */
 class SharedRows {
-  /** The first row that has the current time. */
+  /** The index of the first output row for the time that is being processed. */
   first = 0;
   #last: Moment | null | undefined;
-  /** How many readings each sensor has at this time. */
+  /** The number of readings seen so far for each sensor, at the time that is being processed. */
   readonly #seen = new Map<string, number>();
 
   /** Returns the output row for a reading. `next` is the first unused row. */

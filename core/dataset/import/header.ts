@@ -9,11 +9,11 @@ const HEADER_ROWS_MAX = 10;
 interface Header {
   readonly names: Row | null;
   readonly units: Row | null;
-  /** A row above the column names, whose titles each span a group of columns. The titles may contain units. */
+  /** A row above the column names. Each title in this row applies to a group of columns, and may contain a unit. */
   readonly groups: Row | null;
 }
 
-/** Chooses the header: the row with the largest number of distinct texts. Rows of units are excluded. */
+/** Chooses the row with the column names. The main criterion is the number of distinct texts in a row. Rows of units are excluded. */
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
@@ -45,13 +45,13 @@ function distinctCount({ cells }: Row): number {
 export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
   const width = classes.length;
   // A row that is wider than the table is assumed to be a title.
-  // The row directly above the data is an exception, because a header can have names for columns without data.
+  // The row directly above the data is an exception. It may be a header that is wider because some of its columns have no data.
   const candidates = above
     .slice(-HEADER_ROWS_MAX)
     .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
     .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
-  // A line with a logger's settings may have as many cells as a table row by chance, and then looks like a header.
-  // So also check the rows between a possible header and the data. They must have about as many cells as a table row.
+  // A line with a logger's settings may have as many cells as a table row by chance. Such a line looks like a header.
+  // So also check the rows between a possible header and the data. Each of those rows must have about as many cells as a table row.
   const isNear = (row: Row) => {
     const between = above.slice(above.indexOf(row) + 1);
     const isSetting =
@@ -79,7 +79,7 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
-  // A bare `C` or `F` counts as a unit here.
+  // In this row, a bare `C` or `F` is also accepted as a unit.
   const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
   return units.length > 0 && units.length * 2 >= measured.length;
 }
@@ -91,7 +91,7 @@ export function unitOf({ units, groups }: Header, name: string, column: number):
   return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
 }
 
-/** Returns the header names, aligned with the data columns. */
+/** Returns the column names from the header. The name at index i belongs to data column i. */
 export function namesOf(
   { names: row, units }: Header,
   above: readonly Row[],
@@ -105,14 +105,14 @@ export function namesOf(
   // If a header cell is merged over two rows, the column's name is in the upper row.
   const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
   let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
-  // In space-aligned text, a space before a unit or after a comment sign does not separate columns.
+  // In some files, spaces separate the columns. But a space before a unit in brackets, or after a leading `#` or `%`, is no separator.
   if (delimiter === ALIGNED && names.length !== classes.length)
     names = names
       .join(' ')
       .replace(/^[#%] /, '')
       .split(/ (?![[(])/);
-  // The code below handles a header that lacks exactly one name.
-  // An empty last column needs no name, because that column comes from a trailing delimiter.
+  // The code below handles a header that has exactly one name fewer than the data has columns.
+  // If the last column is empty, no name is missing, because that column only comes from a delimiter at the end of each line.
   if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
   const time = classes.indexOf('time');
   if (time >= 0 && timeName.test(names[time] ?? ''))

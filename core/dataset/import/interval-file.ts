@@ -1,4 +1,4 @@
-/** Reads Australian NEM12 meter files. Each data line holds one channel's values for a whole day, and each value becomes a row. */
+/** Reads Australian NEM12 meter files. Each data line has one meter channel's values for a whole day. Each value becomes a row. */
 import { say } from '../../base/sentence.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
@@ -54,7 +54,8 @@ class Unfolder {
     }
     this.end();
     if (cells[0] === '200') {
-      // Channel names such as E1 are unique only within one meter. So append the meter's id to the name, except for the first meter.
+      // Channel names such as E1 are unique only within one meter.
+      // So append the meter's id to the channel name. Only the channels of the file's first meter keep their plain names.
       this.#meter ??= cells[1];
       this.#channel = cells[1] === this.#meter ? (cells[4] ?? '') : `${cells[4]} ${cells[1]}`;
       this.#minutes = Number(cells[8]) || this.#minutes;
@@ -66,7 +67,7 @@ class Unfolder {
     }
   }
 
-  /** Emits the rows of the pending day. */
+  /** Passes the rows of the last day record to the sink, unless they have been passed already. */
   end(): void {
     if (this.#day === null) return;
     const { cells, line } = this.#day;

@@ -25,7 +25,7 @@ interface Part extends NamedSource {
 }
 
 /**
- * Concatenates the files in time order. An error from reading a file is prefixed with the file's name.
+ * Concatenates the files in time order. If reading a file fails, the error message starts with the name of that file.
  * @throws AppError `DATASET_COLUMNS_DIFFER`
  */
 export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswers): RowSource {
@@ -38,7 +38,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
     ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
-    // If the files have no header, that is reported later, once for all files.
+    // Files without a header need no report here. The code that reads the joined rows reports the missing header once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */
@@ -106,14 +106,14 @@ function beginOf({ plan: { time, mark, layout } }: Part): number {
   return Math.min(...layout.sample.map((cells) => (reader.read(cells) === 'time' ? reader.seconds : Number.POSITIVE_INFINITY)));
 }
 
-/** Returns whether the file holds elapsed times instead of dates. */
+/** Returns whether the file gives the time elapsed since a start, instead of dates. */
 function isCounted({ time }: Plan): boolean {
   return time?.parts[0]?.part === 'seconds since the start';
 }
 
 /**
  * Returns a function that puts a row's cells into the column order of the first file.
- * The function also converts elapsed times to absolute times, because each file counts from its own start.
+ * The returned function also converts elapsed times to absolute times, because each file has its own start time.
  */
 function arrangerOf({ places, plan }: Part): (cells: readonly string[]) => readonly string[] {
   const isOrdered = places.every((place, column) => place === column);

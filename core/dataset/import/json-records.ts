@@ -21,7 +21,7 @@ export interface RecordPlace {
   readonly start: number;
   /** The keys that lead to the list. */
   readonly path: string;
-  /** Set if each element of the list contains its own list of records. Holds the keys that lead from an element to that inner list. */
+  /** The keys that lead from an element of the list to an inner list of records. Null if the elements themselves are the records. */
   readonly inner: readonly string[] | null;
 }
 
@@ -29,11 +29,12 @@ export interface RecordPlace {
 const pandasSplit = /^\s*\{\s*"columns":\s*\[[^\]]*\],\s*"index":\s*\[\s*(\d{10}|"\d{4}-)/;
 const QUOTE = '"';
 
-/** Receives the text of each record and its first line number. */
+/** Receives the text of each record, and the number of the line on which the record starts. */
 export type RecordSink = (text: string, line: number) => void;
 
 /**
- * Splits streamed JSON into records: the elements of a list, or consecutive top-level values as in JSON Lines. Reads each character once.
+ * Splits streamed JSON into records. A record is an element of a list, or a top-level value as in JSON Lines.
+ * The reader looks at each character only once.
  */
 export class RecordReader {
   readonly #sink: RecordSink;
@@ -85,14 +86,14 @@ export class RecordReader {
         this.#sink(record, line);
       }
     }
-    // If this piece ends with a backslash, skip the escaped character at the start of the next piece.
+    // If `text` ends with a backslash inside a string, the next call to `push` must skip the escaped character.
     this.#skip += at - text.length;
     if (this.#beginLine === null) return;
     this.#parts.push(text.slice(begin));
     this.#length += text.length - begin;
   }
 
-  /** The first line of the incomplete record, or null if there is none. */
+  /** The number of the line on which the incomplete record starts, or null if no record is incomplete. */
   get openLine(): number | null {
     return this.#beginLine;
   }
@@ -149,7 +150,10 @@ function listsIn(text: string): readonly List[] {
   return lists;
 }
 
-/** Reads JSON that is organized by columns or by an index. Returns null for other shapes. @throws SyntaxError */
+/**
+ * Reads JSON that has one list per column, or that uses row numbers or times as keys. Returns null for other shapes.
+ * @throws SyntaxError
+ */
 export function columnLists(
   text: string,
 ): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly string[])[] } | null {
@@ -189,7 +193,10 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
   return inner.toSorted((left, right) => lengthOf(right) - lengthOf(left))[0] ?? null;
 }
 
-/** Reads the `columns` and `index` formats of pandas, in which a row's key is its number or its time. Returns null for other shapes. */
+/**
+ * Reads the JSON that the Python library pandas writes with `orient="columns"` or `orient="index"`.
+ * In both formats, the key of a row is the row's number or time. Returns null for other shapes.
+ */
 function indexedLists(value: Json): Lists | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
   const parts = Object.entries(value as Readonly<Record<string, Json>>).filter(
@@ -216,15 +223,20 @@ function indexedLists(value: Json): Lists | null {
 
 type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-/** Converts a record to one row. If `inner` is set, returns the rows of the list at that path instead. @throws SyntaxError */
+/**
+ * Converts a record to one row. If `inner` is set, it is the path to a list inside the record.
+ * The function then returns one row for each element of that list.
+ * @throws SyntaxError
+ */
 export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
   const record = parseExactly(text);
   return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
 }
 
 /**
- * Returns the rows of the list at `path`. The list's sibling properties, such as the sensor name, are copied into each row. A sibling
- * called `columns` supplies the column names, as in InfluxDB.
+ * Returns one row for each element of the list at `path`.
+ * The other properties of the objects that enclose the list, such as a sensor name, are copied into each row.
+ * A property called `columns` supplies the column names instead, as in InfluxDB.
  */
 function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
   const [name, ...rest] = path;

@@ -13,8 +13,8 @@ import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
 /**
- * The header field X0 is the time of a segment's first row, in seconds. Values above this limit are seconds since 1904.
- * Smaller values are seconds since the start of the measurement.
+ * The header field X0 is the time of a segment's first row, in seconds. If X0 is above this limit, it is measured from 1904.
+ * Otherwise X0 is measured from the start of the measurement.
  */
 const RELATIVE_MAX = 1e9;
 const entryNames = new Set(['Date', 'Time', 'X0', 'Delta_X', 'X_Dimension', 'Y_Unit_Label', 'X_Value']);
@@ -26,7 +26,7 @@ export function labviewDelimiter(beginning: string): string | undefined {
 }
 
 /**
- * Joins all segments. Times are seconds since the start of the first segment.
+ * Joins all segments into one source of rows. The time of each row is given in seconds since the start of the first segment.
  * @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`
  */
 export function labviewRows(source: RowSource): RowSource {
@@ -55,7 +55,7 @@ export function labviewRows(source: RowSource): RowSource {
   };
 }
 
-/** Returns the header rows with the start date and start time of the first channel. */
+/** Returns the header rows `Date` and `Time`, which say when the segment starts. Only the first channel's values are kept. */
 function startRows(entries: Entries): readonly Row[] {
   return ['Date', 'Time'].flatMap((name) => entries.get(name) ?? []).map(({ cells, line }) => ({ cells: cells.slice(0, 2), line }));
 }
@@ -88,7 +88,7 @@ class Segments {
       const seconds = x === '' ? x0 + shift + step * segment.rows : toNumber(x) + shift;
       segment.rows++;
       const time = x !== '' && shift === 0 ? x : seconds.toFixed(x !== '' && x0 > RELATIVE_MAX ? 6 : 9).replace('.', this.#mark);
-      // Most rows omit the final comment cell, so add an empty one.
+      // The last column is for comments. Most rows omit that cell, so add an empty cell.
       this.#sink([time, ...cells.slice(1), ...(cells.length === width - 1 ? [''] : [])], line);
     }
   }
@@ -100,7 +100,8 @@ class Segments {
     const [first, own] = [this.entries, this.#latest].map((entries) => startOf({ titles: startRows(entries) }, {}, false));
     const later = first && own ? own.seconds - first.seconds + (own.nanos - first.nanos) / 1e9 : 0;
     // Make the times relative to the first segment.
-    // If X0 is 0, this segment's times are relative to its own start, so add the time between the starts of the two segments.
+    // If X0 is 0, this segment measures its times from its own start.
+    // In that case, add the time between the start of the first segment and the start of this segment.
     const shift = x0 > RELATIVE_MAX ? -toNumber(this.entries.get('X0')?.cells[1]) : x0 === 0 ? later : 0;
     this.#segment = { width: names.length, x0, step, shift, rows: 0 };
   }

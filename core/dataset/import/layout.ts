@@ -22,7 +22,7 @@ export interface Layout {
   readonly names: readonly string[];
   readonly units: readonly (string | null)[];
   readonly hasNames: boolean;
-  /** Null if no row is the header. */
+  /** The line number of the header, or null if no row is the header. */
   readonly headerLine: number | null;
   /** Set if the header consists of numbers. Such a header could also be a row of data. */
   readonly isHeaderGuessed?: true;
@@ -56,7 +56,7 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
   return rows;
 }
 
-/** Chooses the delimiter that gives the most regular rows of numbers and times. */
+/** Chooses the delimiter with which the most rows have the same number of cells, and the most cells are numbers or times. */
 export function delimiterOf(text: string): string {
   const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
   if (declared !== undefined) return declared;
@@ -78,7 +78,10 @@ export function delimiterOf(text: string): string {
   return best.delimiter;
 }
 
-/** Scores a sample of rows. The score rises with the proportion of rows of equal width, and with the proportion of numbers and times. */
+/**
+ * Scores how much the rows look like a table.
+ * The score is higher if more rows have the same number of cells, and if more cells are numbers or times.
+ */
 function regularity(all: readonly Row[]): number {
   const rows = withoutProse(all);
   const regular = regularRows(rows);
@@ -92,8 +95,8 @@ function regularity(all: readonly Row[]): number {
 }
 
 /**
- * Handles a file that is mostly free text, but has rows that start with a date near its end.
- * For such a file, keeps only the rows that start with a date. For other files, keeps all rows.
+ * Removes free text from a file that is mostly free text, but has a table near its end.
+ * Such a table is recognized by rows that start with a date, and only those rows are kept. For other files, returns all rows.
  */
 function withoutProse(rows: readonly Row[]): readonly Row[] {
   const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
@@ -107,7 +110,7 @@ function withoutProse(rows: readonly Row[]): readonly Row[] {
 
 /**
  * Returns the rows that have the most common number of cells.
- * Single-cell rows are usually titles, so they are chosen only if no row is wider.
+ * A row with one cell is usually a title. So such rows are returned only if no row has more cells.
  */
 function regularRows(rows: readonly Row[]): readonly Row[] {
   const counts = new Map<number, number>();
@@ -148,7 +151,7 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
     return { ...layoutOf(source, { ...answers, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
   const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
-  // In aligned text, a name may contain a single space, so also try splitting the header at two or more spaces.
+  // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
   const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
   const words = namesOf(header, above, classes, delimiter);
   const names = words.length > usualWidth && phrases?.length === usualWidth ? phrases : words;
@@ -195,7 +198,7 @@ export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource
   };
 }
 
-/** Removes the comment sign from names such as `#YY` and `# STN`. A lone `#` is kept, because it is the column's name. */
+/** Removes the leading `#` from the first column's name, as in `#YY` or `# STN`. If the whole name is `#`, it is kept. */
 function cleanName(name: string, column: number): string {
   return column === 0 ? name.replace(/^#\s*(?=\S)/, '') : name;
 }
@@ -213,21 +216,22 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
 }
 
 /**
- * Returns the index of the first data row. The cells of that row match the classes of their columns.
- * The row also has at least half as many filled cells as a typical data row. In a text-only table, data starts after the first row.
+ * Returns the index of the first data row. The cells of that row have the same classes (number or time) as their columns.
+ * The row also has at least half as many filled cells as a typical data row.
+ * If a table has only text, the first row is taken as the header, and the data starts after it.
  */
 function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
-  // Without a time column, only the number of cells distinguishes a data row from a title that contains numbers.
+  // A title may contain numbers too. If the table has no time column, only the number of cells tells such a title from a data row.
   const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
   const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
   let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
   if (start < 0) return 0;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
-  // A row with a remark in place of a number is data, too.
+  // The rows just above may be data too, with a remark in place of a number. Move the start up to include them.
   while (start > 0 && mayBeData(rows[start - 1] as Row) && comparison(rows[start - 1] as Row, classes).same > 0) start--;
   return start;
 }
@@ -255,13 +259,16 @@ function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
   );
 }
 
-/** Returns whether a row is data: it has no invalid time, and most numeric columns hold numbers. */
+/** Returns whether a row is data. A data row has no invalid time, and most of its cells in numeric columns are numbers. */
 function agrees(row: Row, classes: readonly CellClass[]): boolean {
   const { same, other } = comparison(row, classes);
   return same > other || (same > 0 && same === other && classes.includes('time'));
 }
 
-/** Counts the cells that match their column's class and the cells that do not. A row with an invalid time has no matches. */
+/**
+ * Counts the cells that have the same class as their column (`same`), and the cells that have another class (`other`).
+ * Only number and time columns are checked. If the row has an invalid time, `same` is 0.
+ */
 function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly same: number; readonly other: number } {
   let same = 0;
   let other = 0;

@@ -10,7 +10,7 @@ const point = /^((?:[^\\ ]|\\.)+) (.+) (\d{9,19})$/;
 const field = /((?:[^\\=, ]|\\.)+)=(?:"((?:[^\\"]|\\.)*)"|(-?\d+)[iu]|([^", ]+))(?:,|$)/gy;
 const remark = /^(#|CREATE DATABASE |$)/;
 
-/** Returns one row per field, or null if the line is not a valid point (InfluxDB's term for a line of data). */
+/** Returns one row for each field (a `name=value` pair). Returns null if the line is not a valid point, InfluxDB's term for a data line. */
 function valuesOf(line: string): readonly (readonly string[])[] | null {
   const [, series = '', fields = '', time = ''] = (line.length < LINE_LENGTH_MAX && point.exec(line)) || [];
   const found = [...fields.matchAll(field)];

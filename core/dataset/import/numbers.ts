@@ -22,7 +22,7 @@ export class NumberReader {
 
   /**
    * Parses `text` into `digits` and `decimals`.
-   * Returns false if the text is not a number, or if only {@link parseNumber} can read its notation.
+   * Returns false if the text is not a number. Also returns false for notations that only {@link parseNumber} can read.
    */
   read(text: string): boolean {
     const length = text.length;
@@ -81,7 +81,7 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
 
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power);
 
-/** Tracks the count, minimum, maximum and exact sum. */
+/** Tracks the count, the minimum, the maximum and the exact sum of a column's numbers. */
 export class NumberSummary {
   count = 0;
   /** The largest number of decimal places in any value, ignoring trailing zeros. */
@@ -94,8 +94,8 @@ export class NumberSummary {
   #leastLong: Decimal | null = null;
   #greatestLong: Decimal | null = null;
   /**
-   * Partial sums, indexed by the number of decimal places.
-   * A sum would lose precision at 2^53, so it is moved to `#totals` before it gets there.
+   * The sums of the `digits` passed to {@link add}, with one sum for each number of decimal places.
+   * A JavaScript number loses precision at 2^53. So before a sum gets that large, `add` moves it to the bigint in `#totals`.
    */
   readonly #parts: number[] = [];
   readonly #totals: bigint[] = [];

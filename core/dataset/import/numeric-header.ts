@@ -6,7 +6,7 @@ const ROWS_MIN = 4;
 
 /** Returns whether the first row differs so much from the rows below it that it is probably a header. */
 export function isNumericHeader([first = [], ...rest]: readonly (readonly string[])[]): boolean {
-  // A row of equal numbers counts as data, because some loggers write such placeholders at startup.
+  // If all numbers in the first row are equal, the row is treated as data. Some loggers write such a row of placeholders at startup.
   if (rest.length < ROWS_MIN || new Set(first.filter((cell) => classOf(cell) === 'number')).size < 2) return false;
   if (first.some((cell) => classOf(cell) === 'time')) return false;
   const [corner, below] = [first, rest[0] ?? []].map((cells) => classOf(cells[0] ?? ''));

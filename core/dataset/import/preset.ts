@@ -1,4 +1,4 @@
-/** A preset stores an owner's import choices for later files with the same header. */
+/** A preset stores an owner's import choices. Later imports reuse these choices for files with the same header. */
 import type { ReadingAnswers } from './answers.ts';
 
 export interface Preset {
@@ -8,7 +8,7 @@ export interface Preset {
   readonly answers: ReadingAnswers;
   /** Overrides the file's units. Each key is the name of a column or of a sensor. */
   readonly units: Readonly<Record<string, string>>;
-  /** The names of the columns or sensors to record, or null to record all of them. */
+  /** The names of the columns or sensors to import, or null to import all of them. */
   readonly columns: readonly string[] | null;
 }
 

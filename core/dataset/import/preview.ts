@@ -7,7 +7,7 @@ import type { ColumnRecipe, Reading } from './reading.ts';
 import { markOf } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
-/** `odd` marks an invalid time, or text among numbers. */
+/** `odd` means an invalid time, or a text in a mostly numeric column. */
 export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';
 
 export interface PreviewCell {
@@ -31,7 +31,7 @@ export interface Preview {
 const FIRST_ROWS = 12;
 const COLUMNS_SHOWN = 30;
 
-/** Builds the preview. Reads the file again if a problem row lies outside the sample. */
+/** Builds the preview. If a row with a problem is not among the sampled first rows, reads the file again to find that row. */
 export async function previewOf({ recipe, troubles }: Reading): Promise<Preview> {
   const { source, plan } = recipe;
   const data = source.first.filter(({ line, cells }) => line >= plan.layout.dataLine && cells.some((cell) => cell !== ''));

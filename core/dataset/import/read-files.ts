@@ -25,7 +25,7 @@ export async function readFiles(
 
 /**
  * Reads one file. The function first assumes that the file has a single table, which saves one pass over the file.
- * If it finds more tables, it selects one table and reads the file again.
+ * If the file turns out to have several tables, the function selects one table and reads the file again.
  */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)

@@ -1,6 +1,6 @@
 /**
- * Inspects a table: its columns, its times and its sensors. Every decision is reported to the user, and every ambiguity becomes a
- * question.
+ * Inspects a table: its columns, its times and its sensors.
+ * The result reports every decision to the user, and has a question for every ambiguity.
  */
 
 import { type Said, say } from '../../base/sentence.ts';
@@ -37,7 +37,7 @@ export interface ColumnReading {
   readonly unit: string | null;
   readonly kind: 'time' | 'number' | 'category' | 'text';
   readonly missing: number;
-  /** Decimal text in the file's unit. Null for non-numeric columns. */
+  /** The minimum, maximum and sum, each as decimal text in the file's unit. All three are null for non-numeric columns. */
   readonly min: string | null;
   readonly max: string | null;
   readonly sum: string | null;
@@ -63,14 +63,14 @@ export interface SeriesReading extends Span, ColumnReading {
 /** The result of inspecting a file. */
 export interface Reading {
   readonly rows: number;
-  /** All column names as written in the file. Presets are matched against them. */
+  /** All column names as written in the file. `presetFor` uses these names to find a matching preset. */
   readonly header: readonly string[];
   readonly columns: readonly ColumnReading[];
   readonly time: TimeReading | null;
   readonly series: readonly SeriesReading[];
   readonly decisions: readonly Said[];
   readonly questions: readonly Question[];
-  /** The numbers of the first few lines that have an invalid time, or a text in a numeric column. */
+  /** The line numbers of the first few problem rows. Such a row has an invalid time, or a text in a mostly numeric column. */
   readonly troubles: readonly number[];
   readonly recipe: Recipe;
 }
@@ -80,7 +80,7 @@ export interface Recipe {
   readonly source: RowSource;
   readonly plan: Plan;
   readonly columns: readonly ColumnRecipe[];
-  /** Keyed by the result of `sensorOf`. Empty unless the table has one row per sensor and time. */
+  /** The recipe of each sensor, by the key that `sensorOf` returns. The map is empty unless the table has one row per sensor and time. */
   readonly series: ReadonlyMap<string, ColumnRecipe>;
   readonly times: TimeSummary;
   /** The zone of the times. Null if it is UTC or unknown. */
@@ -92,7 +92,7 @@ export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kin
   readonly numbers: NumberSummary;
   /** Set only for time columns. */
   readonly times: TimeSummary | null;
-  /** Words and numbers that count as missing. */
+  /** The words that stand for a missing value. `sentinels` has the numbers that stand for a missing value. */
   readonly words: ReadonlySet<string>;
   readonly sentinels: ReadonlySet<number>;
   readonly odd: readonly Word[];
@@ -130,8 +130,8 @@ export async function readTable(
 }
 
 /**
- * The plan is based on a sample of the file. Returns a corrected plan if the full file needs a different date order or decimal mark.
- * Otherwise returns null.
+ * Checks `plan` after the whole file has been read, because `plan` is based only on a sample.
+ * Returns a corrected plan if the whole file needs a different date order or decimal mark. Otherwise returns null.
  */
 function corrected(plan: Plan, { notes, columns }: Pass, isMarkKnown: boolean, isOrderKnown: boolean): Plan | null {
   const isOrderRight = isOrderKnown || notes.redated === 0;
@@ -154,7 +154,7 @@ export interface Pass {
   readonly notes: RowNotes;
   readonly columns: readonly ColumnSummary[];
   readonly times: TimeSummary;
-  /** Minutes east of UTC, or null if neither the file nor its cells specify a zone. */
+  /** The offset of the times, in minutes east of UTC. Null if no time zone is known. */
   readonly offset: number | null;
   /** Whether only some of the times have a zone. */
   readonly isPartlyZoned: boolean;
@@ -179,7 +179,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
   );
   const { layout, mark, series: seriesColumns } = plan;
   const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), declaredMissing));
-  // For time columns, only count the missing cells.
+  // A time column needs only a count of its missing cells. So its summary receives only the rows that have no time.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
   const dates = new Map<number, TimeSummary | null>();
@@ -238,12 +238,12 @@ function seriesNamed(
   return begun;
 }
 
-/** Sorts the times of an unsorted table to count its duplicates and find its longest gap. */
+/** Sorts the times of an unsorted table. Uses the sorted times to count duplicate times and to find the longest gap. */
 async function compareUnsorted(source: RowSource, plan: Plan, { times, series }: Pass, scratch: Scratch): Promise<void> {
   const sorter = new RowSorter(scratch);
   const none: readonly string[] = [];
-  // Reuse one string for each sensor's key. A key taken from a cell is a substring of a large chunk of the file.
-  // Keeping such a key would keep the whole chunk in memory.
+  // Use the key strings that are already in `series`, not the strings from the cells.
+  // A string from a cell is a substring of a large chunk of the file. Keeping that substring would keep the whole chunk in memory.
   const keys = new Map([...series.keys()].map((key) => [key, [key]]));
   await eachRow(source, plan, (cells, _line, time) => {
     if (time !== null) sorter.add((plan.series && keys.get(sensorOf(cells, plan.series))) ?? none, time);

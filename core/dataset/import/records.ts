@@ -4,7 +4,7 @@ import { rowTooLong, unclosedQuote } from './refusals.ts';
 /** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
 export type RowSink = (cells: readonly string[], line: number) => void;
 
-/** The delimiter value for files whose columns are aligned with spaces. */
+/** The value of `delimiter` for files whose columns are aligned with spaces. */
 export const ALIGNED = ' ';
 /** The maximum length of a row, in characters. This is enough for 20,000 columns. */
 const ROW_LENGTH_MAX = 4_000_000;
@@ -34,7 +34,7 @@ export class RecordSplitter {
   /** @throws AppError `DATASET_CSV_MALFORMED` */
   push(piece: string): void {
     let text = this.#rest + piece;
-    // Hold back a trailing carriage return, because it may be the first half of a CRLF.
+    // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
     const held = text.endsWith('\r') ? '\r' : '';
     if (text.includes('\r'))
       text = text
@@ -52,8 +52,8 @@ export class RecordSplitter {
   }
 
   /**
-   * Emits the complete rows and returns the offset of the remaining text. A plain loop is several times faster here than `indexOf` or
-   * `split`.
+   * Passes each complete row to the sink. Returns the offset at which the remaining text starts.
+   * A plain loop is several times faster here than `indexOf` or `split`.
    */
   #split(text: string): number {
     const delimiter = this.#delimiter.charCodeAt(0);

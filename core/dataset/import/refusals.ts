@@ -223,7 +223,7 @@ export function otherEncoding(cause: unknown): AppError {
   );
 }
 
-/** Returns the error for an answer that does not fit the file. */
+/** Returns the error for a user's answer that cannot be applied to the file, such as an unknown sheet name. */
 function unfit(what: Said, remedy: Said = say`Change this choice, or leave it out.`): AppError {
   return new AppError('DATASET_ANSWER_UNFIT', { what, consequence: nothing, remedy });
 }

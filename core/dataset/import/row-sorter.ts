@@ -6,13 +6,16 @@ import { utf8 } from '../../base/bytes.ts';
 import type { Scratch } from './scratch.ts';
 import type { Moment } from './times.ts';
 
-/** `seconds` is null for a row without a time. */
+/** A row with its time. `seconds` is null for a row without a time. */
 type TimedRow = readonly [seconds: number | null, nanos: number, cells: readonly string[]];
 
-/** Memory use is estimated in characters. Each cell, and each row's timestamp, is assumed to need this many extra characters. */
+/** The sorter estimates its memory use in characters. It adds this overhead for each cell and for each row's timestamp. */
 const CELL_LENGTH = 32;
 const RUN_LENGTH = 2_000_000;
-/** A run is a sorted batch of rows. It is stored in pieces of this many characters. A merge keeps one piece of each run in memory. */
+/**
+ * A run is a sorted batch of rows. The sorter stores a run in pieces, and this is the size of a piece in characters.
+ * During a merge, only one piece of each run is in memory.
+ */
 const PIECE_LENGTH = 24_000;
 const MERGED_RUNS_MAX = 256;
 
@@ -69,7 +72,7 @@ function byTime([left, leftNanos]: TimedRow, [right, rightNanos]: TimedRow): num
   return left - right;
 }
 
-/** Sorted rows, stored as consecutive pieces. Only one run may be written at a time. */
+/** A sorted batch of rows, stored as consecutive pieces in the scratch storage. Only one run may be written at a time. */
 class Run {
   readonly #scratch: Scratch;
   readonly #sizes: number[] = [];

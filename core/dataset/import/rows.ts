@@ -28,7 +28,7 @@ export interface RowSource {
   readonly sheets?: readonly string[];
   /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];
-  /** Set if the format determines the decimal mark. */
+  /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
   readonly decimals?: ReturnType<typeof decimalMarkOf>;
   /** Set if the format stores names and units separately from the rows. */
   readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
@@ -40,13 +40,16 @@ export interface RowSource {
   rows(sink: RowSink): Promise<void>;
 }
 
-/** The settings for reading cells. They are detected from a sample of rows, and corrected if they do not fit the rest of the file. */
+/**
+ * The settings for reading cells. `planOf` detects them from a sample of rows.
+ * `readTable` corrects them if the rest of the file needs other settings.
+ */
 export interface Plan {
   readonly layout: Layout;
   readonly mark: DecimalMark;
-  /** The columns whose decimal mark differs from the rest of the file. */
+  /** The decimal mark of each column that does not use `mark`, by column index. */
   readonly columnMarks: ReadonlyMap<number, DecimalMark>;
-  /** An example such as `1,234` if the decimal mark is ambiguous. */
+  /** If the decimal mark is ambiguous, a cell that shows the ambiguity, such as `1,234`. Otherwise null. */
   readonly openNumber: string | null;
   readonly time: TimePlan | null;
   /** The date columns other than the main time column. */
@@ -56,7 +59,7 @@ export interface Plan {
   readonly zone: Zone | null;
   /**
    * The user's choice of summer time or standard time, for each ambiguous hour.
-   * An hour is ambiguous if it repeats when summer time ends, but occurs only once in the file.
+   * When summer time ends, one hour of local time occurs twice. That hour is ambiguous if the file contains it only once.
    */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }
@@ -73,19 +76,22 @@ export interface RowNotes {
   misdated: number;
   /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
   redated: number;
-  /** The first date in the file that is valid only in the chosen date order. Set only if the sample left the order ambiguous. */
+  /**
+   * The first date in the file that proves the chosen date order, because the date is invalid in the other order.
+   * Set only if the sample allowed both orders.
+   */
   settledBy: string | null;
   firstMisdated: { readonly line: number; readonly text: string } | null;
   /** The first few lines with an invalid time. */
   misdatedLines: number[];
-  /** Records the hours that clocks skip or repeat when summer time begins or ends. */
+  /** Converts local times to UTC, and notes the hours that clocks skip or repeat when summer time begins or ends. */
   clock: ZoneClock | null;
 }
 
 /** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
 
-/** Rows that do not look like data are held back, because they may be a footer. This is the maximum number of held rows. */
+/** Rows that do not look like data wait in a buffer, because they may be a footer. This is the maximum number of rows in that buffer. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };
@@ -143,7 +149,8 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
   };
   const release = (): void => {
     const released = held.splice(0);
-    // A repeated header may come with title and unit rows. So if a held row is a header, skip all held rows that have no time.
+    // A repeated header may have its own title and unit rows.
+    // So if one of the buffered rows is a header, skip all buffered rows that have no time.
     const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
     for (const { cells, line } of released) {
       if (
@@ -202,14 +209,14 @@ function isHeader(cells: readonly string[], { names }: Layout): boolean {
   return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
 }
 
-/** Finds where the footer starts. Data rows with a few missing cells still belong to the table. */
+/** Returns the index in `held` at which the footer starts. Data rows with a few missing cells still belong to the table. */
 function footersStart(held: readonly Row[], { width }: Layout, reader: TimeReader | null): number {
   const isData = ({ cells }: Row) =>
     cells.length * 2 > width && (reader === null ? !isTotal(cells) && !isComment(cells) : reader.read(cells) === 'time');
   return reader === null && !held.every(isData) ? held.findIndex((row) => !isData(row)) : held.findLastIndex(isData) + 1;
 }
 
-/** Emits the non-empty rows below the header. A row with a time of day but no date inherits the date above it. */
+/** Passes the non-empty rows below the header to `sink`. A row with a time of day but no date gets the last date from the rows above. */
 function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
   let above = '';

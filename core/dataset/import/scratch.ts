@@ -4,7 +4,7 @@ export interface Scratch {
   /** The number of bytes appended so far. */
   readonly size: number;
   append(bytes: Uint8Array): void;
-  /** Reads the bytes of one earlier `append`. */
+  /** Reads back the bytes that one earlier call to `append` wrote. `position` and `length` must describe exactly those bytes. */
   read(position: number, length: number): Promise<Uint8Array>;
 }
 

@@ -58,8 +58,8 @@ export function seabirdRows(lines: RowSource): RowSource {
 }
 
 /**
- * Splits a line at spaces. If that gives too few cells, splits the line at fixed widths instead.
- * A long number can fill its whole field and leave no space before it.
+ * Splits a line at spaces. A long number can fill its whole field and leave no space before it.
+ * So if splitting at spaces gives too few cells, splits the line at fixed widths instead.
  */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);
@@ -68,7 +68,10 @@ function cellsOf(text: string, width: number): readonly string[] {
   return Array.from({ length: width }, (_, column) => padded.slice(column * CELL_WIDTH, (column + 1) * CELL_WIDTH).trim());
 }
 
-/** Returns the unit, which is the last item in brackets such as `[ITS-90, deg C]`. Sea-Bird writes `db` for decibar. */
+/**
+ * Returns the unit from a column's description. The unit is the last item in the brackets, such as `deg C` in `[ITS-90, deg C]`.
+ * Sea-Bird writes `db` for decibar.
+ */
 function unitOf(description: string): string | null {
   const unit = /\[([^\]]{1,80})\]/.exec(description)?.[1]?.split(',').at(-1)?.trim() ?? null;
   return unit === 'db' ? 'dbar' : unit;
@@ -78,7 +81,7 @@ function clockOf(names: readonly string[], startText: string, interval: string):
   const scanner = new TimeScanner();
   const start = scanner.date(startText.split('[')[0]?.trim() ?? '', 'month-first') ? scanner.days * DAY + scanner.clock : Number.NaN;
   const year2000 = daysSince1970(2000, 1, 1) * DAY;
-  // Julian day 1 is 1 January of the year in which the measurement starts.
+  // Sea-Bird's "Julian days" are days of the year. Day 1 is 1 January of the year in which the measurement starts.
   const julian = daysSince1970(new Date(start * 1000).getUTCFullYear(), 1, 0) * DAY;
   const counter = (name: RegExp, from: number, step = 1) => ({ column: names.findIndex((each) => name.test(each)), start: from, step });
   const clocks = [

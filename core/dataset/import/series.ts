@@ -17,12 +17,15 @@ const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';
 const sensorName =
   /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
-/** A column with one of these names identifies a sensor only if rows with the same time have different values in that column. */
+/**
+ * These column names may or may not mean a sensor.
+ * Such a column identifies the sensor only if rows with the same time have different values in the column.
+ */
 const vagueName =
   /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
 const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
 export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
-/** The standard columns of an InfluxDB export. All other columns are tags. */
+/** The standard columns of an InfluxDB export. All other columns are treated as tags, which help to identify the sensor. */
 const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
 
 /**
@@ -36,8 +39,8 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
   const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
   const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
   const named = free.filter((column) => valueName.test(names[column] ?? ''));
-  // Apart from the time, sensor and unit columns, only one column may be left, as in `time, sensor, temperature`.
-  // That column must then hold the values, regardless of its name.
+  // A table such as `time, sensor, temperature` has exactly one column besides its time, sensor and unit columns.
+  // That one column is taken as the value column, regardless of its name.
   const others = free.filter((column) => !unitName.test(names[column] ?? ''));
   const isLong =
     sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));
@@ -66,15 +69,15 @@ function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readon
   return keys;
 }
 
-/** Returns the unique key of a row's sensor. */
+/** Returns a string that uniquely identifies the row's sensor. */
 export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): string {
   if (keys.length === 1) return (cells[keys[0] as number] ?? '').trim();
   return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
 }
 
 /**
- * Returns a name for each sensor. The name comes from the first of the columns that identify a sensor.
- * The values of further such columns are appended only if they distinguish sensors.
+ * Returns a name for each sensor. If several columns identify a sensor, the name starts with the value in the first such column.
+ * The value in a further column is appended only if that column tells apart sensors that would otherwise share a name.
  */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));

@@ -12,13 +12,13 @@ export class Sketch {
   #shift = 0;
   #parts = 0;
 
-  /** Rows must be added in file order. */
+  /** Adds the value of a row. The caller must add rows in file order. */
   add(row: number, value: number): void {
     while (row >>> this.#shift >= PARTS) this.#joinParts();
     this.#least ??= new Float64Array(PARTS).fill(Number.NaN);
     this.#greatest ??= new Float64Array(PARTS).fill(Number.NaN);
     const part = row >>> this.#shift;
-    // The comparisons are negated so that they are also true for an empty part, which holds NaN.
+    // An empty part contains NaN, and `<=` and `>=` are always false for NaN. So the negated comparisons are true for an empty part.
     if (!((this.#least[part] as number) <= value)) this.#least[part] = value;
     if (!((this.#greatest[part] as number) >= value)) this.#greatest[part] = value;
     this.#parts = part + 1;

@@ -7,7 +7,7 @@ import { TimeReader } from './time-reader.ts';
 /**
  * Returns a function that tests whether a row without a time holds column sums.
  * Only a sample of the rows has been read, so the exact sums are not known yet.
- * A number therefore counts as a sum if it is at least as large as the sum of the sampled values in its column.
+ * So the function takes a number for a sum if the number is at least as large as the sum of the column's sampled values.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;
@@ -17,7 +17,7 @@ export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]
   const limitOf = (column: number): number => {
     const values = rows.map((cells) => numberIn(cells[column]));
     const sum = values.reduce((total, value) => total + value, 0);
-    // Ignore a column whose sum could be mistaken for a single reading. The factor 0.99 allows for rounding.
+    // Ignore a column if its sum is so small that a single reading could be mistaken for the sum. The factor 0.99 allows for rounding.
     return values.every((value) => Math.abs(value) * 2 < sum) ? sum * 0.99 : Number.POSITIVE_INFINITY;
   };
   let limits: readonly number[] | undefined;

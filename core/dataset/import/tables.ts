@@ -1,4 +1,4 @@
-/** Finds several tables in one file, and selects one table or a range. */
+/** Finds the tables in a file that has several. Limits the rows to one of those tables, or to a range of cells. */
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { classOf } from './cell-class.ts';
@@ -21,14 +21,14 @@ const HEADERS_MAX = 10;
 /** Finds the tables in a stream of rows. For speed, it classifies cells only after an empty line or a header. */
 export class TableFinder {
   readonly #found: TableLines[] = [];
-  /** The text rows above the current table. */
+  /** The rows above the current table that contain only text. */
   #headers: readonly (readonly string[])[] = [];
   #firstTime: string | undefined;
-  /** The rows since the last data row. Null while inside a table. */
+  /** Describes the lines since the last data row: the first line number and the text-only rows. Null while inside a table. */
   #gap: { readonly top: number; headers: readonly (readonly string[])[] } | null = null;
   #line = 0;
 
-  /** The tables found so far. If the first table has only one row, it counts as metadata and is left out. */
+  /** The tables found so far. If the first table has only one row, it is treated as metadata and left out. */
   get tables(): readonly TableLines[] {
     return this.#found.filter(({ rows }, place) => place > 0 || rows > 1);
   }
@@ -53,8 +53,8 @@ export class TableFinder {
     if (!classes.includes('number') || (classes[0] !== 'number' && !classes.includes('time'))) return;
     const header = gap.headers.findLast(({ length }) => length >= cells.length - 1)?.join();
     const time = cells.filter((_, column) => classes[column] === 'time').join();
-    // A repeated header usually continues the same table. It starts a new table only if the next data row meets two conditions.
-    // The row has the same time as the table's first row, and the row has no text that could be a sensor name.
+    // A repeated header usually continues the same table. It starts a new table only if the data row below it meets two conditions.
+    // First, that row has the same time as the table's first row. Second, that row has no text that could be a sensor name.
     const beginsAgain = time !== '' && time === this.#firstTime && !classes.includes('text');
     const isOther = header !== undefined && (beginsAgain || this.#headers.every((known) => known.join() !== header));
     this.#gap = null;

@@ -39,13 +39,13 @@ export interface TimePlan {
   readonly order: DateOrder;
   /** Another possible order of day, month and year, if the dates are ambiguous. */
   readonly otherOrder: DateOrder | null;
-  /** An example date from the file. The user sees this date when the import reports the date order or asks for the order. */
+  /** An example date from the file. The user sees this date when the import reports the date order or asks about it. */
   readonly example: string;
   /** Minutes east of UTC, or null if the header specifies no offset. */
   readonly offset: number | null;
   /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
   readonly decimals: number;
-  /** The moment from which an epoch time or elapsed time is counted. It also supplies the year if no column has a year. */
+  /** The moment from which an epoch time or elapsed time is measured. If no column has a year, the year of this moment is used. */
   readonly start: Moment;
   /** Seconds per unit of elapsed time, such as 60 for minutes. */
   readonly step: number;
@@ -70,7 +70,7 @@ const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)
  */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
 const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
-/** The scale of an elapsed time, by its unit. */
+/** For each unit of elapsed time, the `decimals` or `step` to set in the `TimePlan`. */
 const counts = new Map([
   ['s', {}],
   ['ms', { decimals: 3 }],
@@ -80,8 +80,8 @@ const counts = new Map([
   ['d', { step: 86_400 }],
 ]);
 /**
- * Lists of standard names for time columns. The user may choose time columns whose names the detection does not know.
- * The detection is then retried with each of these lists in place of the real names.
+ * Lists of standard names for time columns. The user may choose time columns that have unusual names.
+ * `chosenPlan` then retries the detection once for each list, as if the chosen columns had the names in the list.
  */
 const usualNames = [
   'time',
@@ -99,7 +99,7 @@ function filledCells({ sample, width }: Layout): readonly (readonly string[])[] 
   );
 }
 
-/** Finds date columns other than the main time, such as the time at which a row was written. */
+/** Finds date columns other than the main time column, such as a column that says when each row was written. */
 export function datesBeside(layout: Layout, main: TimePlan | null, mark: DecimalMark, delimiter: string): readonly TimePlan[] {
   const cells = filledCells(layout);
   return cells.flatMap((column, position) => {
@@ -111,7 +111,10 @@ export function datesBeside(layout: Layout, main: TimePlan | null, mark: Decimal
   });
 }
 
-/** Finds the time of the rows, or null if the table has none. @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT` */
+/**
+ * Detects how to read the time of each row. Returns null if the table has no times.
+ * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
+ */
 export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
   if (answers.time?.length === 0) return null;
   const cells = filledCells(layout);
@@ -163,7 +166,7 @@ function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
 /** Finds a date column. The time of day may be in the same column or in others. */
 function dated(layout: Layout, cells: Columns): PartialPlan | null {
   const dates = cells.flatMap((column, position) => (isDates(column, layout.names[position] ?? '') ? [position] : []));
-  // Prefer dates that vary. A constant column such as `_start` describes the whole file.
+  // Prefer columns whose dates vary. A column with a constant date, such as `_start`, describes the whole file and not a single row.
   const candidates = [...dates.filter((position) => new Set(cells[position]).size > 1), ...dates];
   const [first] = candidates;
   if (first === undefined) return null;
@@ -203,7 +206,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   return packed === undefined ? [] : [[packed, 'hour and minute']];
 }
 
-/** Matches `parts` against consecutive columns, starting at column `first`. Stops at the first mismatch. */
+/** Checks whether the columns from index `first` on contain the given `parts`, in order. Returns the parts before the first mismatch. */
 function following(
   { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
   cells: Columns,
@@ -220,8 +223,8 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   if (column.length < (cells[last]?.length ?? 0)) return [];
   if (mostly(column, (cell) => /^[ap]m$/i.test(cell))) return [[last + 1, 'half of the day']];
   const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
-  // A column called `ms` after a full timestamp may hold readings.
-  // It counts as the timestamp's milliseconds only if several rows have the same timestamp.
+  // A column called `ms` after a full timestamp may contain readings.
+  // So treat the column as the timestamp's milliseconds only if several rows have the same timestamp.
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
     return [[last + 1, 'millisecond']];
@@ -230,7 +233,7 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   return isZone ? [[last + 1, 'zone']] : [];
 }
 
-/** Returns whether any date includes a time of day. Midnight does not count, because spreadsheets append it to plain dates. */
+/** Returns whether any date includes a time of day. A time of 00:00 is ignored, because spreadsheets append it to plain dates. */
 function hasClock(cells: readonly string[]): boolean {
   return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
 }
@@ -294,7 +297,7 @@ function inParts(layout: Layout, cells: Columns): PartialPlan | null {
 
 /**
  * For a file without a header, identifies the parts of a time by the order of their columns.
- * A column with the day of the year may come before the month.
+ * An extra column with the day of the year may stand between the year and the month. That column is skipped.
  */
 function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
   const hasDayOfYear = layout.sample.every((row) => {
@@ -302,7 +305,8 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
     return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
   });
   const parts = following(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
-  // Stop once the parts so far give every row a unique time. The next column that varies is then a reading, not a part of the time.
+  // Later columns may be readings that only look like hours, minutes or seconds.
+  // So once the earlier columns give every row a unique time, treat the next column with varying values as a reading.
   const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
   const end = parts.findIndex(
     (part, place) => place > 1 && different([[year, 'year'], ...parts.slice(0, place)]) === layout.sample.length && different([part]) > 1,
@@ -311,8 +315,9 @@ function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan
 }
 
 /**
- * Detects the time in files of the University of Oregon's Solar Radiation Monitoring Laboratory (SRML). Their header has the station number
- * above the day-of-year column, and the year above the time column.
+ * Detects the time in files of the University of Oregon's Solar Radiation Monitoring Laboratory (SRML).
+ * In these files, the first column has the day of the year, and its header cell is the station number.
+ * The second column has the time of day, and its header cell is the year.
  */
 function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
   if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
@@ -353,8 +358,9 @@ function counted(layout: Layout, cells: Columns): PartialPlan | null {
 }
 
 /**
- * Finds a column of elapsed time. A column without a unit is read as seconds if its name implies seconds.
- * It is also read as seconds if the user chose the time column or entered a start time.
+ * Finds a column of elapsed time. If the column has no unit, it is read as seconds in two cases:
+ * - The column's name implies seconds.
+ * - The user chose the time column or entered a start time.
  */
 function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
   for (const [position, name] of names.entries()) {

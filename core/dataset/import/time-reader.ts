@@ -59,7 +59,7 @@ export class TimeReader {
     return 'time';
   }
 
-  /** Reads a secondary date column, such as a modification time. */
+  /** Like `read`, but for a date column other than the main time column, such as a modification time. */
   readOther(cells: readonly string[], zone: Zone | null): 'time' | 'empty' | 'other' {
     const found = this.read(cells);
     if (found === 'time' && this.offset === null && zone !== null) this.settle(zone.offsetOf(this.seconds));
@@ -84,7 +84,7 @@ export class TimeReader {
     }
     if (part === 'epoch') {
       if (this.#plan.start.seconds === 0) this.offset = 0;
-      // Reject times in 1970. Until a logger's clock is set, the logger writes 0 or its uptime, and both are read as times in 1970.
+      // Reject times in 1970. Until its clock is set, a logger writes 0 or its uptime. Either value would look like a time in 1970.
       return this.#count(cell) && this.seconds > UPTIME_MAX;
     }
     if (part === 'seconds since the start') return this.#count(cell.includes(':') ? secondsIn(cell, this.#mark) : cell);

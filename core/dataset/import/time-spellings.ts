@@ -1,9 +1,9 @@
 /** Rewrites rare time formats into a format that `TimeScanner` can parse. This runs only after the first attempt to parse has failed. */
 
 const rewrites: readonly (readonly [RegExp, string])[] = [
-  // `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, and the prefix `DT#` that industrial controllers (PLCs) write
+  // Removes brackets as in `[2024-01-30 08:00]`, a spreadsheet's leading apostrophe, or the `DT#` prefix of industrial controllers.
   [/^\[(.*)\]$|^(?:'|L?DTL?#)(.*)$/, '$1$2'],
-  // Java, JavaScript and Go add the name of the zone after the offset.
+  // Removes the name of the zone, which Java, JavaScript and Go write after the offset.
   [/(Z|[+-]\d\d:?\d\d)(?:\[.*\]| \(.*\)| [A-Z]{3,5})$/, '$1'],
   // `January 30th 2024 at 8:00`, `Jan 30, 2024 @ 08:00`
   [/(?<=\d)(?:st|nd|rd|th)\b| (?:at|um|@)(?= )/g, ''],

@@ -7,13 +7,13 @@ export class TimeSummary {
   count = 0;
   earliest: Moment | null = null;
   latest: Moment | null = null;
-  /** The number of rows whose time equals that of the previous row. If the rows are sorted, this is the total number of duplicates. */
+  /** The number of rows that have the same time as the previous row. If the rows are sorted, this is the total number of duplicates. */
   repeated = 0;
   /** The largest number of decimal places in the seconds of any timestamp. */
   decimals = 0;
   /**
-   * `stepsBack` is the number of rows whose time is earlier than that of the previous row.
-   * `hoursBack` counts only those rows that jump back by at most an hour, as happens when summer time ends.
+   * `stepsBack` is the number of rows that have an earlier time than the previous row.
+   * `hoursBack` is the number of those rows that go back by at most an hour, as happens when summer time ends.
    */
   stepsBack = 0;
   hoursBack = 0;

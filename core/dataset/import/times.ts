@@ -1,10 +1,10 @@
 /** Parses and formats times. Common formats are parsed without regular expressions, because a large file has millions of times. */
 import { respelled } from './time-spellings.ts';
 
-/** The order of the numbers in a date. It is ignored if the date starts with a four-digit year. */
+/** The order of day, month and year in a date. The parser ignores this order if the date starts with a four-digit year. */
 export type DateOrder = 'day-first' | 'month-first' | 'year-first';
 
-/** A point in time, counted from 1970. It is in UTC, or in local time if the zone is unknown. */
+/** A point in time, as seconds and nanoseconds since 1970. The value is in UTC, or in local time if the zone is unknown. */
 export interface Moment {
   readonly seconds: number;
   readonly nanos: number;
@@ -43,7 +43,8 @@ const weekdays = new Set(
   ),
 );
 /**
- * The offset of each time zone abbreviation, in minutes east of UTC. Abbreviations without one dominant meaning, such as IST, are left out.
+ * The offset of each time zone abbreviation, in minutes east of UTC.
+ * Abbreviations with several common meanings, such as IST, are left out.
  */
 const zones: Readonly<Record<string, number>> = {
   z: 0,
@@ -86,7 +87,7 @@ const zones: Readonly<Record<string, number>> = {
   sast: 120,
 };
 
-/** The Chinese and Japanese suffixes for year, month, day, hour, minute and second. */
+/** Maps the Chinese and Japanese suffixes for year, month, day, hour, minute and second to the usual separators. */
 const eastern = new Map(
   [...'年月日時时点分秒'].map((sign, place) => [
     sign.charCodeAt(0),
@@ -117,7 +118,7 @@ export class TimeScanner {
   /** 12 for p.m., 0 for a.m., -1 for a 24-hour clock. */
   #half = -1;
 
-  /** Reads a date with an optional time of day. For `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
+  /** Reads a date with an optional time of day. For an interval such as `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
     if (text.length < 12 || text.length >= 100) return false;
@@ -136,7 +137,7 @@ export class TimeScanner {
     return next > 0 && this.#readClock(next);
   }
 
-  /** Reads a time of day. For `08:00 - 08:15`, reads the start. */
+  /** Reads a time of day. For an interval such as `08:00 - 08:15`, reads the start. */
   time(cell: string): boolean {
     const text = (cell.length > 9 && /^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$/.exec(cell)?.[1]) || cell;
     return this.#tokens(text) && this.#month === 0 && this.#count >= (this.#half < 0 ? 2 : 1) && this.#readClock(0);
@@ -233,7 +234,7 @@ export class TimeScanner {
       // `Jan 31 12:00:00 2024`
       if (this.#monthAt === 0 && this.#count > 3 && this.#lengths[this.#count - 1] === 4 && this.#signs[this.#count - 1] === SPACE)
         return this.#setDate(this.#numbers[--this.#count] as number, this.#month, a) ? 1 : 0;
-      // `Jan 31 12:00:00` has no year.
+      // Reject a date without a year, such as `Jan 31 12:00:00`.
       if (lengthA <= 2 && lengthB === 2 && this.#count > 2 && this.#count < 6 && this.#signs[1] === SPACE && this.#signs[2] === COLON)
         return 0;
       if (lengthA === 4) return this.#setDate(a, this.#month, b) ? 2 : 0;
@@ -242,7 +243,7 @@ export class TimeScanner {
     if (lengthA === 8) return this.#setDate(Math.floor(a / 10_000), Math.floor(a / 100) % 100, a % 100) ? 1 : 0;
     if (lengthA === 14 || lengthA === 12) return this.#readPacked(lengthA === 14 ? a : a * 100) ? 1 : 0;
     // A date and hour, such as `2024013008`. A Unix time also has ten digits, but Unix times stay below 1.9e9 until 2030.
-    // So only numbers from 1.9e9 on are read in this format.
+    // So a ten-digit number is read as a date and hour only if it is at least 1.9e9.
     if (lengthA === 10) return a >= 1.9e9 && this.#count === 1 && this.#readPacked(a * 10_000) ? 1 : 0;
     // `2024-01`
     if (this.#count === 2 && lengthA === 4 && lengthB === 2 && (this.#signs[1] === MINUS || this.#signs[1] === SLASH))
@@ -338,7 +339,7 @@ export class TimeScanner {
   }
 }
 
-/** Returns whether a character may follow the `a` in `a. m.`. */
+/** Returns whether a character is a space, `m` or `M`. These characters may follow the `a` or `p` in `a. m.` and `p. m.`. */
 function isOfHalf(code: number): boolean {
   return isSpace(code) || code === 0x6d || code === 0x4d;
 }
@@ -383,7 +384,7 @@ export function offsetInText(text: string): number | null {
   return offset === undefined ? 0 : readOffset(offset);
 }
 
-/** Formats as ISO 8601, without a zone if `offset` is null. A fraction has six digits, or nine if needed. */
+/** Formats a time as ISO 8601, without a zone if `offset` is null. A fraction of a second gets six digits, or nine if needed. */
 export function isoTime({ seconds, nanos }: Moment, offset: number | null): string {
   const local = new Date((seconds + (offset ?? 0) * 60) * 1000).toISOString().slice(0, 19);
   const digits = String(nanos).padStart(9, '0');

@@ -1,4 +1,4 @@
-/** Reads settings from the title lines above the header: the start time, the time zone and the marks for missing values. */
+/** Reads settings from the title lines above the header: the start time, the time zone and the placeholders for missing values. */
 import type { ReadingAnswers } from './answers.ts';
 import type { Layout } from './layout.ts';
 import type { TimePlan } from './time-columns.ts';
@@ -11,7 +11,7 @@ type Titled = Pick<Layout, 'titles'>;
 interface Start extends Moment {
   /** Minutes east of UTC, if the text specifies a zone. */
   readonly offset: number | null;
-  /** Set if day and month could be swapped. */
+  /** Set if the start date is also valid with day and month swapped, and then means another day. */
   readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
 }
 
@@ -50,7 +50,7 @@ export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, is
 
 /**
  * Returns the time zone from the title lines, if the zone has a form such as `UTC+01:00` or `Europe/Berlin`.
- * Ignores `(UTC+01:00) Berlin`, which does not say whether summer time applies.
+ * Ignores a form such as `(UTC+01:00) Berlin`, because that form does not say whether summer time applies.
  */
 export function zoneInTitles(layout: Titled): Zone | null {
   const [text = ''] = entries(layout, /^(time.?zone|zeitzone|utc.offset)$/i);

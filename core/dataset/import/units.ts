@@ -1,6 +1,6 @@
 /** Finds units in headers and converts them to the standard notation UCUM (Unified Code for Units of Measure). */
 
-/** Common spellings that differ from their UCUM code. */
+/** Maps common spellings of units to their UCUM codes. */
 const spellings: Readonly<Record<string, string>> = {
   '°c': 'Cel',
   '℃': 'Cel',
@@ -85,7 +85,7 @@ const spellings: Readonly<Record<string, string>> = {
   mmhg: 'mm[Hg]',
 };
 
-/** The symbols allowed in a compound unit. `T` and `G` are left out, because they rarely mean a unit in a column name. */
+/** The symbols allowed in a compound unit such as `kg/h`. `T` and `G` are left out, because in a column name they are rarely units. */
 const symbols = new Set(
   (
     'm mm cm dm km um nm ha g kg mg ug ng t s ms us min h d wk A mA uA kA V mV uV kV W mW kW MW GW Wh kWh MWh GWh mWh VA kVA MVA VAh kVAh var kvar ' +
@@ -149,8 +149,8 @@ export function unitInCell(cell: string): string | null {
 }
 
 /**
- * Unit suffixes, as in `power_kw`. One-letter units have their own list, `letters`.
- * A single letter is read as a unit only after the name of its quantity, as in `temp_c`.
+ * Units at the end of a column name, as in `power_kw`. One-letter units have their own list, `letters`.
+ * A single letter is read as a unit only if the name also says what is measured, as in `temp_c`.
  */
 const endings = /[_ ](kwh|wh|mwh|kw|kva|hpa|kpa|mbar|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3)$/i;
 const letters: readonly (readonly [RegExp, string])[] = [

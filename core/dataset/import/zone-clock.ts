@@ -1,16 +1,19 @@
 /**
- * Finds the UTC offset of each row's local time. One hour repeats when summer time ends. Within that hour, the row order decides
- * between summer time and standard time.
+ * Finds the UTC offset of each row's local time. When summer time ends, one hour of local time occurs twice.
+ * For a row in that hour, the order of the rows shows whether the row is in summer time or standard time.
  */
 import type { Zone } from './zones.ts';
 
-/** The user's choice for an hour that repeats when summer time ends, but occurs only once in the file. */
+/** When summer time ends, one hour occurs twice. If the file has that hour only once, the user chooses which of the two is meant. */
 export type RepeatedHour = 'summer' | 'standard';
 
 const DAY = 86_400;
 const HALF_HOUR = 1800;
 
-/** The time of a sensor's previous row, and the sensor's state within the hour that repeats when summer time ends. */
+/**
+ * The state of one sensor. `clock` is the local time of the sensor's previous row.
+ * `hour`, `isDescending` and `isSecond` track the sensor's rows in the hour that occurs twice when summer time ends.
+ */
 interface Last {
   clock: number;
   /** The most recent non-zero difference between consecutive times, in seconds. */
@@ -21,11 +24,11 @@ interface Last {
 }
 
 export class ZoneClock {
-  /** The hours that repeat when summer time ends, but occur only once in the file. */
+  /** The ambiguous hours. Each of them occurs twice on the clock when summer time ends, but the file has it only once. */
   readonly single = new Set<string>();
   /** Whether the newest rows come first. */
   isDescending = false;
-  /** The number of rows in the hour that is skipped when summer time begins. */
+  /** The number of rows whose local time does not exist, because clocks skip that hour when summer time begins. */
   skipped = 0;
   readonly #zone: Zone;
   readonly #settled: ReadonlyMap<string, RepeatedHour>;

@@ -10,7 +10,7 @@ export class Zone {
   readonly name: string;
   readonly #format: Intl.DateTimeFormat | null;
   readonly #fixed: readonly [number];
-  /** Caches offsets by UTC time. Only days with a clock change need more than one entry. */
+  /** Caches offsets by UTC time. A day needs more than one entry only if the clocks change on that day. */
   readonly #offsets = new Map<number, number>();
 
   private constructor(name: string, format: Intl.DateTimeFormat | null, fixed = 0) {
@@ -62,8 +62,8 @@ export class Zone {
   }
 
   /**
-   * Returns the offset of a local time without looking at neighbouring rows. Repeated and skipped hours get the offset from before the
-   * clock change.
+   * Returns the offset of a local time without looking at neighbouring rows.
+   * If a clock change repeats or skips that local time, returns the offset from before the change.
    */
   offsetOf(clock: number): number {
     return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY);

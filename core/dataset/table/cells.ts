@@ -6,14 +6,14 @@
 import { SPREAD_MAX } from './constants.ts';
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
-/** The encoded cells and the totals for the column's summary. */
+/** A column's encoded cells, and the totals that go into the column's `Summary` (commitment.ts). */
 export interface Cells {
   readonly cells: Uint32Array;
   /** The number of non-empty cells. */
   readonly values: number;
-  /** The least number, or the earliest time. */
+  /** The smallest number, or the earliest time. */
   readonly least: bigint;
-  /** The greatest distance in a cell. */
+  /** The largest distance in any cell. */
   readonly spread: number;
   /** The sum of all distances. */
   readonly sum: bigint;
@@ -76,7 +76,7 @@ class Collector {
   #values = 0;
   #spread = 0;
   #sum = 0n;
-  /** A partial sum. It is exact up to 2^53, which is enough for two million distances. */
+  /** The part of the sum that is not yet in `#sum`. A JavaScript number is exact up to 2^53, which is enough for two million distances. */
   #part = 0;
 
   constructor(length: number) {
@@ -107,7 +107,8 @@ class Collector {
 }
 
 /**
- * Returns the distance at each given rank, where rank 0 is the smallest. Uses radix selection (two passes of 16 bits) instead of sorting.
+ * Returns the distances that would be at the indexes `ranks` if all distances were sorted in ascending order.
+ * Uses radix selection (two passes of 16 bits) instead of sorting.
  */
 export function distancesAt(cells: Uint32Array, ranks: readonly number[]): number[] {
   const high = new Uint32Array(2 ** 16);
@@ -127,7 +128,7 @@ function count(counts: Uint32Array, index: number): void {
   counts[index] = (counts[index] as number) + 1;
 }
 
-/** Finds the bucket that contains a rank, and the rank within that bucket. */
+/** `counts` has the number of values in each bucket. Returns the bucket of the value at `rank`, and that value's rank within the bucket. */
 function bucketOf(counts: Uint32Array, rank: number): { readonly index: number; readonly rest: number } {
   let rest = rank;
   let index = 0;

@@ -1,7 +1,7 @@
 /**
  * Computes a table's commitment (docs/data-and-proofs.md, "The commitment").
- * The commitment is a root hash that covers the cells, the description and the facts of every column.
- * Facts are the values that conditions can test (facts.ts).
+ * The commitment is a root hash, computed from the cells, the description and the facts of every column.
+ * Facts are values such as a column's minimum, which the conditions of a request can test (facts.ts).
  * Only one column is in memory at a time.
  */
 import { assert } from '../../base/assert.ts';
@@ -15,7 +15,7 @@ import { conversionOf } from './conversion.ts';
 import { numberFacts, textFacts, timeFacts } from './facts.ts';
 import { type Column, checkColumns, requireTable, type Table } from './table.ts';
 
-/** The public description of an offered column. */
+/** The description of a column. It becomes public when the owner offers the column. */
 export interface Description {
   readonly kind: bigint;
   readonly quantity: bigint;
@@ -25,7 +25,7 @@ export interface Description {
   readonly heading: bigint;
 }
 
-/** The totals of a number or time column. The `readings` circuit proves that the column's cells match them. */
+/** The totals of a number or time column. The `readings` circuit proves that these totals are correct for the column's cells. */
 export interface Summary {
   readonly cells: bigint;
   readonly values: bigint;
@@ -36,7 +36,7 @@ export interface Summary {
   readonly salt: bigint;
 }
 
-/** The inputs that proofs need about a column, apart from its cells. Keep them as secret as the readings. */
+/** The data about a column that proofs need in addition to the cells. Keep this data as secret as the readings. */
 export interface ColumnCommitment {
   readonly description: Description;
   readonly facts: readonly bigint[];
@@ -46,11 +46,11 @@ export interface ColumnCommitment {
   readonly content: bigint;
   readonly salt: bigint;
   readonly leaf: bigint;
-  /** The root hash of each segment. A segment holds the cells that one proof covers. The list is empty for a text column. */
+  /** The root hash of each segment. A segment is a run of cells that one proof checks. The list is empty for a text column. */
   readonly segments: readonly bigint[];
 }
 
-/** The inputs that proofs need about a table, apart from its cells. */
+/** The data about a table that proofs need in addition to the cells. */
 export interface Commitment {
   readonly root: bigint;
   readonly columnsRoot: bigint;
@@ -62,7 +62,7 @@ export interface Commitment {
 
 /** The values that go into the root hash in addition to the table. */
 export interface CommittedFacts {
-  /** 32 random bytes, known to the owner and the receivers. */
+  /** 32 random bytes from which the salts are derived. The owner and the buyers know these bytes. */
   readonly seed: Uint8Array;
   /** SHA-256 of the original file, or null if the dataset does not include that file. */
   readonly original: Uint8Array | null;
@@ -72,9 +72,9 @@ export interface CommittedFacts {
 /** Progress and cancellation for {@link commitTable}. */
 export interface CommitWatch {
   readonly signal?: AbortSignal | undefined;
-  /** Reports the number of hashed cells across all columns. */
+  /** Reports how many cells have been hashed so far, in all columns together. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
-  /** Long calculations await this function, so that the process can handle other calls and cancellation in between. */
+  /** A long calculation awaits this function between its steps. The process can then handle other calls, including a cancellation. */
   readonly pause?: (() => Promise<unknown>) | undefined;
 }
 
@@ -94,7 +94,7 @@ export async function commitTable(table: Table, facts: CommittedFacts, hash: Fie
   return { ...rootOver(columns, original, facts.datasetId, hash), original, datasetId: facts.datasetId, rows: table.rows, columns };
 }
 
-/** Computes the root of the tree over the columns, and the dataset's root. */
+/** Computes two hashes: the root of the Merkle tree whose leaves are the columns, and from it the root hash of the whole dataset. */
 export function rootOver(
   columns: readonly Pick<ColumnCommitment, 'leaf'>[],
   original: bigint,
@@ -105,7 +105,7 @@ export function rootOver(
   return { columnsRoot, root: hash.hash([TAG_ROOT, columnsRoot, original, datasetId]) };
 }
 
-/** Returns the levels of the tree over the columns, leaves first. */
+/** Returns the levels of the Merkle tree whose leaves are the columns. The level of the leaves comes first. */
 export function columnLevels(columns: readonly Pick<ColumnCommitment, 'leaf'>[], hash: FieldHash): readonly (readonly bigint[])[] {
   return treeLevels(
     hash,
@@ -155,7 +155,7 @@ async function commitColumn(
   return { ...sealed(facts, summaryHash(summary, hash)), summary, segments };
 }
 
-/** Returns the public description of an offered column. @throws MalformedTable */
+/** Returns a column's description, which becomes public when the owner offers the column. @throws MalformedTable */
 export function describe(column: Column): Description {
   const conversion = conversionOf(column);
   requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit must fit the field');
@@ -213,7 +213,7 @@ export interface Totals {
   readonly sum: bigint;
 }
 
-/** Returns the totals before each segment, followed by the totals of the whole column. */
+/** Returns one entry per segment, with the totals of all earlier segments. A last entry has the totals of the whole column. */
 export function runningTotals(cells: Cells['cells'], segments: readonly bigint[], hash: FieldHash): readonly Totals[] {
   const totals: Totals[] = [{ hash: 0n, values: 0n, empty: 0n, sum: 0n }];
   for (const [index, segment] of segments.entries()) {

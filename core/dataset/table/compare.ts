@@ -1,6 +1,7 @@
 /**
- * Measures the overlap of two tables. Cells are matched by time, or by row number if a table has no times.
- * For large tables, only a sample is compared. A timestamp that occurs in both tables is in both samples or in neither.
+ * Measures the overlap of two tables. Rows are matched by time, or by row number if either table has no times.
+ * For large tables, only a sample of the rows is compared.
+ * The time of a row decides whether the row is sampled, so both tables are sampled at the same times.
  */
 import { decimalText } from './facts.ts';
 import { powerOfTen } from './integers.ts';
@@ -15,10 +16,10 @@ export interface CommonColumn {
 }
 
 export interface Comparison {
-  /** `rows` has the row counts of the two samples. `common` is the number of rows with matching times. */
+  /** `rows` has the number of rows in each of the two samples. `common` is the number of rows that have a match in the other sample. */
   readonly rows: readonly [number, number];
   readonly common: number;
-  /** Pairs of columns that agree in at least half of the compared rows. The most similar pair comes first. */
+  /** Pairs of columns that have equal values in at least half of the compared rows. The most similar pair comes first. */
   readonly columns: readonly CommonColumn[];
 }
 
@@ -30,7 +31,7 @@ const TIME_DECIMALS = 9;
 const MIXER = 0x9e3779b97f4a7c15n;
 
 interface Sample {
-  /** Maps a time or row number to its index in `cells`. */
+  /** Maps a row's time or number to the row's index within each column of `cells`. */
   readonly indexByKey: ReadonlyMap<bigint, number>;
   /** The sampled cells of each column. An empty cell is null. */
   readonly cells: readonly (readonly (string | null)[])[];
@@ -81,8 +82,8 @@ function count(
 }
 
 async function sampleOf(table: Table, step: bigint, byTime: boolean): Promise<Sample> {
-  // Multiplying by `MIXER` scrambles the key.
-  // Use the high bits of the product, because the low bits are zero for all times in whole seconds.
+  // Multiplying by `MIXER` scrambles the key, like a cheap hash.
+  // Use the high bits of the product. Keys are times in nanoseconds, so for whole seconds the lowest bits are always zero.
   const isSampled = (key: bigint) => (BigInt.asUintN(64, key * MIXER) >> 32n) % step === 0n;
   const indexByKey = new Map<bigint, number>();
   /** Rows of the table that are in the sample. */

@@ -6,7 +6,7 @@ import type { Column } from './table.ts';
 import { type UnitInSi, unitInSi } from './units.ts';
 
 /**
- * Converts a stored integer x to SI: ((x * numerator) + shift) / denominator = (SI value) * 10^18.
+ * Describes how to convert a stored integer x to SI units: ((x * numerator) + shift) / denominator = (SI value) * 10^18.
  * The fraction is fully reduced, and the denominator is positive.
  */
 export interface Conversion {
@@ -16,15 +16,15 @@ export interface Conversion {
   readonly shift: bigint;
 }
 
-/** Bounds and readings are compared in steps of 10^-18 SI units. */
+/** Proofs compare readings with the bounds of a condition. Both are first expressed as multiples of 10^-18 of the SI unit. */
 export const SI_DECIMALS = 18;
-/** Converted values and denominators must stay below these limits to fit the circuit. */
+/** The circuit can handle only converted values below `VALUE_END`, and denominators below `DENOMINATOR_END`. */
 const VALUE_END = powerOfTen(20 + SI_DECIMALS);
 export const DENOMINATOR_END = 1n << 32n;
 
 const none: Conversion = { quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n };
 
-/** Returns the conversion of a column. It depends only on the column's kind, unit and number of decimal places. */
+/** Returns the conversion of a column. The conversion depends only on the column's kind, unit and number of decimal places. */
 export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'unit' | 'decimals'>): Conversion {
   if (kind === 'text') return none;
   const { si, factor, offset } = unitInSi(unit);
@@ -41,14 +41,15 @@ export function conversionOf({ kind, unit, decimals }: Pick<Column, 'kind' | 'un
   };
 }
 
-/** Returns the hash that identifies the measured quantity. */
+/** Returns the hash of an SI unit. This hash identifies the measured quantity, such as temperature or pressure. */
 export function quantityOf({ si }: Pick<UnitInSi, 'si'>): bigint {
   return fieldHash('vouchsafe:quantity:2', new Encoder().text(si).finish());
 }
 
 /**
  * Returns the unit to record for a number column.
- * If the values in SI units would be too large for the circuit, returns the unit in braces. A unit in braces is not converted to SI.
+ * If the values in SI units would be too large for the circuit, returns the unit in braces, such as `{kW.h}`.
+ * A unit in braces is not converted to SI.
  */
 export function recordedUnit(column: Pick<Column, 'unit' | 'decimals'>, least: bigint, greatest: bigint): string {
   const { numerator, denominator, shift } = conversionOf({ ...column, kind: 'number' });

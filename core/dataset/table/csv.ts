@@ -22,7 +22,7 @@ export async function* csvOf(table: Table, { decimalComma = false }: CsvStyle = 
   const delimiter = decimalComma ? ';' : ',';
   const zone = zoneOf(table.columns);
   const names = exportedNames(table.columns, decimalComma).map(quoted);
-  // Without the byte order mark, spreadsheets assume a legacy encoding.
+  // Without the byte order mark, spreadsheet programs assume an older encoding instead of UTF-8.
   yield utf8(`${decimalComma ? byteOrderMark : ''}${names.join(delimiter)}\n`);
   for await (const block of blocksOf(table)) {
     const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));

@@ -3,7 +3,7 @@ import { Zone } from '../import/zones.ts';
 import { blockCount } from './payload.ts';
 import type { Column, Table } from './table.ts';
 
-/** `csv-comma` has a decimal comma and semicolons. */
+/** The format `csv-comma` is CSV with a decimal comma, and with semicolons between cells. */
 export const exportFormats = ['csv', 'csv-comma', 'xlsx', 'parquet'] as const;
 export type ExportFormat = (typeof exportFormats)[number];
 

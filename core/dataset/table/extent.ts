@@ -1,4 +1,4 @@
-/** A table's row count and date range. Both appear in offers and in the catalogue, but no proof covers them. */
+/** A table's extent: its row count and date range. Both appear in offers and in the catalogue, but no proof checks them. */
 import { z } from 'zod';
 import { ROWS_MAX } from './constants.ts';
 import { floorDivide, powerOfTen } from './integers.ts';
@@ -8,7 +8,7 @@ const day = z.iso.date();
 
 export const extentShape = z.object({
   rows: z.int().min(1).max(ROWS_MAX),
-  /** First and last day in UTC. Null for a table without times, or with years that have more than four digits. */
+  /** The first and last day, in UTC. Null if the table has no times, or if a year has more than four digits. */
   period: z.tuple([day, day]).nullable(),
 });
 export type Extent = z.infer<typeof extentShape>;

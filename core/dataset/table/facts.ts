@@ -1,4 +1,4 @@
-/** The facts of a column are the 16 integers that conditions can test (docs/data-and-proofs.md, "Facts"). */
+/** Computes the facts of a column: the 16 integers that the conditions of a request can test (docs/data-and-proofs.md, "Facts"). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8 } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';
@@ -8,7 +8,7 @@ import { FACTS } from './constants.ts';
 import { ceilDivide, floorDivide, powerOfTen } from './integers.ts';
 import type { ColumnKind } from './table.ts';
 
-/** The fact names of each column kind, in index order. */
+/** For each column kind, the name of each fact and the fact's index among the 16. */
 const names = {
   number: {
     values: 0,
@@ -41,7 +41,7 @@ export function placeOfFact(kind: ColumnKind, name: string): number | undefined 
   return Object.hasOwn(names[kind], name) ? (names[kind] as Record<string, number>)[name] : undefined;
 }
 
-/** Returns a kind's fact names in index order. */
+/** Returns the names of the facts that this column kind has, in the order of their indexes. */
 export function factNames(kind: ColumnKind): readonly string[] {
   return Object.keys(names[kind]);
 }
@@ -82,7 +82,7 @@ export function timeFacts({ cells, values, least, spread, sum }: Cells, rows: nu
   return facts;
 }
 
-/** Returns the facts of a text column and the hash of its texts. Uses 8 bytes per row, regardless of the number of distinct texts. */
+/** Returns the facts of a text column and the hash of its texts. Needs 8 bytes of memory per row, even if all texts are distinct. */
 export async function textFacts(
   blocks: AsyncIterable<readonly string[]>,
   rows: number,
@@ -104,7 +104,7 @@ export async function textFacts(
     const number = sorted[first] as bigint;
     while (next < values && sorted[next] === number) next++;
     different++;
-    // The hashes are sorted, so the text with the smaller hash is chosen if two texts are equally frequent.
+    // If two texts are equally frequent, the one with the smaller hash is chosen, because the loop visits the hashes in ascending order.
     if (next - first > mostCount) [most, mostCount] = [number, next - first];
   }
   facts[3] = BigInt(different);
@@ -113,7 +113,7 @@ export async function textFacts(
   return { facts, content: fieldInteger(hash.digest()) };
 }
 
-/** Hashes a text to a 63-bit number. The letters A to Z count as a to z. */
+/** Hashes a text to a 63-bit number. The letters A to Z are first converted to lower case. Other letters are left unchanged. */
 export function textNumber(text: string): bigint {
   const folded = utf8(text);
   // Convert the bytes to lower case in place. A string replacement would need gigabytes of memory for a text of many megabytes.

@@ -1,7 +1,7 @@
 /**
  * Encodes one block of a column before compression (docs/data-and-proofs.md, "The payload").
  * Each integer is stored as its difference from the previous one. The differences are split into byte planes, which compress well.
- * Plane n holds byte n of every row.
+ * Plane n is an array with byte n of every row's encoded difference.
  */
 import { EMPTY, INTEGER_END, requireTable } from './table.ts';
 
@@ -10,7 +10,7 @@ const LENGTH_BYTES = 4;
 const UTF8_BYTES_MAX = 3;
 const encoder = new TextEncoder();
 
-/** If all values are below this magnitude, their encoded deltas fit exactly in a JavaScript number. */
+/** If the magnitude of every value is below this limit, a JavaScript number can represent each encoded difference exactly. */
 const PLAIN_END = 2 ** 51;
 const HALF = 2 ** 32;
 /** The upper 32 bits of {@link EMPTY}. The lower 32 bits are 0. */
@@ -20,7 +20,7 @@ export function encodeIntegers(cells: BigInt64Array): Uint8Array {
   return encodePlainIntegers(cells) ?? encodeAnyIntegers(cells);
 }
 
-/** Encodes the cells without using bigints, which are ten times slower. Returns null if a cell needs a bigint. */
+/** Encodes the cells with JavaScript numbers, because bigints are ten times slower. Returns null if a cell is too large for that. */
 function encodePlainIntegers(cells: BigInt64Array): Uint8Array | null {
   const view = new DataView(cells.buffer, cells.byteOffset, cells.byteLength);
   const { length } = cells;

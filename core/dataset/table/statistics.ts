@@ -1,4 +1,4 @@
-/** Computes a column's statistics and gaps for display. Proofs do not use these statistics, but the exact values from facts.ts. */
+/** Computes a column's statistics and time gaps for display only. Proofs use the exact values from facts.ts instead. */
 
 /** A batch of rows in time order. An empty cell is null. `times` is empty if the table has no time column. */
 export interface Readings {
@@ -21,12 +21,12 @@ export interface Statistics {
 }
 
 /**
- * An interval counts as a gap if it is longer than this multiple of the median interval.
- * With 1.5, a missed reading causes a gap, but a slightly late reading does not.
+ * An interval between two readings is reported as a gap if it is longer than (GAP_STEPS * the median interval).
+ * With the factor 1.5, a missed reading causes a gap, but a slightly late reading does not.
  */
 const GAP_STEPS = 1.5;
 const GAPS_LISTED = 5;
-/** The median uses at most this many intervals, sampled evenly over the column. */
+/** The median is computed from at most this many intervals, sampled evenly over the column. */
 const SAMPLED_STEPS = 8192;
 
 /** Computes the statistics. Reads the column twice, in constant memory. */

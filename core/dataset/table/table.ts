@@ -1,11 +1,11 @@
 /**
- * The table of a dataset (docs/data-and-proofs.md, "The table"). Code that reads a table must check the format's limits. Columns are
- * read in blocks to bound memory use.
+ * The table of a dataset (docs/data-and-proofs.md, "The table"). Code that reads a table must check the format's limits.
+ * Columns are read in blocks, which limits memory use.
  */
 import { utf8 } from '../../base/bytes.ts';
 import type { KINDS } from './constants.ts';
 
-/** Only the main time column has the kind `time`. */
+/** Only the main time column has the kind `time`. Other columns of dates are stored as numbers. */
 export type ColumnKind = (typeof KINDS)[number];
 
 /** A column's metadata. */
@@ -16,9 +16,9 @@ export interface Column {
   readonly unit: string;
   /** A number or time is multiplied by 10^decimals and stored as an integer. */
   readonly decimals: number;
-  /** Whether the import rounded any cell to fit `decimals`. */
+  /** Whether the import rounded any cell because the cell had more decimal places than `decimals`. */
   readonly rounded: boolean;
-  /** The zone in which a time column is exported. Cells are in UTC, and no proof depends on the zone. */
+  /** The time zone to use when a time column is exported. The stored times are in UTC, and no proof depends on the zone. */
   readonly zone?: string;
 }
 

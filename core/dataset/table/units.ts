@@ -1,8 +1,8 @@
 /**
  * Converts units from the standard notation UCUM to SI (docs/data-and-proofs.md, "Units").
  * A unit is converted if it is a product of known symbols, such as `kW.h` or `m3/h`. Any other unit is left unchanged.
- * Do not add, rename or correct symbols within version 2. Each column's hash covers the column's conversion, so a recorded dataset would
- * then fail to match its recorded root hash.
+ * Do not add, rename or correct symbols within version 2 of the table format. A column's conversion is an input to the column's hash.
+ * After such a change, an existing dataset would fail to match its recorded root hash.
  */
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';
 
@@ -30,13 +30,13 @@ const ZERO: Fraction = [0n, 1n];
 /**
  * The base units, in the order in which they appear in a product such as `kg.m.s-2`.
  * This list extends SI with base units for angles, light, radiation and information.
- * Without them, different quantities would have the same unit. For example, lumens would equal candelas.
+ * Without these extra base units, different quantities would have the same unit. For example, lumens would equal candelas.
  */
 const bases = ['kg', 'm', 's', 'A', 'K', 'mol', 'cd', 'lm', 'deg', 'rad', 'Bq', 'Gy', 'Sv', 'bit'];
 
 /**
- * Symbols that take no prefix, each with its factor and its SI base units.
- * The tonne (`t`) takes no prefix, because `kt` usually means knots and `ft` means feet.
+ * Symbols that take no metric prefix, each with its conversion factor and its SI base units.
+ * The tonne (`t`) is in this list, because `kt` usually means knots and `ft` means feet.
  */
 const plainSymbols: Readonly<Record<string, readonly [factor: string, si: string]>> = {
   '%': ['0.01', ''],
@@ -131,8 +131,8 @@ const prefixes: Readonly<Record<string, number>> = {
 const binaryPrefixes: Readonly<Record<string, number>> = { Ki: 10, Mi: 20, Gi: 30, Ti: 40 };
 
 /**
- * Units with an offset, which are the temperature scales.
- * They cannot be part of a product, because in a product they would mean a temperature difference.
+ * The temperature scales whose conversion to kelvin needs an offset.
+ * These units cannot be part of a product such as `Cel/s`, because there they would mean a temperature difference.
  */
 const offsetUnits = new Map<string, UnitInSi>([
   ['Cel', { si: 'K', factor: ONE, offset: [5463n, 20n] }],
@@ -222,7 +222,7 @@ function allSymbols(): ReadonlyMap<string, Symbol> {
   for (const [name, [text, si]] of Object.entries(metricSymbols)) {
     const factor = fractionOf(text);
     for (const [prefix, exponent] of Object.entries(prefixes)) {
-      // If a prefix and a symbol together spell another listed symbol, the listed symbol wins.
+      // A prefix and a symbol may together spell a symbol that has its own entry in the lists. That entry takes precedence.
       if (!(`${prefix}${name}` in plainSymbols || `${prefix}${name}` in metricSymbols))
         add(`${prefix}${name}`, multiplied(factor, powerOfTenOf(exponent)), si);
     }
