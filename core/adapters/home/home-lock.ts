@@ -23,11 +23,11 @@ export interface HomeLock {
  * Locks the home in `folder` without waiting.
  * @throws AppError `HOME_IN_USE` if this or another process already holds the lock, otherwise `HOME_UNREADABLE`
  */
-export function lockHome(folder: string): HomeLock {
+export function lockHome(folder: string, fileName = lockFileName): HomeLock {
   try {
-    return lockFile(join(folder, lockFileName));
+    return lockFile(join(folder, fileName));
   } catch (cause) {
-    throw isHeldByAnother(cause) ? inUse(folder, cause) : unreadable(folder, cause);
+    throw isHeldByAnother(cause) ? inUse(folder, fileName, cause) : unreadable(folder, cause);
   }
 }
 
@@ -53,8 +53,8 @@ export function lockFile(path: string): HomeLock {
   };
 }
 
-function inUse(folder: string, cause: unknown): AppError {
-  const holder = holderOf(join(folder, lockFileName));
+function inUse(folder: string, fileName: string, cause: unknown): AppError {
+  const holder = holderOf(join(folder, fileName));
   return new AppError(
     'HOME_IN_USE',
     {

@@ -35,8 +35,11 @@ async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean)
   switch (change.round) {
     case 'consent':
       return new Uint8Array();
-    case 'sealing-key':
-      return tools.keeper.newSealingKey(change.attempt.proposer.account, change.terms.number, change.attempt.until);
+    case 'sealing-key': {
+      // An inviter controls the block times of its chain, so the key's lifetime is also limited by this authority's own clock.
+      const until = Math.min(change.attempt.until, tools.clock.nowMs() / 1000 + 2 * ATTEMPT_SECONDS);
+      return tools.keeper.newSealingKey(change.attempt.proposer.account, change.terms.number, until);
+    }
     case 'deal':
       return dealOf(tools, change, isInvited);
     case 'part':

@@ -1,6 +1,6 @@
 /**
- * Runs an authority's share keeper in a child process, and replaces that process whenever the keeper has dropped a secret.
- * Invariant: the old process has exited before the call that dropped the secret returns. No copy of the secret then stays in memory.
+ * Runs an authority's share keeper in a child process, and replaces that process when the keeper asks for it (`mustExit`).
+ * Invariant: if a call deletes a share that was current, the process with that share has exited before the call returns.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
@@ -62,21 +62,32 @@ export function startKeeper(store: HomeStore): RunningKeeper {
 }
 
 class KeeperProcess {
-  hasEnded = false;
-  readonly #child: ChildProcess;
+  #child: ChildProcess | undefined;
   readonly #ended = Promise.withResolvers<void>();
   /** Set until the first call has passed it to the process. */
   #home: HomeAccess | undefined;
   readonly #ready = Promise.withResolvers<void>();
   #onReply: (reply: KeeperReply) => void = () => undefined;
   #killReason: string | undefined;
+  /** The reason why the process has ended. */
+  #fault: string | undefined;
 
   constructor(home: HomeAccess) {
     this.#home = home;
-    this.#child = startOwnProcess('keeper', [], ['ignore', 'ignore', 'ignore', 'ipc'], 'advanced');
-    this.#child.on('message', (message: 'ready' | KeeperReply) => (message === 'ready' ? this.#ready.resolve() : this.#onReply(message)));
-    this.#child.on('error', (error) => (this.#child.pid === undefined ? this.#onEnd(error.message) : this.#kill(error.message)));
-    this.#child.once('exit', (status, signal) => this.#onEnd(this.#killReason ?? String(signal ?? status)));
+    try {
+      const child = startOwnProcess('keeper', [], ['ignore', 'ignore', 'ignore', 'ipc'], 'advanced');
+      child.on('message', (message: 'ready' | KeeperReply) => (message === 'ready' ? this.#ready.resolve() : this.#onReply(message)));
+      child.on('error', (error) => (child.pid === undefined ? this.#onEnd(error.message) : this.#kill(error.message)));
+      child.once('exit', (status, signal) => this.#onEnd(this.#killReason ?? String(signal ?? status)));
+      if (child.pid !== undefined) this.#child = child;
+    } catch (error) {
+      // Node reports some failures to start a process as an event, and throws the others.
+      this.#onEnd(String(error));
+    }
+  }
+
+  get hasEnded(): boolean {
+    return this.#fault !== undefined;
   }
 
   /** Always resolves. If the process ends before it answers, the reply has a `fault`. */
@@ -86,22 +97,23 @@ class KeeperProcess {
     const message = { ...call, ...(this.#home && { home: this.#home }) };
     this.#home = undefined;
     this.#onReply = resolve;
-    void this.#ready.promise.then(() => this.#child.send(message));
+    if (this.#fault !== undefined) resolve({ fault: this.#fault, mustExit: false });
+    void this.#ready.promise.then(() => this.#child?.send(message));
     return promise.finally(() => clearTimeout(timer));
   }
 
   end(): Promise<void> {
-    if (this.#child.pid !== undefined) this.#child.kill('SIGKILL');
+    this.#child?.kill('SIGKILL');
     return this.#ended.promise;
   }
 
   #kill(reason: string): void {
     this.#killReason ??= reason;
-    this.#child.kill('SIGKILL');
+    this.#child?.kill('SIGKILL');
   }
 
   #onEnd(fault: string): void {
-    this.hasEnded = true;
+    this.#fault = fault;
     this.#onReply({ fault, mustExit: false });
     this.#ended.resolve();
   }
@@ -111,6 +123,6 @@ function keeperFailed(reason: string): AppError {
   return new AppError('AUTHORITY_KEEPER_FAILED', {
     what: say`The process that holds this authority's share failed (${verbatim(reason)}).`,
     consequence: 'This step was not done. The stored share is safe.',
-    remedy: 'Repeat the step. If it fails again, the operator should free memory and restart the authority.',
+    remedy: 'Repeat the step. If it fails again, the operator should restart the authority.',
   });
 }

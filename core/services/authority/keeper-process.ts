@@ -3,12 +3,11 @@
  * Invariant: only this process reads and writes the documents with shares. Its parent knows the home key, so even an encrypted copy in
  * the parent's memory would preserve an old share.
  */
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import { type HomeLock, isHeldByAnother, lockFile } from '../../adapters/home/home-lock.ts';
+import { type HomeLock, lockHome } from '../../adapters/home/home-lock.ts';
 import { documentFile, type HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
-import { clearPartialFiles, ifWritable, writeFailure } from '../../adapters/system/atomic-file.ts';
+import { clearPartialFiles, ifWritable } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
@@ -25,32 +24,35 @@ export interface KeeperCall {
 type Outcome = { readonly result: unknown } | Pick<AppError, 'code' | 'sentences' | 'data'> | { readonly fault: string };
 export type KeeperReply = Outcome & { readonly mustExit: boolean };
 
+const LOCK_WAIT_MS = 10_000;
+
 const engine = createMclEngine();
+let access: HomeAccess;
+let lock: HomeLock | undefined;
 let keeper: ShareKeeper | undefined;
 
 /** Waits for the previous keeper to exit. If its parent was killed, that keeper may still be writing a document. */
 async function lockShares(folder: string): Promise<HomeLock> {
-  const path = join(folder, 'keeper.lock');
-  for (;;) {
+  for (const late = AbortSignal.timeout(LOCK_WAIT_MS); ; await delay(50)) {
     try {
-      return lockFile(path);
+      return lockHome(folder, 'keeper.lock');
     } catch (error) {
-      if (!isHeldByAnother(error)) throw writeFailure(path, error);
+      if (late.aborted || !isAppError(error, 'HOME_IN_USE')) throw error;
     }
-    await delay(50);
   }
 }
 
-async function open(home: HomeAccess): Promise<ShareKeeper> {
-  const store = HomeStore.openInChild(home, await lockShares(home.folder));
+async function open(): Promise<ShareKeeper> {
+  lock ??= await lockShares(access.folder);
   // A keeper that was killed during a write leaves a partial file, which can hold old shares.
-  await ifWritable(() => clearPartialFiles(home.folder, documentFile(sharesDocument)));
-  return new ShareKeeper(homeDocuments(store), await engine, systemRandom);
+  await ifWritable(() => clearPartialFiles(access.folder, documentFile(sharesDocument)));
+  return new ShareKeeper(homeDocuments(HomeStore.openInChild(access, lock)), await engine, systemRandom);
 }
 
 async function perform({ home, method, args }: KeeperCall): Promise<Outcome> {
   try {
-    keeper ??= await open(home as HomeAccess);
+    access = home ?? access;
+    keeper ??= await open();
     return { result: await Reflect.apply(keeper[method], keeper, args) };
   } catch (error) {
     return isAppError(error) ? { code: error.code, sentences: error.sentences, data: error.data } : { fault: String(error) };
@@ -59,7 +61,7 @@ async function perform({ home, method, args }: KeeperCall): Promise<Outcome> {
 
 process.on('message', async (call: KeeperCall) => {
   const outcome = await perform(call);
-  process.send?.({ ...outcome, mustExit: keeper?.mustExit ?? true } satisfies KeeperReply);
+  process.send?.({ ...outcome, mustExit: keeper?.mustExit ?? false } satisfies KeeperReply);
 });
 // Ctrl-C and systemd signal the parent too. The parent needs the keeper until it has answered its last requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);

@@ -28,6 +28,12 @@ import type { Documents } from '../../sharing/documents.ts';
 import { openAccountKey } from './account.ts';
 import { type Pending, Shares } from './shares.ts';
 
+/**
+ * The time from dropping the secrets of an abandoned attempt until the keeper exits. An exit would end any other attempt, so a `busy`
+ * keeper waits longer. With these delays, a dishonest proposer can neither force frequent exits nor prevent an exit.
+ */
+export const EXIT_DELAY_MS = { idle: 60_000, busy: 30 * 60_000 };
+
 /** The calls that cross the boundary of the keeper's process. Their arguments and results are plain data. */
 export type Keeper = Omit<ShareKeeper, 'mustExit'>;
 
@@ -50,22 +56,23 @@ export class ShareKeeper {
   /** The sealing secret of each proposer's latest attempt. */
   readonly #sealing = new Map<Hex, { secret: Scalar; number: number; until: number }>();
   #hasDroppedSecret = false;
+  /** The time at which `forgetSealingKeys` first noticed a dropped secret. */
+  #droppedAtMs: number | undefined;
+  #mustExit = false;
 
   constructor(documents: Documents, engine: PairingEngine, random: Random) {
     this.#documents = documents;
     this.#engine = engine;
     this.#random = random;
-    this.#shares = new Shares(documents, engine, () => {
+    this.#shares = new Shares(documents, engine, (isFinal) => {
       this.#hasDroppedSecret = true;
+      this.#mustExit ||= isFinal;
     });
   }
 
-  /**
-   * True if memory may hold a secret that is not needed any more. It stays false while an attempt needs a sealing secret, because an
-   * exit would end that attempt.
-   */
+  /** Becomes true as soon as a change is final. For the secrets of an abandoned attempt, it becomes true after {@link EXIT_DELAY_MS}. */
   get mustExit(): boolean {
-    return this.#hasDroppedSecret && this.#sealing.size === 0;
+    return this.#mustExit;
   }
 
   /** The keeper reads the account's key for the service, because the same document can hold a master secret. */
@@ -103,13 +110,19 @@ export class ShareKeeper {
     return encodeSealingKey(this.#engine, sealingKeyOf(this.#engine, secret));
   }
 
-  /** Deletes the sealing secrets of expired attempts, and those for changes up to the number `finalChanges`. */
+  /**
+   * Deletes the sealing secrets of expired attempts and of the first `finalChanges` changes.
+   * The service must call this method regularly, because it also decides when the keeper must exit.
+   */
   async forgetSealingKeys(nowMs: number, finalChanges: number): Promise<void> {
     for (const [proposer, { number, until }] of this.#sealing) {
       if (until * 1000 >= nowMs && number > finalChanges) continue;
       this.#sealing.delete(proposer);
       this.#hasDroppedSecret = true;
     }
+    if (!this.#hasDroppedSecret) return;
+    this.#droppedAtMs ??= nowMs;
+    this.#mustExit ||= Math.abs(nowMs - this.#droppedAtMs) >= EXIT_DELAY_MS[this.#sealing.size === 0 ? 'idle' : 'busy'];
   }
 
   /** Generates a founder's secret. Returns a deal of that secret, followed by the founder's contribution. */

@@ -36,14 +36,14 @@ const sharesSchema = z.strictObject({ version: z.literal(1), shares: z.array(hel
 export class Shares {
   readonly #documents: Documents;
   readonly #engine: PairingEngine;
-  readonly #onSettled: () => void;
+  readonly #onDropped: (isFinal: boolean) => void;
   readonly #inTurn = takeTurns();
 
-  /** @param onSettled Runs when a secret is about to be deleted, or a pending share is about to become current. */
-  constructor(documents: Documents, engine: PairingEngine, onSettled: () => void = () => undefined) {
+  /** @param onDropped Runs after a secret may have been deleted. `isFinal` is true if a final change has replaced the current share. */
+  constructor(documents: Documents, engine: PairingEngine, onDropped: (isFinal: boolean) => void = () => undefined) {
     this.#documents = documents;
     this.#engine = engine;
-    this.#onSettled = onSettled;
+    this.#onDropped = onDropped;
   }
 
   /**
@@ -72,8 +72,7 @@ export class Shares {
       if (account?.masterSecret !== undefined) {
         const { masterSecret, ...kept } = account;
         if (state === null || state.changes === 0) return wholeShareOf(engine, decodeMasterSecret(fromHex(masterSecret)));
-        this.#onSettled();
-        await this.#documents.save(accountDocument, accountSchema, kept);
+        await this.#drop(this.#documents.save(accountDocument, accountSchema, kept), true);
       }
       if (held === undefined) return null;
       return { twins: decodeTwins(engine, fromHex(held.published).subarray(0, 2 * g2Bytes)), share: engine.decodeG2(fromHex(held.share)) };
@@ -93,9 +92,7 @@ export class Shares {
     return this.#inTurn(async () => {
       const all = await this.#load();
       const kept = all.filter((held) => held.published !== published || isUsable(held, state));
-      if (kept.length === all.length) return;
-      this.#onSettled();
-      await this.#save(kept);
+      if (kept.length < all.length) await this.#drop(this.#save(kept), false);
     });
   }
 
@@ -104,11 +101,18 @@ export class Shares {
     const kept = all.filter((held) => isUsable(held, state));
     const current = kept.find(({ published }) => published === state.shares);
     if (kept.length < all.length || current?.pending) {
+      const isFinal = all.some((held) => (held === current ? held.pending !== undefined : held.number <= state.changes));
       delete current?.pending;
-      this.#onSettled();
-      await this.#save(kept);
+      await this.#drop(this.#save(kept), isFinal);
     }
     return current;
+  }
+
+  async #drop(saving: Promise<void>, isFinal: boolean): Promise<void> {
+    // A write can fail after it has replaced the file. The secret therefore counts as dropped even if `saving` fails.
+    this.#onDropped(false);
+    await saving;
+    this.#onDropped(isFinal);
   }
 
   async #load(): Promise<Held[]> {

@@ -5,6 +5,7 @@ import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
 import { encodeMasterSecret, encodePublicParameters } from '../../../../../core/crypto/scheme-encodings.ts';
 import { accountDocument, accountSchema } from '../../../../../core/services/authority/account.ts';
 import { ATTEMPT_SECONDS } from '../../../../../core/services/authority/change-pieces.ts';
+import { EXIT_DELAY_MS } from '../../../../../core/services/authority/share-keeper.ts';
 import { PENDING_SHARES_MAX } from '../../../../../core/services/authority/shares.ts';
 import { documentId, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
 import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
@@ -124,12 +125,31 @@ test('a keeper must exit once a change is final, but not while the change is in 
   expect(await mustExit()).toEqual([true, true, true]);
 });
 
-test('a keeper must exit once the sealing keys of all abandoned attempts have expired', async () => {
+test.each([
+  ['no other attempt is open', 0, EXIT_DELAY_MS.idle],
+  ['a proposer keeps another attempt open', 1e9, EXIT_DELAY_MS.busy],
+])('after an abandoned attempt, a keeper must exit after a fixed delay if %s', async (_, otherUntil, delayMs) => {
   const { a, b } = await sceneWith(0);
   await a.keeper.newSealingKey(a.card.account, 1, 100);
-  await a.keeper.newSealingKey(b.card.account, 1, 200);
-  await a.keeper.forgetSealingKeys(101_000, 0);
+  await a.keeper.newSealingKey(b.card.account, 1, otherUntil);
+  for (const nowMs of [101_000, 101_000 + delayMs - 1]) await a.keeper.forgetSealingKeys(nowMs, 0);
   expect(a.keeper.mustExit).toBe(false);
-  await a.keeper.forgetSealingKeys(201_000, 0);
+  await a.keeper.forgetSealingKeys(101_000 + delayMs, 0);
   expect(a.keeper.mustExit).toBe(true);
+});
+
+test("an inviter's sealing key that never expires does not keep a replaced share in memory", async () => {
+  const { scene, a, b } = await sceneWith(1);
+  await scene.canMakeKey([a]);
+  a.keeper = scene.newKeeper(a.documents);
+  await a.keeper.newSealingKey(b.card.account, 100, 4e9);
+  scene.send(await scene.drive([a]));
+  expect([await scene.canMakeKey([a]), a.keeper.mustExit]).toEqual([true, true]);
+});
+
+test('a keeper that cannot delete a replaced share does not exit after each request', async () => {
+  const { scene, a } = await sceneWith(1);
+  a.documents.save = () => Promise.reject(new Error('disk full'));
+  await expect(a.keeper.currentTwins({ ...scene.state, changes: 2, shares: '0x01' })).rejects.toThrow('disk full');
+  expect(a.keeper.mustExit).toBe(false);
 });
