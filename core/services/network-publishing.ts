@@ -1,8 +1,8 @@
 /**
  * Publishes the next network file. Before the hand-over, the operator's signature is enough.
  * After the hand-over, a majority of the authorities must approve the file by recording its hash on the chain.
- * Invariant: the operator stores a draft of the file before any service sees it.
- * A retry therefore publishes the same file, and deploys no contracts again.
+ * Invariant: this module saves a draft of the file in the operator's home before any service sees the file.
+ * A retry therefore publishes the same file, and does not deploy the contracts again.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,11 +40,11 @@ interface Publication {
   readonly operator: HomeStore;
   /** The current network file, from `renewedNetwork`. */
   readonly known: HeldNetwork;
-  /** Identifies the change. A repeated call with the same intent reuses the stored draft. */
+  /** Identifies the change. A repeated call with the same `intent` reuses the stored draft of the network file. */
   readonly intent: string;
   /** Deploys the new contracts with the operator's account, and returns the changed content of the network file. */
   build(content: Content): Promise<Content>;
-  /** Set if `build` deploys nothing. The operator's account then needs no coins. */
+  /** True if `build` deploys nothing. The operator's account then needs no coins. */
   readonly isFree?: boolean;
   /** The chain node to use for this publication, instead of the nodes that the network file lists. */
   readonly rpcUrl?: string | undefined;

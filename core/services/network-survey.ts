@@ -1,6 +1,6 @@
 /**
  * Combines the validators' status reports. The result shows which validators are leaders, which are behind and which are offline.
- * It also shows how many more failures the network tolerates. In this file, a member is a validator in a group.
+ * The result also shows how many more failures the network tolerates. In this file, "member" means a validator in a group.
  */
 
 import { type ToldFault, toldFault, ValidatorClient, type ValidatorStatus } from '../adapters/chain/validator-client.ts';
@@ -12,12 +12,12 @@ import { type Resilience, resilienceOf } from '../consensus/resilience.ts';
 import { clockDriftSecondsMax } from '../ledger/limits.ts';
 import type { Network } from '../sharing/network-file.ts';
 
-/** The tolerated lag in blocks. A small lag is normal, because the chain grows while the validators are queried. */
+/** The number of blocks that a validator may lag behind. A small lag is normal, because the chain grows during the survey. */
 export const lagMax = 5;
 /** After this timeout a validator counts as unreachable. */
 export const answerMs = 5_000;
 
-/** A queried validator. `key` comes from the genesis document, and is null if the validator's key is unknown. */
+/** A validator and its answer to the status query. `key` is the validator's key from the genesis document, or null if unknown. */
 export interface AskedValidator {
   readonly key: Hex | null;
   readonly url: string;
@@ -27,8 +27,9 @@ export interface AskedValidator {
 /**
  * The state of a validator.
  * - `alone`: the validator answers, but is disconnected from most other reachable validators.
- * - `mute`: the validator does not sign, because its log may lack votes that it has sent.
- * A validator that is not in the network file cannot be queried. It counts as `running` if most validators are connected to it.
+ * - `mute`: the validator has stopped signing, because votes that it has already sent may be missing from its log.
+ * The survey cannot query a validator that the network file does not list.
+ * Such a validator counts as `running` if most of the reachable validators are connected to it.
  */
 export type MemberState = 'running' | 'behind' | 'alone' | 'mute' | 'unreachable';
 
@@ -49,24 +50,24 @@ interface MemberStanding {
   readonly key: Hex;
   /** The validator's JSON-RPC URL, or null if unknown. */
   readonly url: string | null;
-  /** Null if the validator does not answer, or its group has no leader. */
+  /** The validator's role in its group. Null if the validator is unreachable, or if its group has no leader. */
   readonly role: 'leader' | 'supervisor' | 'follower' | null;
   readonly state: MemberState;
   /** The reported height, or null if the validator did not answer. */
   readonly height: number | null;
-  /** The number of blocks behind the highest reported height. */
+  /** The number of blocks by which this validator is behind the highest reported height. */
   readonly lag: number | null;
   readonly epoch: number | null;
   readonly view: number | null;
   readonly term: number | null;
-  /** The offset of the validator's clock from ours. Null if the offset is within the allowed clock drift. */
+  /** How far the validator's clock is ahead of ours (negative if behind). Null if the difference is within the allowed clock drift. */
   readonly clockAheadSeconds: number | null;
   readonly peers: readonly MemberPeer[];
-  /** The number of connections that were refused because the caller is not a validator of this network. */
+  /** The number of incoming connections that this validator refused because the caller was not a validator of this network. */
   readonly strangersRefused: number;
   /**
    * The reason why the validator does not answer, or an error on one of its connections.
-   * If several connections have errors, the error of a connection to a reachable peer is reported first.
+   * If several connections have errors, a connection to a reachable peer takes priority.
    */
   readonly fault: ToldFault | null;
 }
@@ -84,7 +85,10 @@ export interface NetworkSurvey {
   readonly resilience: Resilience;
 }
 
-/** Queries all validators in the network file. `members` lists the validators of the genesis document by group, if available. */
+/**
+ * Queries all validators that the network file lists.
+ * The optional `members` holds the validator keys from the genesis document, with one list for each group.
+ */
 export async function surveyNetwork(
   { chain: { rpcUrls }, authority }: Network,
   members: readonly (readonly Hex[])[] = [],
@@ -103,9 +107,9 @@ export async function surveyNetwork(
 }
 
 /**
- * Assigns the keys of the genesis document to the queried validators, by position.
- * This works for a new network, whose file lists all validators on one host and in the order of the genesis document.
- * If the list has changed since then, the positions mean nothing, and no keys are assigned.
+ * Assigns the keys of the genesis document to the queried validators: the first key to the first validator, and so on.
+ * This works for a new network. Its network file lists all validators on one host, in the order of the genesis document.
+ * If the list in the network file has changed since then, the function assigns no keys.
  */
 export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly Hex[]): readonly AskedValidator[] {
   const isOriginal =
@@ -115,7 +119,10 @@ export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly
   return isOriginal ? asked.map((validator, position) => ({ ...validator, key: keys[position] as Hex })) : asked;
 }
 
-/** Returns whether enough groups can vote. Returns null on an external chain, or if no validator answers. */
+/**
+ * Returns whether enough groups can vote for the network to make blocks.
+ * Returns null if the network uses an external chain, or if no validator answers.
+ */
 export async function networkMakesBlocks(network: Network): Promise<boolean | null> {
   if (network.chain.genesisHash === null) return null;
   const { groups, resilience } = await surveyNetwork(network);
@@ -123,8 +130,8 @@ export async function networkMakesBlocks(network: Network): Promise<boolean | nu
 }
 
 /**
- * Combines the validators' answers. `members` lists the validators of the genesis document by group.
- * That list is used only if no answer lists the current validators.
+ * Combines the validators' answers. `members` holds the validator keys from the genesis document, with one list for each group.
+ * The function uses `members` only if no answer lists the current validators.
  */
 export function surveyOf(members: readonly (readonly Hex[])[], asked: readonly AskedValidator[], nowMs: number): NetworkSurvey {
   const statuses = asked.flatMap(({ answer }) => ('status' in answer ? [answer.status] : []));

@@ -1,6 +1,7 @@
 /**
- * Adds a market of version 2 to a network of version 1. Deployed contracts do not change, and open trades end on the old market.
- * Invariant: the new network file is written last. An interrupted upgrade starts over, and at worst leaves unused contracts.
+ * Adds a version 2 market to a version 1 network. The deployed contracts do not change, and open trades finish on the old market.
+ * Invariant: the upgrade writes the new network file last.
+ * After an interruption, the next run starts from the beginning. At worst, unused contracts remain on the chain.
  */
 
 import { existsSync } from 'node:fs';
@@ -39,11 +40,11 @@ interface Upgrade {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly onStep?: (step: Sentence) => void;
-  /** Reports progress while missing proving keys are built. This happens only in a source checkout. */
+  /** Reports progress while the upgrade builds missing proving keys. Keys are built only when the program runs from a source checkout. */
   readonly onProvingKeys?: (text: string) => void;
 }
 
-/** Whether the network of this folder has a market of version 2. */
+/** Whether the network in the folder `home` has a version 2 market. */
 export async function isUpgraded(home: string): Promise<boolean> {
   return (await networkOf(home)).network.markets.length > 0;
 }
@@ -124,8 +125,8 @@ async function writeEverywhere(home: string, proxies: number, text: string): Pro
 
 /**
  * Returns the proxies with their chain accounts.
- * If all proxies have their homes in `home`, also creates more proxies, until there are (2 * threshold) of them.
- * An offer needs receipts from (2 * threshold - 1) proxies, so offers then still work while one proxy is offline.
+ * If all proxies have their homes inside the folder `home`, the function also adds proxies until there are (2 * threshold).
+ * An offer needs receipts from (2 * threshold - 1) proxies. With one proxy more, owners can still make offers while one proxy is offline.
  */
 async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
   const folderOf = (index: number) => join(home, `proxy-${index}`);
@@ -150,7 +151,7 @@ async function accountOf(folder: string, lock: DocumentLock, { url, index, signi
   return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
 }
 
-/** Ignores the error if a running service has locked the home. */
+/** Ignores the error `HOME_IN_USE`, which means that a running service has locked the home. Rethrows all other errors. */
 function inUse(error: unknown): undefined {
   if (!isAppError(error, 'HOME_IN_USE')) throw error;
 }

@@ -11,7 +11,7 @@ import type { Participant } from './participant.ts';
 const readSchema = z.strictObject({ version: z.literal(1), described: hexOfLength(32) });
 const readDocument = (offerId: string) => `read-offer-${offerId}`;
 
-/** Records that the user has seen an offer. `described` is the offer's `describedHash`. */
+/** Records that the user has seen an offer. `described` is the hash of the offer's description (see `describedHash`). */
 export function noteOfferRead({ documents }: Participant, offerId: string, described: Hex): Promise<void> {
   return documents.save(readDocument(offerId), readSchema, { version: 1, described });
 }

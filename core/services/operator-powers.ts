@@ -1,6 +1,7 @@
 /**
- * Sends an operator's payments, revocations and validator changes. Before the hand-over, the operator's account sends them.
- * After the hand-over, they are proposals to the authorities. The methods then throw `AUTHORITIES_WAITING` while approvals are missing.
+ * Sends an operator's payments, revocations and validator changes. Before the hand-over, they are transactions of the operator's account.
+ * After the hand-over, they are proposals that a majority of the authorities must approve.
+ * The methods then throw `AUTHORITIES_WAITING` until enough authorities have approved.
  */
 import { type TransactionRequest, Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../adapters/chain/call-effects.ts';
@@ -38,7 +39,8 @@ export class OperatorPowers {
   }
 
   /**
-   * Returns null before the hand-over. Call this function inside {@link inTurn}, because it may send transactions to finish a hand-over.
+   * Returns the object that sends proposals to the authorities, or null before the hand-over.
+   * Call this function inside {@link inTurn}, because it may send transactions to finish a hand-over.
    */
   readonly majority = async (): Promise<Majority | null> => {
     const { provider, network, treasuryKey, authority } = this.#parts;

@@ -1,6 +1,6 @@
 /**
- * Records where bought data came from, and writes this origin as a note next to a saved file.
- * The origin is stored in the home, so a file can be saved with its note while offline.
+ * Records the origin of bought data. When the user saves the data as a file, this module writes a note on the origin next to the file.
+ * The home stores the origin, so the user can save a file with its note while offline.
  */
 import { basename } from 'node:path';
 import { z } from 'zod';
@@ -31,11 +31,11 @@ type KeptOrigin = z.infer<typeof originSchema>;
 export interface Origin extends KeptOrigin, KnownRequest {
   /** The row count and time period of the received data. */
   readonly extent: Extent;
-  /** Whether the row count and period match the offer. Null if the offer did not state them. */
+  /** Whether the row count and the period of the received data match what the offer stated. Null if the offer did not state them. */
   readonly isAsStated: boolean | null;
 }
 
-/** Stores the details of a sold offer. These details cannot change after the sale. */
+/** Stores the details of an offer that the buyer has bought. These details cannot change after the sale. */
 export function keepOrigin(
   { documents, clock }: Participant,
   offerId: string,
@@ -95,8 +95,8 @@ function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, exte
 async function termsLines(participant: Participant, terms: Hex | null): Promise<Said[]> {
   if (terms === null) return [say`The owner attached no terms of use.`];
   const text = await termsText(participant, terms).then(verbatim, (error: unknown) => {
-    // A home that was restored must first fetch the text of the terms. If the fetch fails, the buyer still gets the data.
-    // The note then has the hash of the terms, but not their text.
+    // After a restore, the home must fetch the text of the terms again. If that fetch fails, the buyer still gets the data.
+    // The note then contains the hash of the terms, but not their text.
     if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
     return error.sentences.what;
   });

@@ -1,7 +1,7 @@
 /**
  * Creates and opens a person's home.
- * When a home is opened, this module checks who signed the network file, and checks the hash of the public parameters.
- * Both checks happen before anything is encrypted or paid.
+ * When this module opens a home, it checks the signer of the network file and the hash of the PKG's public parameters.
+ * Both checks happen before the user can encrypt or pay anything.
  */
 import { join } from 'node:path';
 import { homeDocuments } from '../adapters/home/home-documents.ts';
@@ -25,8 +25,8 @@ interface JoiningConfig extends ParticipantConfig {
 }
 
 /**
- * Opens the home left by an interrupted attempt to join.
- * Returns undefined if there is no such home, or if its user has already applied to the PKG.
+ * Opens the home that an interrupted attempt to join a network has left behind.
+ * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied to the PKG.
  */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
   if (!(await HomeStore.exists(config.home))) return undefined;

@@ -6,7 +6,7 @@ export interface PastTrades {
   readonly paid: number;
   /** The number of distinct pseudonyms that paid. One person may have several pseudonyms. */
   readonly buyers: number;
-  /** The number of sales in which the judge found that the data differed from its record. */
+  /** The number of sales in which the judge found that the data did not match the dataset's record on the chain. */
   readonly atFault: number;
 }
 

@@ -20,8 +20,8 @@ export const identitySchema = z.strictObject({
   version: z.literal(1),
   phrase: z.string(),
   /**
-   * The Ed25519 key that had signed the network file when the user joined.
-   * A network file with another signer is accepted only if {@link pinNetworkFiles} has stored its hash.
+   * The Ed25519 public key of the network file's signer, at the time when the user joined.
+   * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
    */
   networkSigner: hexOfLength(32),
   applicationId: hexOfLength(16).nullable(),
@@ -35,8 +35,8 @@ const pinsDocument = 'network-pins';
 const pinsSchema = z.strictObject({ version: z.literal(1), hashes: z.array(hexOfLength(32)) });
 
 /**
- * Stores the hashes of the network files that the home accepts regardless of their signer.
- * Pass both the current file and the next one, because a crash may leave either file in the home.
+ * Stores the hashes of network files. The home then accepts these files, no matter who signed them.
+ * Pass both the current file and the next one, because a crash during the update may leave either file in the home.
  */
 export function pinNetworkFiles(documents: Documents, texts: readonly string[]): Promise<void> {
   return documents.save(pinsDocument, pinsSchema, { version: 1, hashes: texts.map(networkFileHash) });

@@ -19,7 +19,7 @@ export interface KnownBackup {
 
 const listIn = (pkgHome: string): string => join(pkgHome, 'backups.txt');
 
-/** Adds a backup to the list if the PKG is the only authority of its network. */
+/** Adds a backup to the list of known backups, but only if the PKG is the only authority of its network. */
 export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBackup): Promise<void> {
   if (!existsSync(join(pkgHome, networkFileName))) return;
   if (((await networkIn(pkgHome)).network.authorities?.members.length ?? 1) > 1) return;
@@ -27,7 +27,7 @@ export async function noteBackup(pkgHome: string, { path, savedAtMs }: KnownBack
   await ifWritable(() => appendFile(listIn(pkgHome), `${savedAtMs} ${resolve(path)}\n`, { mode: 0o600 }));
 }
 
-/** Lists each path once, with the time of its latest backup. */
+/** Returns the known backups. Each path appears once, with the time of the latest backup to that path. */
 export async function knownBackups(pkgHome: string): Promise<KnownBackup[]> {
   if (!existsSync(listIn(pkgHome))) return [];
   const lines = (await textFile(listIn(pkgHome), say`the list of backups`)).matchAll(/^(\d{1,15}) (.+)$/gm);

@@ -1,6 +1,6 @@
 /**
- * Enrolment at the PKG (paper section 6.1). People apply under their real names, and the operator decides. The PKG then enrols the
- * pseudonyms of approved applicants.
+ * Handles enrolment at the PKG (paper, section 6.1). People apply under their real names.
+ * The operator approves or refuses each application. The PKG then enrols the pseudonyms of approved applicants.
  */
 
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -155,7 +155,7 @@ export class PkgEnrolments {
         });
       const application: Application = {
         version: 1,
-        // All authorities derive the same id, so their operators can discuss an application.
+        // The id depends only on the applicant's key. So all authorities use the same id, and their operators can discuss the application.
         applicationId: toHex(sha256(fromHex(applicantKey)).subarray(0, 16)),
         applicantKey,
         name,
@@ -184,7 +184,7 @@ export class PkgEnrolments {
     return application;
   }
 
-  /** Returns the application to its applicant only. Other signers cannot learn that it exists. */
+  /** Returns the application only to its applicant. Any other signer gets the same error as for an application that does not exist. */
   #ownApplication(id: string, applicantKey: Hex): Application {
     const application = this.#applicationNamed(id);
     return application.applicantKey === applicantKey ? application : this.#applicationNamed('');
@@ -213,7 +213,7 @@ export class PkgEnrolments {
     return applications.exclusively(async () => {
       const application = this.#applicationNamed(id);
       const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
-      // Keep the requested roles, because a refused or revoked applicant can be approved later.
+      // After a refusal or revocation, keep the requested roles, because the operator may still approve the applicant later.
       const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };
       await applications.save(decided);
       log({ event: 'application-decided', data: { applicationId: decided.applicationId, state } });
@@ -225,9 +225,8 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Check the approval first.
-    // Each pseudonym comes with a signature by its key (a proof of possession), which takes a millisecond to verify.
-    // If the signatures were verified first, anybody could keep the PKG busy.
+    // Check the approval before the signatures. Otherwise anybody could keep the PKG busy with verifying signatures.
+    // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {
@@ -343,7 +342,7 @@ function unknownKey(reason: Sentence): AppError {
 }
 
 /**
- * Returns the earlier enrolment if it matches the request and has at least half of its lifetime left.
+ * Returns the earlier enrolment if it has the wanted keys and roles, and more than half of its lifetime is left. Otherwise returns null.
  * A repeated request therefore gets the same enrolment.
  */
 function reusable(
@@ -361,7 +360,7 @@ function reusable(
 /**
  * Returns the expiry of a new enrolment. All enrolments that are made in one calendar quarter (UTC) get the same expiry.
  * So the expiry does not reveal which pseudonyms belong to the same person.
- * A renewed enrolment always gets a later expiry than the one before, because `EntityRegistry` requires that.
+ * A renewed enrolment always expires later than the enrolment that it replaces, because the contract `EntityRegistry` requires that.
  */
 function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));
@@ -370,8 +369,9 @@ function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolme
 }
 
 /**
- * Returns whether {@link nextExpiry} gives `expiry` to enrolments that are made in this calendar quarter, or in an earlier one.
- * In addition, more than half of the enrolment's lifetime must be left.
+ * Returns whether the PKG can accept an expiry that the applicant proposes. Two conditions must hold:
+ * - {@link nextExpiry} returns this expiry for enrolments that are made in the current calendar quarter, or in an earlier one.
+ * - More than half of the enrolment's lifetime is left.
  */
 function isRecentExpiry(expiry: number, nowMs: number, enrolmentSeconds: number): boolean {
   const expiryAt = (atMs: number) => nextExpiry(undefined, atMs, enrolmentSeconds);

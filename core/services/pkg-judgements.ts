@@ -17,10 +17,13 @@ import type { Signatures } from './authority/signatures.ts';
 import { Verdicts } from './authority/verdicts.ts';
 import { Judge } from './judge.ts';
 
-/** A finished answer is cached for this long. */
+/** How long a finished answer stays in the cache. */
 const CACHE_MS = 10 * 60 * 1000;
 
-/** Creates the authority's judge and adds the judge's routes. Also adds the rule by which this authority signs verdicts. */
+/**
+ * Creates the authority's judge and adds the judge's HTTP routes.
+ * Also registers the policy that decides whether this authority signs a verdict.
+ */
 export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer: KeyIssuer, signatures: Signatures): Judge {
   const { chain, contracts, authority } = context.followed.network;
   const verdicts = new Verdicts(context, signatures);
@@ -58,7 +61,7 @@ function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: Auth
 class SlowAnswers<Answer> {
   readonly #asked = new Map<string, { result?: Answer; error?: unknown }>();
 
-  /** Returns the answer, or null while it is pending. @throws the error of `work` */
+  /** Returns the answer, or null while `work` is still running. @throws the error that `work` threw */
   ask(name: string, work: () => Promise<Answer>): Answer | null {
     const known = this.#asked.get(name) ?? this.#begin(name, work);
     if (known.error === undefined) return known.result ?? null;

@@ -1,6 +1,7 @@
 /**
  * Splits the master secret of a version 1 PKG among several authorities (docs/authorities.md, "Splitting a PKG").
- * First the network moves to new contracts, with the PKG as its only authority. `changeAuthorities` then adds the other companies.
+ * First the network moves to new contracts, with the PKG as its only authority.
+ * Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -32,14 +33,14 @@ const POLL_MS = 500;
 export type PkgSplit = Pick<AuthoritiesChange, 'add' | 'name'>;
 type Content = Extract<NetworkContent, { version: 2 }>;
 
-/** Whether the PKG of version 1 is still the network's only authority. Also true while a split has begun but is not final. */
+/** Whether the version 1 PKG is still the network's only authority. This stays true during a split, until the split is final. */
 export function needsSplit({ authorities, earlier }: Network): boolean {
   return authorities === undefined || authorities.members.every(({ account }) => account === earlier?.enrolmentAddress);
 }
 
 /**
- * Returns once the split is final. Safe to repeat.
- * The operator must then destroy the backups that the result lists, because each one holds the whole master secret.
+ * Splits the PKG's master secret, and returns once the split is final on the chain. Safe to repeat.
+ * The result lists the known backups of the PKG. The operator must destroy them, because each one contains the whole master secret.
  * @throws AppError `NETWORK_NOT_UPGRADED`, `SPLIT_PKG_BEHIND`, and the errors of {@link changeAuthorities}
  */
 export async function splitPkg(
@@ -77,11 +78,11 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
       network = await publishNetworkFile({ home, operator, known, intent: 'split', build, signal });
     } else {
       if ((await createAuthoritiesReader(deployer.provider, network.authorities.contract, 0).state()).changes > 0) return;
-      // An interrupted run may have written only some copies of the file.
+      // An interrupted run may have written the new network file to only some of the homes.
       await distributeNetworkFile(home, known.text);
     }
     await servicesBehind(network);
-    // The PKG keeps enrolling members in the old `EntityRegistry` until the PKG loads the new network file. Wait until it has done so.
+    // Wait until the PKG has loaded the new network file, because until then it enrols members in the old `EntityRegistry`.
     // Then copy the remaining members to the new registry.
     await untilPkgServes(network, signal);
     await adoptMembers(deployer, network.contracts.entityRegistry);
@@ -91,8 +92,8 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
 });
 
 /**
- * Checks the whole plan of the split, and returns the PKG's entry (card) for the list of authorities.
- * A mistyped address must be found now, because the next step replaces the current market.
+ * Checks the whole plan of the split, and returns the PKG's card, which is its entry in the list of authorities.
+ * This check must catch a mistyped address now, because the next step replaces the current market.
  */
 async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
   if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
@@ -106,7 +107,7 @@ async function checkedPkgCard(home: string, network: Network, split: PkgSplit, s
 }
 
 /**
- * Deploys the new contracts and returns the network file's next content.
+ * Deploys the new contracts, and returns the content of the next network file.
  * The new market uses the same verifier contract as the old market, so stored proofs stay valid.
  */
 async function deployContent(deployer: Deployer, content: Content, pkg: AuthorityCard): Promise<Content> {

@@ -1,5 +1,5 @@
 /**
- * The PKG's stored state. Sealed documents hold the members with their pseudonyms. A database logs the issued identity keys.
+ * The PKG's stored state. Sealed documents store the members and their pseudonyms. A database logs each identity that was issued a key.
  * Invariant: real names appear only in sealed documents, never in the database, the log or an error.
  */
 
@@ -16,8 +16,8 @@ const applicationSchema = z.strictObject({
   version: z.literal(1),
   applicationId: hexOfLength(16),
   /**
-   * The Ed25519 key with which the applicant signs.
-   * This key differs from the keys with which the applicant's pseudonyms sign their HTTP requests.
+   * The Ed25519 public key with which the applicant signs HTTP requests to the PKG.
+   * The applicant's pseudonyms sign their HTTP requests with other keys.
    */
   applicantKey: hexOfLength(32),
   name: z.string(),
@@ -31,7 +31,10 @@ const applicationSchema = z.strictObject({
 /** A person's membership application, with that person's enrolled pseudonyms. */
 export type Application = z.infer<typeof applicationSchema>;
 
-/** Stores each application as a sealed document, and indexes all of them in memory. Make changes inside {@link exclusively}. */
+/**
+ * Stores each application as a sealed document, and indexes all applications in memory.
+ * Callers must make their changes inside {@link exclusively}.
+ */
 export class Applications {
   readonly #documents: Documents;
   readonly #byId = new Map<Hex, Application>();
@@ -97,7 +100,9 @@ export class Applications {
   }
 }
 
-/** The log of issued identity keys. It needs no encryption, because identities are pseudonymous and public. */
+/**
+ * The table that logs for which identities the PKG has issued keys. It needs no encryption, because identities are pseudonymous and public.
+ */
 export const issuanceSchema = `CREATE TABLE issued_identity_key (
   number INTEGER PRIMARY KEY AUTOINCREMENT,
   identity TEXT NOT NULL,

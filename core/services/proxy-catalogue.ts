@@ -33,7 +33,7 @@ CREATE TABLE terms (
   text TEXT NOT NULL
 ) STRICT`;
 
-/** Each limit applies separately to entries and to terms of use. */
+/** Each limit applies twice: once to the number of catalogue entries, and once to the number of texts with terms of use. */
 export interface CatalogueLimits {
   readonly ownerEntriesMax: number;
   readonly totalEntriesMax: number;

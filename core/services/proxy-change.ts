@@ -1,6 +1,6 @@
 /**
  * Changes the proxies of a network (docs/storage-nodes.md).
- * The proxies of a deployed market cannot change, so each change deploys an additional market.
+ * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
  */
 
 import { join } from 'node:path';
@@ -103,8 +103,8 @@ async function requireAnswering(network: Network, { proxies }: ProxyGroup, chang
 }
 
 /**
- * Deploys a market and returns its entry for the network file. The new market reuses the verifier contract and the circuits.
- * So the proofs of readings that owners have stored stay valid.
+ * Deploys a market, and returns the market's entry for the network file.
+ * The new market reuses the verifier contract and the circuits, so the proofs that owners have already stored stay valid.
  */
 async function addMarket(network: Network, group: ProxyGroup, operator: HomeStore): Promise<TradeMarket> {
   const newest = network.markets.at(-1);

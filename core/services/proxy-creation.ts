@@ -28,7 +28,7 @@ export const proxyFileSchema = z.object({
   networkSigner: hexOfLength(32),
   /**
    * Identifies the network.
-   * `networkSigner` cannot do that, because after the hand-over the operator of any company may sign the network file.
+   * `networkSigner` cannot identify the network, because after the hand-over the operator of any company may sign the network file.
    */
   parametersHash: hexOfLength(32),
   proxy: marketProxy.omit({ index: true }),
@@ -38,7 +38,7 @@ export type ProxyFile = z.infer<typeof proxyFileSchema>;
 interface ProxyPlan extends PlacePlan {
   readonly home: string;
   readonly lock: DocumentLock;
-  /** Text of the network's file. */
+  /** The text of the network file. */
   readonly networkFile: string;
 }
 
@@ -78,7 +78,7 @@ export async function createProxy(plan: ProxyPlan): Promise<ProxyFile> {
   }
 }
 
-/** Whether the home holds only the files that this module writes before `service.json`. */
+/** Whether the home contains only files that {@link createProxy} writes before it writes `service.json`. */
 function isUnfinishedProxy(home: string): boolean {
   const sealed = ['home-key', 'proxy-keys', 'proxy-account', 'certificate'].map((name) => `${name}.sealed`);
   const written = [...sealed, 'network.json', 'proxy.json', 'artifacts'];

@@ -1,7 +1,7 @@
 /**
  * Handles the grants and fragments of version 1 at a proxy (paper, section 6.8).
- * Invariants: a share is stored only if it matches a grant that a final block has recorded.
- * A fragment is made only for the offer's buyer, only from the recorded header, and only while the grant is valid (live).
+ * Invariants: the proxy stores a share only if the share matches a grant that is recorded in a final block.
+ * The proxy makes a fragment only for the offer's buyer, only from the recorded header, and only while the grant is valid ("live").
  * After the grant ends, the proxy deletes the share and signs a receipt for the deletion.
  */
 
@@ -44,7 +44,7 @@ interface GrantsOptions {
   readonly keys: ProxyKeys;
   readonly clock: Clock;
   readonly log: ServiceLog;
-  /** Accepts expired pseudonyms too, because a trade must be able to finish after a party's enrolment has expired. */
+  /** Authenticates the signer. Accepts expired pseudonyms too, because a trade must be able to finish after an enrolment has expired. */
   readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
@@ -59,7 +59,7 @@ interface GrantRow {
   readonly receipt: string | null;
 }
 
-/** The proxy's record of one offer: a live share, an expired share, or only a deletion receipt. */
+/** The proxy's record of one offer. The proxy has a valid share (`live`), an expired share (`ended`), or only a receipt (`deleted`). */
 interface KeptGrant {
   readonly offerId: string;
   readonly state: 'live' | 'ended' | 'deleted';
@@ -102,7 +102,8 @@ export class ProxyGrants {
   }
 
   /**
-   * Lists the stored grants without asking the chain. A revoked grant therefore looks live until the grant expires or its share is deleted.
+   * Lists the stored grants without querying the chain.
+   * A revoked grant therefore appears as `live` until the grant expires or the proxy deletes its share.
    */
   storage(): GrantStorage {
     const { database, clock } = this.#options;
@@ -154,7 +155,7 @@ export class ProxyGrants {
     const offer = await this.#requireOffer(context.offerId);
     await this.#requireContext(context, offer, owner);
     // Decode the grant only after checking that the signer owns the offer.
-    // Decoding takes about 100 ms, so other members could otherwise overload the proxy with it.
+    // Decoding takes about 100 ms. Without that check, any member could overload the proxy by sending grants.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const recorded = await this.#requireRecorded(context, grant);
     if (this.#isEnded(offer, recorded) || !recorded.live) throw grantNotLive();
@@ -169,8 +170,8 @@ export class ProxyGrants {
         offerName,
         owner.pseudonym,
         recorded.grantHash,
-        // Cap the expiry time from the contract, because it could overflow a SQLite integer.
-        // The cap is so far in the future that it has no practical effect.
+        // The contract's expiry time could overflow a SQLite integer, so limit the value.
+        // The limit is so far in the future that it has no practical effect.
         Math.min(Number(recorded.liveUntil), Number.MAX_SAFE_INTEGER),
         fromHex(body.grant),
         fromHex(body.context),
@@ -191,7 +192,7 @@ export class ProxyGrants {
     return offer;
   }
 
-  /** Compares the grant's context with the chain. The owner, the dataset, the header and the receiver must match. */
+  /** Checks that the grant's context has the same owner, dataset, header and receiver as the records on the chain. */
   async #requireContext(context: GrantContext, offer: ChainOffer, owner: ChainEntity): Promise<void> {
     const { chain, network } = this.#options;
     const { chainId, sharingMarket } = network;
@@ -299,7 +300,7 @@ export class ProxyGrants {
     return this.#deleteShare(row);
   }
 
-  /** Deletes the share and signs a receipt. The database overwrites deleted data. */
+  /** Deletes the share and signs a receipt. SQLite overwrites the deleted bytes on disk (`PRAGMA secure_delete`). */
   #deleteShare(row: GrantRow): DeletionReceipt {
     const { database, keys, clock, log } = this.#options;
     if (row.receipt !== null) return deletionReceiptSchema.parse(JSON.parse(row.receipt));

@@ -1,4 +1,6 @@
-/** Stores dataset headers at a proxy, keyed by the header's hash and its owner. A receiver needs the header to decrypt a dataset. */
+/**
+ * Stores dataset headers at a proxy. Each header is stored under its hash, with its owner. A buyer needs the header to decrypt a dataset.
+ */
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -104,7 +106,7 @@ export class ProxyHeaders {
   }
 }
 
-/** Decodes one field of a request. `name` identifies the field in the error. @throws AppError `REQUEST_MALFORMED` */
+/** Decodes one field of an HTTP request. The error message calls the field `name`. @throws AppError `REQUEST_MALFORMED` */
 export function decoded<Value>(name: Sentence, decode: () => Value): Value {
   try {
     return decode();

@@ -1,7 +1,8 @@
 /**
- * Handles version 2 offers at a proxy (docs/trade.md). Before making an offer, the owner sends the header, the encrypted file and a key
- * share, and gets a receipt. Invariants: the proxy signs the receipt only when all three are stored and match the chain's final state. It
- * keeps all three until the receipt expires by the chain's clock. It makes fragments only for the buyer, and only after the sale is final.
+ * Handles version 2 offers at a proxy (docs/trade.md). Before an offer, the owner sends the header, the encrypted file and a key share.
+ * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
+ * The proxy keeps all three until the receipt expires, measured by the chain's time.
+ * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -37,16 +38,16 @@ interface SalesOptions extends SaleMarket {
   readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
-  /** Whether the complete file is stored for its owner, with the recorded size. */
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner, with the size that the chain records. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
   readonly keys: ProxyKeys;
   readonly log: ServiceLog;
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Accepts expired and revoked pseudonyms too, because a sold offer must still be delivered. */
+  /** Authenticates the signer. Accepts expired and revoked pseudonyms too, because the proxy must still deliver data that is sold. */
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Limits the rate at which each signer may send requests that need much CPU time. */
+  /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
 }
 
@@ -134,8 +135,8 @@ export class ProxySales {
   }
 
   /**
-   * Returns the chain time until which the proxy must keep an offer's data. If the offer is sold, this time can become later.
-   * Returns null if the obligation has ended.
+   * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
+   * Returns null if the proxy may delete the data.
    */
   async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
     const { trade } = this.#options;
@@ -148,7 +149,7 @@ export class ProxySales {
     if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
     if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
     // The buyer's request was final on the chain when the proxy signed the receipt.
-    // If that request is unknown now, our network file or our chain node is out of date. Keep the data in that case.
+    // If the chain does not return that request now, this proxy's network file or chain node is out of date. Keep the data in that case.
     const deadline = (await trade.request(request_id))?.deadline ?? now;
     return now <= deadline ? deadline : null;
   }
@@ -165,7 +166,7 @@ export class ProxySales {
     const record = await this.#recordOf(context, asked, owner);
     await requireFreeElsewhere(trade, asked, record.datasetId);
     // Decode the grant only after checking that the signer owns the dataset.
-    // Decoding takes about 100 ms, so other members could otherwise overload the proxy with it.
+    // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
     const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
     const named = market.proxies.map(({ signingKey }) => signingKey).join();
     if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
@@ -205,7 +206,7 @@ export class ProxySales {
     return asked;
   }
 
-  /** Compares the grant's context with the chain. The owner, the dataset and the receiver must match. */
+  /** Checks that the grant's context has the same owner, dataset and receiver as the chain. Returns the dataset's record. */
   async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
     const { chain, network } = this.#options;
     const { chainId } = network;
@@ -239,7 +240,10 @@ export class ProxySales {
     });
   }
 
-  /** The grant of a recorded offer cannot be replaced, because the buyer needs exactly that grant. */
+  /**
+   * Refuses to replace the grant of a recorded offer, because the buyer needs exactly that grant.
+   * An offer that has ended unsold is an exception.
+   */
   async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
     const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);
     if (known === undefined || known.grant_hash === grantHash) return;

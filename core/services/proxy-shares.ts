@@ -42,7 +42,7 @@ export class ProxyShares {
   }
 
   /**
-   * Checks that the box holds this proxy's share of the grant.
+   * Checks that the encrypted message `box` contains this proxy's share of the re-encryption key that `grant` describes.
    * @throws AppError `PROXY_GRANT_COMMITMENTS`, `PROXY_GRANT_NOT_FOR_ME`, `PROXY_SHARE_REFUSED`
    */
   async requireShare(context: GrantContext, grant: Grant, box: Uint8Array): Promise<void> {
@@ -62,7 +62,7 @@ export class ProxyShares {
 
   /**
    * Makes and signs a fragment from a stored share. The computation blocks the event loop.
-   * Only a limited amount of such work can pile up, because the server limits the number of concurrent requests.
+   * The server limits the number of concurrent requests, so only a limited number of these computations can queue up.
    * @throws AppError `PROXY_HEADER_*`, `PROXY_SHARE_DAMAGED`
    */
   async fragment({ grant_hash: grantHash, encoded_grant, context: encodedContext, share_box }: KeptShare): Promise<SignedFragment> {
@@ -92,7 +92,8 @@ export class ProxyShares {
   }
 
   /**
-   * Decrypts the share. The grant contains a commitment to each proxy's share. Returns null if the share does not match that commitment.
+   * Decrypts this proxy's share, and checks the share against its commitment in the grant.
+   * Returns null if the share cannot be decrypted or does not match the commitment.
    */
   async #open(context: GrantContext, grant: Grant, box: Uint8Array): Promise<ProxyShare | null> {
     const { engine, keys } = this.#options;

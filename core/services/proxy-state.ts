@@ -1,4 +1,7 @@
-/** Defines the database tables and keys of a proxy. Key shares are stored as received, encrypted with the proxy's message key. */
+/**
+ * Defines the database tables and the keys of a proxy.
+ * The proxy stores each key share in the form in which it arrived: encrypted with the proxy's public message key.
+ */
 import { z } from 'zod';
 import { fromHex, toHex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -45,7 +48,7 @@ CREATE TABLE share_grant (
 const keysDocument = 'proxy-keys';
 const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
 
-/** The key of the proxy's chain account is stored in a separate document, because the home of a version 1 proxy has no account. */
+/** A separate document stores the key of the proxy's chain account, because a version 1 proxy has no such account. */
 const accountDocument = 'proxy-account';
 const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
 

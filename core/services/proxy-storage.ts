@@ -1,7 +1,7 @@
 /**
  * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/storage-nodes.md).
- * The choice and the bucket's credentials are sealed in the home.
- * Invariant: a move copies all files before it switches to the new storage.
+ * The home stores this choice and the bucket's credentials in a sealed document.
+ * Invariant: when the proxy moves to another storage, this module first copies all files, and only then switches to the new storage.
  * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.
  */
 import { createHash } from 'node:crypto';
@@ -66,7 +66,7 @@ export async function openBlobs(home: string, bucket: Bucket | null, log?: Servi
 
 /**
  * Moves the files of a stopped proxy to a bucket, or to disk if `choice` is null. A repeated call resumes an interrupted move.
- * In the result, `lost` lists the files that were already missing or damaged.
+ * In the result, `lost` lists the files that were already missing or damaged before the move.
  * @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
  */
 export async function moveStorage(
@@ -108,7 +108,7 @@ async function checkedBucket(documents: Documents, choice: BucketChoice): Promis
   throw unusable(say`This setting of the bucket is malformed: ${verbatim(field)}.`);
 }
 
-/** Tests the store by writing a small file, reading a range of it, and deleting it. */
+/** Tests the store: writes a small file, reads a part of the file back, and deletes the file. */
 async function requireWorking(store: BlobStore, scratch: string): Promise<void> {
   const content = systemRandom.bytes(64);
   const sha256 = toHex(createHash('sha256').update(content).digest());

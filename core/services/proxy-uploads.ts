@@ -1,7 +1,8 @@
 /**
  * Stores ciphertexts at a proxy, with resumable uploads (the tus 1.0.0 protocol) and quotas.
- * An upload's id is derived from the owner and the file's hash, so the client and the proxy can both resume after a crash.
- * Invariant: a chunk is written only after its signed digest is checked. A file is stored only after its full hash is checked.
+ * An upload's id is derived from the owner and the file's hash. So the upload can resume after a crash of the client or of the proxy.
+ * Invariant: the proxy writes a chunk only after it has checked the chunk against the digest that the owner signed.
+ * The proxy stores a file only after it has checked the hash of the whole file.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -28,7 +29,7 @@ import { requireSignedBody } from './request-authentication.ts';
 export interface UploadLimits {
   /** The maximum size of one ciphertext. */
   readonly ciphertextBytesMax: number;
-  /** Quota of one pseudonym. Unfinished uploads count at their full size. */
+  /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
   readonly ownerBytesMax: number;
   /** The quota of all pseudonyms together. */
   readonly totalBytesMax: number;
@@ -51,7 +52,7 @@ interface UploadsOptions {
   readonly log: ServiceLog;
   /** Returns the signer, who must be an enrolled owner. */
   readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
-  /** Authenticates the owner before the body is read. Call {@link requireSignedBody} afterwards. */
+  /** Authenticates the owner before the proxy reads the body of the request. Call {@link requireSignedBody} after reading the body. */
   readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Throws if a receipt obliges the proxy to keep the file. */
   readonly requireFree: (sha256: Hex) => Promise<void>;
@@ -59,7 +60,7 @@ interface UploadsOptions {
   readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
 }
 
-/** Ciphertexts, unfinished uploads and free disk space of a proxy. */
+/** Statistics on a proxy's ciphertexts, unfinished uploads and free disk space. */
 export interface UploadStorage {
   readonly ciphertexts: number;
   readonly ciphertextBytes: number;
@@ -77,13 +78,13 @@ interface UploadRow {
 
 const uploadPath = '/v1/uploads';
 const idHeader = 'vouchsafe-upload-id';
-/** The request headers that are passed to tus. */
+/** The request headers that the proxy passes to the tus server. */
 const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-metadata', 'content-type'];
-/** The response headers of tus that are passed to the client. */
+/** The response headers that the proxy passes from the tus server to the client. */
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
 // Stop `FileStore` from creating the upload folder. The proxy creates that folder itself.
-// `FileStore` does not await the creation, so a failure in `FileStore` would crash the process.
+// `FileStore` does not wait for the result, so a failure to create the folder would crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
 export class ProxyUploads {
@@ -92,7 +93,7 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
-  /** Files that are being removed. Until the removal completes, a bucket reports that such a file exists. */
+  /** The files that the proxy is removing. Until a removal completes, a bucket still reports that the file exists. */
   readonly #removing = new Map<Hex, Promise<void>>();
   /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();
@@ -134,11 +135,14 @@ export class ProxyUploads {
     app.head<Route>(route, async (request, reply) => {
       const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
       await this.#settled(upload.id);
-      // The upload may be complete already, if an earlier attempt to store the file failed.
+      // All bytes may have arrived already, if an earlier attempt to store the finished file failed. In that case, try again.
       if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
       return this.#passToTus(request, reply, upload.id);
     });
-    /** The proxy looks up the upload before it reads a chunk. So only the owner of an upload can make the proxy buffer a chunk. */
+    /**
+     * The upload that each request belongs to. The proxy looks up the upload before it reads the chunk in the request's body.
+     * So only the owner of an upload can make the proxy buffer a chunk.
+     */
     const announced = new WeakMap<FastifyRequest['raw'], UploadRow>();
     const announce = async (request: FastifyRequest<Route>) => {
       announced.set(request.raw, this.#uploadOf(request.params.id, await authenticateUploader(request)));
@@ -179,11 +183,11 @@ export class ProxyUploads {
     });
   }
 
-  /** Returns storage statistics. Unfinished uploads count at their full size, as they do for the quota. */
+  /** Returns storage statistics. An unfinished upload counts with the size of the complete file, as it does for an owner's quota. */
   async storage(): Promise<UploadStorage> {
     const { database, folder } = this.#options;
     const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
-    // Count each file once. Two owners may hold the same file, and the proxy then stores only one copy.
+    // Count each file once. Two owners may have uploaded the same file, and the proxy then stores only one copy.
     const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
     const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
     const disk = await statfs(folder);
@@ -212,8 +216,8 @@ export class ProxyUploads {
 
   /**
    * Returns whether an upload has received no data.
-   * If the upload's file is missing, also looks in the store of finished files (the blob store).
-   * The upload may have finished, and its file may have been moved there just before a crash.
+   * If the upload's file is missing, the method also looks in the blob store, which contains the finished files.
+   * The proxy may have moved the finished file there just before a crash.
    */
   async #isUnbegun(upload: UploadRow): Promise<boolean> {
     const written = await this.#written(upload);
@@ -259,7 +263,7 @@ export class ProxyUploads {
     await this.#settled(id);
     await this.#removing.get(sha256);
     if ((await blobs.size(sha256)) === size) {
-      // Another owner may have uploaded the same file. Record this owner too, so the file is kept until both have deleted it.
+      // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
       inTransaction(database, () => {
         if (this.holds(owner.pseudonym, sha256)) return;
         this.#requireQuota(owner.pseudonym, id, size);
@@ -303,8 +307,8 @@ export class ProxyUploads {
   }
 
   /**
-   * Checks the proxy's total quota. Unfinished uploads do not count.
-   * If they did, one owner could block all other owners just by announcing uploads.
+   * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
+   * Otherwise one owner could block all other owners just by starting uploads.
    */
   #requireRoom(size: number): void {
     const { database, limits } = this.#options;
@@ -323,7 +327,7 @@ export class ProxyUploads {
     if (disk.bavail * disk.bsize - bytes < limits.freeBytesMin) throw storageFull();
   }
 
-  /** Returns the unfinished upload to its owner only. Other signers cannot learn that it exists. */
+  /** Returns an unfinished upload only to its owner. Any other signer gets the same error as for an upload that does not exist. */
   #uploadOf(id: string, owner: ChainEntity): UploadRow {
     const row = this.#options.database
       .prepare('SELECT id, owner, sha256, size FROM upload WHERE id = ? AND owner = ?')
@@ -336,7 +340,7 @@ export class ProxyUploads {
     return sendTusAnswer(reply, await this.#askTus(request, id));
   }
 
-  /** Passes the request to tus, and converts a refusal to an AppError. */
+  /** Passes the request to the tus server. If that server refuses the request, throws an AppError. */
   async #askTus(request: FastifyRequest, id: string): Promise<Response> {
     const headers = new Headers({ [idHeader]: id });
     for (const name of tusFields) {
@@ -364,7 +368,7 @@ export class ProxyUploads {
     return finishing;
   }
 
-  /** Waits for any running hash check of the upload. */
+  /** If the proxy is checking the hash of this upload, waits until the check has ended. */
   async #settled(id: string): Promise<void> {
     await this.#finishing.get(id)?.catch(() => undefined); // the request that finished the upload reports the failure
   }
@@ -403,15 +407,15 @@ export class ProxyUploads {
     });
   }
 
-  /** Whether the complete file is stored for its owner, with the recorded size. */
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner, with the size that the chain records. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
     if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);
-    // Call `holds` only after the query for the file's size, because the owner may delete the file while that query waits for the bucket.
+    // Query the size first, and call `holds` second. The owner may delete the file while the proxy waits for the bucket's answer.
     return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
   }
 
-  /** Whether a file was stored for its owner. */
+  /** Whether the database lists the file as stored for this owner. */
   holds(owner: Hex, sha256: Hex): boolean {
     return this.#options.database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND owner = ?').get(sha256, owner) !== undefined;
   }
@@ -434,10 +438,10 @@ export class ProxyUploads {
     await this.#options.requireFree(sha256);
     const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
     // A crash at this point leaves a file that the database does not list.
-    // If the proxy stores its files on disk, the next start removes that file.
+    // If the proxy stores its files on disk, it removes that file at its next start.
     if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
     const removal = blobs.remove(sha256).catch((error: unknown) => {
-      // Restore the record, so the owner can retry the deletion.
+      // The removal failed. Put the database row back, so the owner can retry the deletion.
       this.#hold({ sha256, owner, size: Number(held.size) });
       throw error;
     });
@@ -446,7 +450,7 @@ export class ProxyUploads {
   }
 }
 
-/** Stores the state of each upload in the proxy's database, on behalf of the tus server. */
+/** Returns the store in which the tus server saves the state of each upload. The store uses the proxy's database. */
 function uploadStates(database: DatabaseSync): Configstore {
   const read = database.prepare('SELECT state FROM upload WHERE id = ?');
   const write = database.prepare('UPDATE upload SET state = ? WHERE id = ?');
@@ -483,7 +487,8 @@ function announcedSize(field: string | string[] | undefined, bytesMax: number): 
 }
 
 /**
- * Parses the header `Upload-Metadata: sha256 <value>`. The value is the 0x-prefixed hex hash, encoded in base64. Other metadata is refused.
+ * Parses the HTTP header `Upload-Metadata: sha256 <value>`. Refuses any other metadata.
+ * The value is the base64 encoding of a text: the hash in hexadecimal, with the prefix 0x.
  */
 function announcedHash(field: string | string[] | undefined): Hex {
   const encoded = typeof field === 'string' ? /^sha256 ([A-Za-z0-9+/=]{1,120})$/.exec(field)?.[1] : undefined;

@@ -1,7 +1,7 @@
 /**
  * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP").
  * The proxy stores ciphertexts, headers and shares of re-encryption keys, and never holds plaintext.
- * It makes fragments when the chain allows it. It also serves the network's artifacts, which are the files needed to make proofs.
+ * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
  */
 
 import { join } from 'node:path';
@@ -69,7 +69,7 @@ export interface ProxyConfig {
   readonly listen: ListenAddress;
   /** Folder of the database, the uploads and the ciphertexts. */
   readonly home: string;
-  /** The sealed documents that hold the proxy's keys, already unlocked. */
+  /** The store of sealed documents that contains the proxy's keys. The store must be unlocked. */
   readonly documents: Documents;
   /** Folder of the artifacts to serve, if any. Each file is named by its SHA-256 in hexadecimal. */
   readonly artifactsFolder?: string;
@@ -89,7 +89,7 @@ export interface ProxyConfig {
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** Interval for deleting the shares of ended offers. */
+/** How often the proxy deletes the shares of offers that have ended. */
 const deletionMs = 24 * 3600 * 1000;
 
 const statuses = {
@@ -174,7 +174,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const authenticated = (terms: EntityTerms) => (request: FastifyRequest) => authentication.entity(request, chain, terms);
   const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
   const authenticateOwner = authenticated(liveOwner);
-  // Version 2 accepts revoked pseudonyms here, because a revoked buyer must still receive data that is already bought.
+  // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
   const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
   const common = { database, clock, limits, log, authenticateOwner };
   let sales: ProxySales | undefined;

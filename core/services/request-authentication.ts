@@ -1,6 +1,6 @@
 /**
  * Authenticates an HTTP request: checks the signature, marks the nonce as used, and applies the signer's rate limit.
- * For every request, the signer's key is read from the chain's final blocks. A revocation therefore takes effect at once.
+ * For every request, the service reads the signer's key from the chain's final blocks. A revocation therefore takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import { bodyBytes, takeFromRate } from '../adapters/http/http-service.ts';
@@ -23,9 +23,9 @@ import type { ChainEntity, ChainReader } from '../sharing/chain-reader.ts';
 export interface EntityTerms {
   /** Bit mask of roles. The signer needs at least one of these roles, unless the mask is 0. */
   readonly roles: number;
-  /** Whether to accept an expired pseudonym. Such a pseudonym keeps the right to the keys of its own datasets and purchases. */
+  /** Whether to accept an expired pseudonym. An expired pseudonym may still fetch the keys of its own datasets and purchases. */
   readonly expiredAllowed: boolean;
-  /** Whether to accept a revoked pseudonym. Such a pseudonym keeps the right to the data that it bought. */
+  /** Whether to accept a revoked pseudonym. A revoked pseudonym may still fetch the data that it bought. */
   readonly revokedAllowed?: boolean;
   /** Set if the body has not been read yet. The route must then check the body later with {@link requireSignedBody}. */
   readonly bodyFollows?: boolean;
@@ -65,7 +65,7 @@ export class RequestAuthentication {
       });
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
-    // Mark the nonce as used before handling the request, so that a copy of the request that arrives meanwhile is refused.
+    // Mark the nonce as used before handling the request. The service then refuses a copy that arrives while it handles the original.
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',
@@ -119,7 +119,7 @@ export function enrolmentRevoked(): AppError {
   });
 }
 
-/** Checks the body against its signed digest, for routes that authenticate before they read the body. */
+/** Checks the request's body against the digest that the sender signed. Routes need this if they authenticate before reading the body. */
 export function requireSignedBody(request: FastifyRequest): void {
   requireSignedDigest(signable(request));
 }

@@ -1,4 +1,4 @@
-/** Lets a buyer close a request before its deadline. Open offers end unsold. Sales in progress continue. */
+/** Lets a buyer close a request before its deadline. Offers that the buyer has not bought end as unsold. Sales in progress continue. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { isPast } from '../sharing/terms.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
@@ -6,7 +6,7 @@ import type { Participant } from './participant.ts';
 import { requestNamed } from './selling.ts';
 import { tradeTools } from './trade-tools.ts';
 
-/** Does nothing if the request has ended. @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*` */
+/** Closes the request. Does nothing if the request has already ended. @throws AppError `REQUIREMENT_UNKNOWN`, `CHAIN_*` */
 export async function closeRequest(participant: Participant, { requestId, pseudonymIndex }: RequestWork): Promise<void> {
   const { request } = await requestNamed(participant, requestId);
   if (isPast(request.deadline, await participant.trade.timeSeconds())) return;
@@ -16,7 +16,7 @@ export async function closeRequest(participant: Participant, { requestId, pseudo
     method: 'close',
     arguments: [requestId],
   });
-  // The contract sets the deadline to the current second.
+  // The contract closes the request by setting its deadline to the current second.
   // Wait for that second to pass, so that the request is closed by the time this function returns.
   await wait(1000);
 }

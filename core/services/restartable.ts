@@ -1,4 +1,4 @@
-/** Lets a service restart inside its process. The home stays unlocked, so nobody has to enter the passphrase again. */
+/** Lets a service restart while its process keeps running. The home stays unlocked, so nobody has to enter the passphrase again. */
 import { takeTurns } from '../base/in-turn.ts';
 
 interface Stoppable {

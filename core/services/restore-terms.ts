@@ -10,7 +10,10 @@ import type { Participant } from './participant.ts';
 import { sales } from './selling.ts';
 import { attachedDocument, termsChoiceSchema } from './terms-of-use.ts';
 
-/** Gives each dataset the terms of its newest offer. If no offer provides terms, uses the terms of the dataset's catalogue entry. */
+/**
+ * Attaches terms of use to each restored dataset. The terms come from the dataset's newest offer.
+ * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
+ */
 export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
   const { documents } = participant;
   for (const dataset of await datasets(participant)) {

@@ -1,4 +1,7 @@
-/** Restores version 2 requests, offers and purchases from the chain. Never publishes, buys or pays. Keeps existing documents. */
+/**
+ * Restores version 2 requests, offers and purchases from the chain. Never publishes, buys or pays.
+ * Documents that already exist in the home are kept.
+ */
 
 import type { ChainHistory, PublishedRequest } from '../adapters/chain/chain-history.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';

@@ -1,7 +1,8 @@
 /**
  * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. Reports each item that it cannot restore.
  * Invariants: a restore never publishes, buys or pays, and it keeps existing documents.
- * A document is saved only after its data is complete and checked against the chain. So an interrupted restore is safe to repeat.
+ * A restore saves a document only after it has all the data and has checked that data against the chain.
+ * So an interrupted restore is safe to repeat.
  */
 
 import { existsSync } from 'node:fs';
@@ -36,7 +37,7 @@ import { openParticipant } from './participant-home.ts';
 import { restoreTerms } from './restore-terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './restore-trades.ts';
 
-/** The search for pseudonyms stops after this many consecutive indices without an enrolment. */
+/** The search for pseudonyms stops after this many pseudonym indices in a row have no enrolment on the chain. */
 const PSEUDONYM_GAP = 20;
 
 /** The steps of a restore. */
@@ -67,13 +68,13 @@ export interface RestoreReport {
 
 interface RestoreOptions {
   readonly signal?: AbortSignal;
-  /** Counts the finished items of a step. `total` grows while pseudonyms are found. */
+  /** Reports how many items of a step are finished. In the step `pseudonyms`, `total` grows as the search finds pseudonyms. */
   readonly onProgress?: (progress: { readonly step: RestoreStep; readonly done: number; readonly total: number }) => void;
 }
 
 /**
  * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
- * If cancelled, throws `signal.reason`.
+ * If the caller cancels the restore, the function throws `signal.reason`.
  * @throws AppError `CHAIN_UNREACHABLE`, and the errors of {@link openParticipant}
  */
 export async function restoreHome(
@@ -109,7 +110,7 @@ export async function restoreHome(
 const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
 
 /**
- * Finds the pseudonyms on the chain that belong to the recovery phrase, and saves them. Does not need the PKG.
+ * Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG.
  * Returns whether any of the pseudonyms were new to this home.
  */
 async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
@@ -211,7 +212,7 @@ class Restoration {
     );
   }
 
-  /** Restores all items of one kind. A failed item is reported and does not stop the others. */
+  /** Restores all items of one kind. If an item fails, the method adds it to the report and continues with the next item. */
   async #each<Item>(
     step: RestoreStep,
     kind: RestoredKind,
@@ -290,7 +291,7 @@ class Restoration {
     return { state: work.state, known: false };
   }
 
-  /** Reads the description in the folder of a version 1 or version 2 dataset. Returns undefined if there is no description. */
+  /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
   async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
     const tables = await this.#participant.tables;
     if (holdsTable(tables.ownFolder(datasetId))) {
@@ -303,7 +304,7 @@ class Restoration {
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
   }
 
-  /** Fetches the recorded header from the first proxy that has it. */
+  /** Fetches the header whose hash the chain records. Asks one proxy after another, until a proxy returns that header. */
   async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const { engine } = this.#participant;
     return this.#fromProxies(keys, async (proxy, number) => {
@@ -318,7 +319,7 @@ class Restoration {
   }
 
   /**
-   * Downloads, unpacks and checks the user's own dataset in the same way as a purchase.
+   * Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data.
    * Then moves the dataset into the folder of the user's own datasets.
    */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {

@@ -1,5 +1,5 @@
 /**
- * Implements an owner's actions in a version 2 network: import a table, record it, prove its readings and offer it.
+ * Implements an owner's actions in a version 2 network: import a table, record it on the chain, prove its readings, and offer it.
  * Every action is safe to repeat.
  */
 
@@ -138,8 +138,8 @@ export async function readyTable(participant: Participant, datasetId: Hex): Prom
 }
 
 /**
- * Proves the readings that have no proof yet, for the columns at `positions` (default: all), and submits the proofs to the market.
- * If the chain is offline, this function stores all proofs and then throws. The next call submits the stored proofs.
+ * Makes the missing proofs for the readings in the columns at `positions` (default: all columns), and submits the proofs to the market.
+ * If the chain is unreachable, this function still makes and stores all proofs, and then throws. The next call submits the stored proofs.
  * @throws AppError `CHAIN_UNREACHABLE`
  */
 export async function proveReadings(
@@ -226,7 +226,8 @@ const seenSchema = z.strictObject({
 });
 
 /**
- * Reads a request from the chain. If the chain is offline, returns the home's cached copy, so the owner can still check and prove.
+ * Reads a request from the chain. If the chain is unreachable, returns the copy that is cached in the home.
+ * The owner can then still check data against the request and make proofs.
  * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`
  */
 export async function requestNamed(participant: Participant, requestId: Hex): Promise<KnownRequest> {
@@ -296,9 +297,9 @@ export interface Trial {
 }
 
 /**
- * Checks the owner's data against a request, locally.
- * For each column that the request asks for, `chosen` holds the position of a column in the dataset.
- * By default, columns are matched by title.
+ * Checks on this machine whether the owner's dataset meets a request.
+ * `chosen` has one entry for each column that the request asks for. The entry is the position of the dataset's column to use.
+ * Without `chosen`, the function matches the columns by their titles.
  */
 export async function tryRequest(
   participant: Participant,
@@ -335,8 +336,8 @@ export async function draftSale(
   if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
   const { request, requirement } = await requestNamed(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
-  // While the chain is offline, skip the checks of the owner's enrolment and of conflicts with exclusive offers.
-  // When the offer is submitted, the contract still checks the enrolment, and the other offers of this dataset.
+  // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
+  // When the owner submits the offer, the contract still checks the enrolment and the other offers of this dataset.
   const unlessOffline = (check: Promise<void>) =>
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
@@ -351,8 +352,8 @@ export async function draftSale(
     });
   if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
   const positions = slots.map(({ position }) => position as number);
-  // Proofs compare texts by short hashes, and two texts can have the same hash.
-  // Suppose that the data has a different text with the same hash as a requested text.
+  // A proof compares texts by their short hashes, and two different texts can have the same hash.
+  // Suppose that a text in the data differs from a requested text, but has the same hash.
   // The proof would then be valid, but the judge would find the owner at fault.
   if (await (await participant.tables).hasTextOfSameNumber(datasetId, requirement, positions))
     throw new AppError('OFFER_NOT_MET', {
@@ -367,15 +368,15 @@ export async function draftSale(
 
 /**
  * Checks that the offer does not conflict with an exclusive offer or sale.
- * The market checks this too, but an early failure saves the work of making the proof.
+ * The market contract checks this too, but failing here saves the work of making the proof.
  * @throws AppError `OFFER_EXCLUSIVE`
  */
 async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
-  // Include copies, because the market cannot detect that the same file was recorded twice.
+  // Also check the dataset's copies, because the market cannot detect that the owner has recorded the same file twice.
   const copies = await copiesOf(participant, datasetId);
-  // First settle the offers that have expired, which ends them on the chain. Until then, the market counts such an offer as open.
+  // First settle the expired offers, which ends them on the chain. The market treats an expired offer as open until it is settled.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
     if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
@@ -423,7 +424,10 @@ export async function saleNamed({ documents }: Participant, offerId: string): Pr
   return (await documents.load(saleDocument(offerId), saleWorkSchema)) ?? unknownHere(offerId);
 }
 
-/** Advances an offer through its steps: prove, make the grant, collect receipts and submit. Settles the offer once it has expired. */
+/**
+ * Advances an offer through its steps: prove, make the grant, collect the proxies' receipts, and submit.
+ * If the offer has expired, the function settles it, which ends the offer on the chain.
+ */
 export async function advanceSale(participant: Participant, offerId: string, watch: Watch = {}): Promise<SaleWork> {
   const work = await saleNamed(participant, offerId);
   const dataset = await readyTable(participant, work.datasetId);
@@ -500,7 +504,7 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
-  // After a crash, the home may not know that the offer was published. Update the stored state of the offer first.
+  // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
   // Otherwise the final `advanceSale` below would publish the offer again.
   if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
     await advanceSale(participant, offerId);

@@ -7,13 +7,16 @@ import type { ServicePlace } from './service-home.ts';
 export interface PlacePlan {
   readonly port: number;
   /**
-   * The public host.
-   * Without `tls`, the service creates its own certificate authority, and the network file then pins that authority's certificate.
+   * The host name under which other machines reach the service.
+   * Without `tls`, the service creates its own certificate authority (CA), and the network file pins the certificate of that CA.
    */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
 }
 
-/** `code` is the error code to throw for an invalid port or host. @throws AppError `SERVICE_CERTIFICATE_UNUSABLE` */
+/**
+ * Returns the service's listen address. If the port or the host is invalid, throws an AppError with the error code `code`.
+ * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`
+ */
 export function placeOf({ port, reach }: PlacePlan, code: string): ServicePlace {
   const invalid = (what: Sentence) => new AppError(code, { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
   if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);

@@ -1,6 +1,6 @@
 /**
- * Builds the operator's monthly statements. The operator can mark a member's total as paid outside the network. These marks are sealed
- * in the operator's home.
+ * Builds the operator's monthly statements, which show how much each member owes or is owed.
+ * The operator can mark a member's total as paid outside the network. The operator's home stores these marks in a sealed document.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -58,7 +58,7 @@ export class Settlement {
 
   /**
    * Marks a member's monthly total as paid outside the network. If `outside` is null, removes the mark.
-   * The mark covers only the amount `paid`, so trades that end later still show as unpaid.
+   * The mark applies only to the amount `paid`. If more trades end later, their amounts still show as unpaid.
    * @throws AppError `SETTLEMENT_LINE_UNKNOWN`, and the errors of {@link statements}
    */
   mark(month: string, applicationId: Hex, outside: { readonly paid: string; readonly note: string } | null): Promise<void> {

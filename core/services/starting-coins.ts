@@ -1,7 +1,7 @@
 /**
  * Pays the starting coins that the operator grants when approving a member.
- * The coins are sent once the member has enrolled, which may be days later.
- * Invariant: a transfer is stored before it is sent, so a crash never causes a double payment.
+ * This module sends the coins once the member has enrolled, which may be days after the approval.
+ * Invariant: the module stores a signed transfer before it sends the transfer, so a crash never causes a double payment.
  */
 
 import { z } from 'zod';
@@ -20,7 +20,7 @@ const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
   transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
-  /** The payment as a call that the authorities approve. After the hand-over, this field is used instead of `transfer`. */
+  /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
   call: callSchema.optional(),
   isSent: z.boolean(),
 });
@@ -31,7 +31,10 @@ interface StartingCoinsPorts {
   readonly inTurn: InTurn;
   readonly deliver: TransactionSender['deliver'];
   sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
-  /** Returns null before the hand-over, when the operator's own account still holds the treasury's coins. */
+  /**
+   * Returns the object that sends proposals to the authorities.
+   * Returns null before the hand-over, when the treasury's coins are still in the operator's own account.
+   */
   majority(): Promise<Pick<Majority, 'callFor' | 'approve'> | null>;
   members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
 }
@@ -43,7 +46,10 @@ export class StartingCoins {
     this.#ports = ports;
   }
 
-  /** Stores the amount to pay. Call it before approving the member. Does nothing if a transfer is already signed. */
+  /**
+   * Stores the amount to pay to a member. Call this method before approving the member.
+   * Does nothing if a signed transfer or a proposed call for this member already exists.
+   */
   async promise(applicationId: Hex, wei: bigint): Promise<void> {
     const { documents } = this.#ports;
     const name = documentOf(applicationId);
@@ -83,7 +89,7 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { ...promised, transfer });
     const isSent = (await deliver(transfer, signal)).kind === 'final';
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
-    // If a transfer that an earlier run stored has failed, sign a new transfer.
+    // If the failed transfer was stored by an earlier run, sign a new transfer and try again.
     // After a crash, another transaction may have used the nonce of the stored transfer.
     return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
   }

@@ -1,6 +1,6 @@
 /**
  * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
- * Invariant: a purchase is paid only after the buyer has agreed to the offer's terms and stored their text.
+ * Invariant: the buyer pays only after agreeing to the offer's terms, and after the buyer's home has stored the text of those terms.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -39,7 +39,8 @@ export async function attachTerms(participant: Participant, datasetId: Hex, type
 }
 
 /**
- * Refuses a version 1 dataset. Such a dataset is offered as a version 2 copy with another id, so terms set on the original would not apply.
+ * Refuses a version 1 dataset. An offer uses a version 2 copy of such a dataset, and the copy has another id.
+ * Terms that are attached to the original would therefore not apply to the offer.
  * @throws AppError `DATASET_OF_VERSION_1`
  */
 export async function requireTable(participant: Participant, datasetId: Hex): Promise<void> {
@@ -98,8 +99,8 @@ export async function agreeToTerms(participant: Participant, offerId: string, te
 }
 
 /**
- * Checks that the buyer has agreed to the offer's current terms. Call it just before paying, because the owner can change the terms by
- * replacing the offer.
+ * Checks that the buyer has agreed to the offer's current terms.
+ * Call this function just before paying, because the owner can change the terms by replacing the offer.
  * @throws AppError `TERMS_OF_USE_NOT_AGREED`
  */
 export async function requireAgreed(participant: Participant, offerId: string, words: string): Promise<void> {

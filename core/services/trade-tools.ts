@@ -10,8 +10,9 @@ import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
 /**
- * The contract calls that begin a trade or lock money. Before one of them is sent, the market's proving keys must pass their check.
- * Calls that pay money back work even if that check fails.
+ * The contract calls that begin a trade or lock money.
+ * Before it sends one of these calls, the client checks the ceremony's contributions to the market's proving keys.
+ * Calls that pay money back are sent even if that check would fail.
  */
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 
@@ -63,7 +64,7 @@ export function requireUpgraded(participant: Pick<Participant, 'network'>): void
   });
 }
 
-/** Returns the SHA-256 of a market's proving key. Markets from before and after a ceremony have different keys. */
+/** Returns the SHA-256 of a market's proving key. A market created after a ceremony and an earlier market have different keys. */
 export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
   const entry = place.market.circuits[circuit];
   assert(entry !== undefined, 'a market must have keys for both circuits');

@@ -33,12 +33,12 @@ interface ValidatorPlan {
   readonly home: string;
   readonly lock: DocumentLock;
   readonly genesis: GenesisDocument;
-  /** The host and port at which peers reach this validator. If the port is 0, a free port is chosen once and saved. */
+  /** The host and port at which peers reach this validator. If the port is 0, `createValidator` chooses a free port and saves it. */
   readonly host: string;
   readonly port: number;
-  /** The port for local clients. If it is 0, a free port is chosen at each start. */
+  /** The JSON-RPC port for local clients. If it is 0, the validator chooses a free port at each start. */
   readonly rpcPort: number;
-  /** The listen address for peers. Defaults to all interfaces, or to `host` if that is a loopback address. */
+  /** The address on which the validator listens for peers. Defaults to all interfaces, or to `host` if `host` is a loopback address. */
   readonly listenHost?: string;
 }
 
@@ -70,7 +70,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   }
 }
 
-/** Whether the home holds only the files that this module writes before `service.json`. */
+/** Whether the home contains only files that {@link createValidator} writes before it writes `service.json`. */
 function isUnfinishedValidator(home: string): boolean {
   const written = ['home-key.sealed', 'validator-keys.sealed', voteLogName, 'genesis.json', 'validator.json'];
   return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));

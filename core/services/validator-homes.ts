@@ -13,14 +13,14 @@ import type { ListedValidator } from '../ledger/validators.ts';
 import { type ServicePlace, writeServiceDescription } from './service-home.ts';
 import { makeValidatorKeys } from './validator-state.ts';
 
-/** A validator's listen address for clients, and its port for peers. */
+/** The address on which a validator listens for clients, and the port on which it listens for peers. */
 interface ValidatorPlace {
   readonly rpc: ServicePlace;
   readonly peers: number;
 }
 
 interface ValidatorHomesPlan {
-  /** Path of the genesis document. It is written last and marks the set-up as complete. */
+  /** The path of the genesis document. The set-up writes this file last, so its existence means that the set-up is complete. */
   readonly file: string;
   /** The validators' homes, with one list per group. */
   readonly homes: readonly (readonly HomeStore[])[];
@@ -52,7 +52,7 @@ export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<Gene
         listenForPeers: { host: rpc.host, port: peers },
       });
       const listed = { ...names, host, port: peers };
-      // If this validator is ever replaced, the operator needs this file to add it back.
+      // If this validator is ever replaced, the operator needs `validator.json` to add the validator to the network again.
       await writeFileAtomically(join(home.folder, 'validator.json'), utf8(`${JSON.stringify(listed, null, 2)}\n`));
       members.push(listed);
     }

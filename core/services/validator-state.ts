@@ -1,4 +1,7 @@
-/** A validator's sealed state: the key that signs its votes, the key that secures its connections to peers, and the id of its vote log. */
+/**
+ * Stores a validator's keys in a sealed document. One key signs the validator's votes, and another secures its connections to peers.
+ * The document also contains the id of the validator's vote log.
+ */
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -47,7 +50,8 @@ export async function makeValidatorKeys(documents: Documents, home: string, rand
 }
 
 /**
- * Gives a restored validator an empty vote log. The validator then fetches its earlier votes from peers before it signs again.
+ * Creates an empty vote log for a validator that was restored from a backup.
+ * The validator then fetches its own earlier votes from its peers before it signs again.
  * @throws AppError `VALIDATOR_KEYS_MISSING`
  */
 export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {

@@ -1,4 +1,4 @@
-/** The validator service. It keeps a ledger in a folder, orders blocks with its peers, and serves Ethereum JSON-RPC. */
+/** The validator service. It stores a ledger in a folder, agrees with its peers on the order of blocks, and serves Ethereum JSON-RPC. */
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { ListenAddress } from '../adapters/http/http-service.ts';
@@ -37,13 +37,13 @@ export type StartOrdering = (
   },
 ) => Promise<Ordering>;
 
-/** Without a TLS certificate, a validator serves only local clients. */
+/** The settings of a validator. Without a TLS certificate, the validator serves only local clients. */
 export interface ValidatorConfig extends Omit<ListenAddress, 'host'> {
   /** The ledger's folder. It is created if it does not exist. */
   readonly folder: string;
   /** The network's genesis document, as read from JSON. */
   readonly genesis: unknown;
-  /** Checks validators' signatures. Defaults to a caching verifier. */
+  /** Checks validators' signatures. The default verifier caches its results. */
   readonly verify?: Verify;
   readonly order: StartOrdering;
   /** Defaults to 127.0.0.1. */
@@ -72,7 +72,7 @@ export interface Validator {
 
 /**
  * The transaction decoders, keyed by chain id. All validators of one chain in this process use the same decoder.
- * So the sender of each transaction is recovered from the signature only once.
+ * So the process recovers the sender of each transaction from its signature only once.
  */
 const decoders = new Map<number, TransactionDecoder>();
 
@@ -117,7 +117,10 @@ export async function start(config: ValidatorConfig): Promise<Validator> {
 
 type OpenValidator = Omit<Validator, 'webSocketUrl'>;
 
-/** Opens a validator on its current ledger. When a copy is ready to replace that ledger, `onCopied` must restart the validator. */
+/**
+ * Opens a validator with the ledger in its folder. The validator may later copy a newer ledger from its peers.
+ * When that copy is complete, this function calls `onCopied`, which must restart the validator.
+ */
 async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) => void): Promise<OpenValidator> {
   const clock = config.clock ?? systemClock;
   const log = config.log ?? (() => undefined);
@@ -208,7 +211,10 @@ function serve(
   });
 }
 
-/** Creates the destination for a ledger copied from peers. During the copy, `store` keeps following the chain. */
+/**
+ * Creates the destination for a ledger that the validator copies from its peers.
+ * During the copy, the validator keeps adding new blocks to its current ledger, `store`.
+ */
 function placeForCopy(copy: CopyFolder, store: LedgerStore, log: (line: string) => void) {
   const installed = Promise.withResolvers<void>();
   let isInstalled = false;

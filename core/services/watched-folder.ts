@@ -1,6 +1,6 @@
 /**
- * Imports new files from a folder automatically. Each file is imported with the saved settings (the preset) that match its columns.
- * Invariant: a file is imported only once. The file's name is saved before the next import starts.
+ * Imports new files from a folder automatically. For each file, the watcher uses the saved settings (preset) that match the file's columns.
+ * Invariant: the watcher imports each file only once. It saves the name of an imported file before it starts the next import.
  * After an interruption, the watcher retries an import only if that import produced no dataset.
  */
 import { readdir, stat } from 'node:fs/promises';
@@ -23,9 +23,9 @@ const documentShape = z.strictObject({
   folder: z.string().nullable(),
   /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
-  /** The files to skip. `datasetId` is null for files that existed before watching began. */
+  /** The files that the watcher skips. `datasetId` is null for files that were already in the folder when watching began. */
   known: z.array(z.strictObject({ name: z.string(), datasetId: hexOfLength(32).nullable() })),
-  /** The import in progress, which is not in `known` yet. */
+  /** The import that is in progress. Its file is not listed in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
 type Kept = z.infer<typeof documentShape>;
@@ -47,7 +47,7 @@ export interface WatchPorts {
 
 export interface WatchedFile {
   readonly name: string;
-  /** `changing` means that the file may still be growing. `waiting` means that no preset matches its columns. */
+  /** `changing` means that the file may still be growing. `waiting` means that no preset matches the file's columns. */
   readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
   /** Whether the file arrived while the home was locked or the program was closed. */
   readonly cameUnwatched: boolean;
@@ -123,7 +123,7 @@ export class WatchedFolder {
     await this.#keep((kept) => ({ ...kept, quietSeconds }));
   }
 
-  /** Marks a file as imported by hand, so the watcher skips it. */
+  /** Records that the user has imported a file by hand, so the watcher skips that file. */
   async note(path: string, datasetId: Hex): Promise<void> {
     if (dirname(path) === this.#kept.folder) await this.#know(basename(path), datasetId);
   }
@@ -169,8 +169,8 @@ export class WatchedFolder {
       const nowMs = this.#ports.clock.nowMs();
       const before = this.#files.get(name);
       if (before === undefined || before.bytes !== bytes || before.modifiedMs !== modifiedMs) {
-        // A file that is still being copied may show an old modification time, and so look finished.
-        // For that reason, a file is imported only after a second scan has found it unchanged.
+        // A file that is still being copied may show an old modification time, and may therefore look complete.
+        // So import a file only after a second scan has found it unchanged.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
         this.#set({ ...fresh, name, bytes, modifiedMs, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
       } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= quietMs) ready.push(before);

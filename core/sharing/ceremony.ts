@@ -11,8 +11,8 @@ import { hexOfLength, hexUpTo } from './enrolment.ts';
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
 /**
- * The maximum number of digits in a contributor's name.
- * With more digits, a dishonest host could drop a contribution, and show that contribution's code (its short hash) inside a name instead.
+ * The maximum number of digits in a contributor's name. Each contribution has a code (a short hash) that members look for in the list.
+ * With more digits, a dishonest host of the ceremony could drop a contribution and hide this by showing its code inside a name.
  */
 export const CONTRIBUTOR_DIGITS_MAX = 6;
 export const TURN_MS = 30 * 60_000;
@@ -31,7 +31,10 @@ export const contributorSchema = z.object({
   phase,
   /** The contributor chose this name. Nobody verifies it. */
   name: contributorName,
-  /** 128 bits of the contribution's hash. To confirm who contributed, ask the contributor for their code, and compare it with this one. */
+  /**
+   * The first 128 bits of the contribution's hash.
+   * To confirm that a person contributed, ask that person for their code, and compare it with this field.
+   */
   code: z.string().regex(/^[0-9A-F]{4}(?:-[0-9A-F]{4}){7}$/),
 });
 export type Contributor = z.infer<typeof contributorSchema>;
@@ -43,16 +46,16 @@ const transcript = hexUpTo(1024 * CONTRIBUTIONS_MAX);
 
 /** A finished ceremony, as stored in a market's entry in the network file. */
 export const ceremonySchema = z.object({
-  /** The file of phase 1. */
+  /** The result of phase 1: the Powers of Tau file. */
   powers: ceremonyFile,
   /** The contributors of both phases. Phase 1 lists no contributors if `powers` is the public Powers of Tau file. */
   contributors: contributorsSchema,
-  /** The contributions of phase 2, by circuit. */
+  /** The record of the contributions to phase 2, keyed by circuit name. */
   transcripts: z.record(z.string().max(80), transcript),
 });
 export type Ceremony = z.infer<typeof ceremonySchema>;
 
-/** A ceremony that an authority hosts. */
+/** The state of a ceremony at the authority that runs it (the host). */
 export const hostedSchema = z.object({
   /** Identifies the proving keys that the ceremony will replace. See {@link keysId}. */
   replaces: hexOfLength(32),
@@ -107,7 +110,7 @@ export function keysId({ circuits }: { readonly circuits: Readonly<Record<string
   );
 }
 
-/** Formats the code of a contribution from its hashes. */
+/** Computes the code of a contribution from the contribution's hashes. The code has eight groups of four hexadecimal digits. */
 export function contributionCode(hashes: readonly Hex[]): string {
   return digestOf(hashes)
     .slice(2, 34)

@@ -23,7 +23,7 @@ export interface ChainEntity {
 /** A dataset in `DataRecords`. */
 export interface ChainDataRecord {
   /**
-   * The address of the `DataRecords` contract that stores the record. Set only if the network has two such contracts.
+   * The address of the `DataRecords` contract that stores the record. This field is set only if the network has two such contracts.
    * The second contract is deployed when the PKG is split into several authorities.
    */
   readonly holder?: Hex;
@@ -51,7 +51,7 @@ export const offerStates = [
 ] as const;
 export type OfferState = (typeof offerStates)[number];
 
-/** The states in which an offer has ended. In these states the contract holds no money for the offer. */
+/** The states in which an offer has ended. In these states, the contract has no money locked for the offer. */
 export const offerOutcomes = ['paid', 'refunded', 'expired', 'revoked'] as const satisfies readonly OfferState[];
 export type OfferOutcome = (typeof offerOutcomes)[number];
 
@@ -67,7 +67,7 @@ export interface ChainOffer {
   readonly requestId: Hex;
   readonly datasetId: Hex;
   readonly owner: Hex;
-  /** The buyer who published the requirement. */
+  /** The buyer who published the request. */
   readonly consumer: Hex;
 }
 

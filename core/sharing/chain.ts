@@ -4,13 +4,13 @@
  */
 import type { Hex } from '../base/bytes.ts';
 
-/** The deployed contracts. Version 1 trades on `sharingMarket`, and version 2 trades on `tradeMarket`. */
+/** The names of the deployed contracts. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
 export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
 
 export interface ContractAddresses extends Readonly<Record<Exclude<ContractName, 'tradeMarket' | 'authorities'>, Hex>> {
   /** Absent in a network of version 1. */
   readonly tradeMarket?: Hex;
-  /** Absent in a network that began with version 1, until its PKG is split into several authorities. */
+  /** A network that began with version 1 has this contract only after its PKG is split into several authorities. */
   readonly authorities?: Hex;
   /** The `DataRecords` contract that the network used before its PKG was split. */
   readonly earlierRecords?: Hex;
@@ -39,7 +39,7 @@ export function addressOf(addresses: ContractAddresses, name: ContractName): Hex
 /** A call to a contract. `method` is the function's name in the ABI. */
 export interface ContractCall {
   readonly contract: ContractName;
-  /** Selects one of several deployments of the contract. Defaults to the newest. */
+  /** The address to call, if the contract was deployed several times. Defaults to the newest deployment. */
   readonly address?: Hex;
   readonly method: string;
   readonly arguments: readonly unknown[];
@@ -53,7 +53,7 @@ export interface FinalTransaction {
   readonly gasUsed: bigint;
 }
 
-/** A signed transaction, before it is known to be final. */
+/** A signed transaction that may not be final yet. */
 export interface SignedTransaction {
   readonly raw: Hex;
   readonly hash: Hex;

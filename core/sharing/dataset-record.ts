@@ -13,7 +13,7 @@ const cutText = z.string().transform((text) => text.slice(0, DATASET_NAME_LENGTH
 const facts = z.strictObject({
   /** The data format: 1 is a CSV file with integer columns, 2 is a table. */
   version: z.union([z.literal(1), z.literal(2)]),
-  /** The id equals `datasetIdOf(owner, salt)`. Because the id depends on the owner, no other account can record a dataset under it. */
+  /** The id equals `datasetIdOf(owner, salt)`. The id depends on the owner, so no other account can record a dataset with the same id. */
   datasetId: hexOfLength(32),
   salt: hexOfLength(32),
   /** The name that the user chose. */
@@ -21,7 +21,7 @@ const facts = z.strictObject({
   /** The index of the user's pseudonym that owns the dataset. */
   pseudonymIndex: z.int().min(0),
   owner: hexOfLength(20),
-  /** The secret from which the commitment's salts are derived. Only the owner and the buyers know it. */
+  /** The secret from which the salts of the dataset's commitment are derived. Only the owner and the buyers know this secret. */
   seed: hexOfLength(32),
   keywords: z.array(cutText),
   createdAtMs: z.int(),
@@ -37,7 +37,10 @@ const encrypted = committed.extend({
   recordedAt: z.int(),
 });
 const recorded = encrypted.extend({
-  /** The block that recorded the dataset. Null if another account submitted the owner's signed record first. */
+  /**
+   * The number of the block that recorded the dataset.
+   * Null if another account sent the owner's signed record to the chain before the owner did.
+   */
   recordedInBlock: z.int().nullable(),
 });
 const keyed = recorded.extend({ identityKey: hexUpTo(1024) });

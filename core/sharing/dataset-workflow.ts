@@ -1,7 +1,7 @@
 /**
  * The workflow of an owner's dataset (paper sections 6.4 and 6.5): commit, encrypt, upload, record, fetch the identity key.
  * The first two steps work offline.
- * Invariants: the workflow encrypts exactly the data that the commitment covers. Each attempt to encrypt uses a fresh key.
+ * Invariants: the workflow encrypts exactly the data from which it computed the commitment. Each attempt to encrypt uses a fresh key.
  * A recorded header never changes.
  */
 
@@ -35,7 +35,7 @@ import { bring, type Machine } from './workflow.ts';
 
 /** The file operations that the workflow needs. */
 export interface DatasetFiles {
-  /** Computes the commitment of the imported data. Returns the root and the payload length. */
+  /** Computes the commitment to the imported data. Returns the commitment's root, and the number of bytes to encrypt (the payload). */
   commit(work: DatasetWork, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }>;
   /** Encrypts the payload. Replaces any file left by an earlier attempt. */
   encrypt(work: DatasetWork, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }>;
@@ -67,7 +67,7 @@ export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 
 }
 
 /**
- * Decodes the context of an encrypted dataset, which holds the public facts that the dataset's header is bound to.
+ * Decodes the context of an encrypted dataset. The context lists public facts, and the dataset's header is valid only with these facts.
  * If the dataset was encrypted before the split, the context contains the address of the old `DataRecords` contract.
  */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {
@@ -140,7 +140,7 @@ async function uploadDataset(ports: DatasetPorts, work: DatasetIn<'encrypted'>):
   const clients = proxies(keys);
   const failures: AppError[] = [];
   const [header, context] = [fromHex(work.header), fromHex(work.context)];
-  // Upload to one proxy at a time, in the order in which they respond.
+  // Send the header to all proxies. Then upload the file to one proxy at a time, in the order in which the proxies answer.
   for await (const answer of answersOf(clients, (proxy, _, signal) => proxy.putHeader(work.headerHash, header, context, signal))) {
     try {
       if ('failure' in answer) throw answer.failure;

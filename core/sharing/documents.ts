@@ -10,6 +10,6 @@ export interface Documents {
    * @throws AppError `DOCUMENT_NOT_SAVED` if the value does not match the schema
    */
   save<Stored>(name: string, schema: z.ZodType<unknown, Stored>, value: Stored): Promise<void>;
-  /** Returns the sorted names of the documents that begin with `prefix`. */
+  /** Returns the names of all documents whose names begin with `prefix`, in sorted order. */
   list(prefix: string): Promise<string[]>;
 }

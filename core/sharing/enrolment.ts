@@ -19,7 +19,7 @@ export const hexUpTo = (byteLengthMax: number) =>
 /** A bit mask with at least one role. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
-/** Maximum number of pseudonyms in one request. */
+/** The maximum number of pseudonyms in one enrolment request. */
 export const enrolmentBatchMax = 32;
 
 /** A pseudonym that an applicant wants to enrol. */

@@ -1,7 +1,8 @@
 /**
  * The network file, signed by the operator, has everything needed to join a network.
  * It lists the chain, the contracts, the public parameters, the circuits, and the services with their pinned keys.
- * Invariant: a file is used only after its schema and signature are checked. Circuit files are fetched by their listed hashes.
+ * Invariant: the program uses a network file only after checking its schema and its signature.
+ * The program fetches circuit files by the hashes that the network file lists.
  */
 
 import { ed25519 } from '@noble/curves/ed25519.js';
@@ -55,7 +56,7 @@ const circuit = z.strictObject({
   verifyingKey: z.record(z.string(), z.unknown()),
 });
 
-/** Fields that both versions have. */
+/** The fields that versions 1 and 2 of the network file have in common. */
 const common = {
   format: z.literal('vouchsafe-network'),
   name: z.string().min(1).max(networkNameMax),
@@ -119,7 +120,10 @@ const authority = z.object({
 /** A network's private certificate authority. */
 export type NetworkAuthority = z.infer<typeof authority>;
 
-/** `account` signs the proxy's receipts. If `authority` is set, it replaces the network's certificate authority for this proxy. */
+/**
+ * A proxy of a market. `account` is the account with which the proxy signs receipts.
+ * If `authority` is set, clients trust that certificate authority for this proxy, instead of the network's certificate authority.
+ */
 export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: authority.optional() });
 /** A proxy in a network file of version 1 or 2. */
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
@@ -136,7 +140,7 @@ export const authorityCard = z.object({
   account: hexOf(20),
   requestKey: hexOf(32),
   messageKey: hexOf(32),
-  /** Replaces the network's certificate authority for this service. */
+  /** The certificate authority that clients trust for this service, instead of the network's certificate authority. */
   authority: authority.optional(),
 });
 /** The name, address and public keys of one authority. */
@@ -149,7 +153,7 @@ const earlier = z.object({
   entityRegistry: hexOf(20),
   dataRecords: hexOf(20),
   enrolmentAddress: hexOf(20),
-  /** The number of markets that use these earlier contracts. They are the first markets in the list of markets. */
+  /** The number of markets that use these earlier contracts. These markets come first in the network file's list of markets. */
   markets: z.int().min(0).max(MARKETS_MAX),
   /** The signature with which the PKG's operator confirmed the addresses of the old and the new contracts. */
   signature: hexOf(64).optional(),
@@ -202,7 +206,7 @@ export interface Network extends Omit<z.infer<typeof firstVersion>, 'version' | 
   readonly serial: number;
   readonly firstBlock: number;
   readonly authority?: NetworkAuthority | undefined;
-  /** Absent in a network that began with version 1, until its PKG is split into several authorities. */
+  /** A network that began with version 1 has this field only after its PKG is split into several authorities. */
   readonly authorities?: z.infer<typeof authorities> | undefined;
   readonly earlier?: z.infer<typeof earlier> | undefined;
   /** The markets of version 2, oldest first. New trades use the last market. */
@@ -241,7 +245,7 @@ const fileSchema = z.strictObject({
   signature: hexOf(64),
 });
 
-/** A network with the key that signed its file. */
+/** A network, and the public key of the signer of its network file. */
 export interface SignedNetwork {
   readonly network: Network;
   /** Ed25519 key of the network's operator. */
@@ -267,7 +271,7 @@ function fileText(file: unknown): string {
 
 /**
  * Returns whether a network file contains extra white space or repeated JSON keys.
- * With such padding, a proposer could make a file that is valid, but too large to download.
+ * With such padding, a dishonest authority could propose a file that is valid, but too large to download.
  */
 export function isPadded(text: string): boolean {
   return text !== fileText(JSON.parse(text));

@@ -1,7 +1,7 @@
 /** Lists proxies across markets. Each market can have different proxies. */
 import type { Network, NetworkProxy } from './network-file.ts';
 
-/** Returns the proxies of these markets without duplicates, starting with the newest market. */
+/** Returns the proxies of these markets without duplicates. The proxies of the newest market come first. */
 export function proxiesOfAll<Proxy extends NetworkProxy>(markets: readonly { readonly proxies: readonly Proxy[] }[]): Proxy[] {
   const listed = markets.toReversed().flatMap(({ proxies }) => proxies);
   return listed.filter((proxy) => proxy === listed.find(({ signingKey }) => signingKey === proxy.signingKey));
@@ -17,7 +17,7 @@ export function everyProxy(network: Network): NetworkProxy[] {
 }
 
 /**
- * Returns the network's original proxies, which serve the remaining trades of version 1.
+ * Returns the network's original proxies, which serve the version 1 trades that are still open.
  * The homes of these proxies are in the network's folder.
  */
 export function firstProxies(network: Network): Pick<Network, 'proxies' | 'threshold'> {

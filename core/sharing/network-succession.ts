@@ -7,12 +7,15 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { fromHex, type Hex, toHex, utf8 } from '../base/bytes.ts';
 import type { Network, SignedNetwork } from './network-file.ts';
 
-/** Whether `next` may replace `known`. Applies only before the hand-over, when the operator's signature is enough. */
+/** Whether `next` may replace `known`. Use this check only before the hand-over, when the operator's signature alone makes a file valid. */
 export function mayReplace(known: SignedNetwork, next: SignedNetwork): boolean {
   return next.signer === known.signer && next.network.serial > known.network.serial && keepsContracts(known, next.network);
 }
 
-/** Whether `next` keeps all contracts of `known`. The signer of `next` does not matter. */
+/**
+ * Whether `next` keeps all contracts of `known`. The only exception is a split that the signer of `known` has confirmed.
+ * The signer of `next` does not matter.
+ */
 export function keepsContracts({ network: known, signer }: SignedNetwork, next: Network): boolean {
   const fixed = ({ chain, contracts, pkg, development }: Network) =>
     [development, chain.chainId, chain.genesisHash, contracts.sharingMarket, contracts.groth16Verifier, pkg.parameters].join();
@@ -35,8 +38,9 @@ type Registers = Pick<Network, 'chain' | 'pkg' | 'authorities' | 'earlier'> & {
 };
 
 /**
- * Signs the old and the new contract addresses with the operator's key, when the PKG is split.
- * All later network files carry this signature. So a member whose file is from before the split can update directly to any later file.
+ * Signs the old and the new contract addresses with the operator's key. The operator does this when the PKG is split.
+ * All later network files include this signature.
+ * So a member who still has a network file from before the split can update directly to any later file.
  */
 export function signSplit(network: Registers, networkKey: Uint8Array): Hex {
   return toHex(ed25519.sign(splitStatement(network), networkKey));

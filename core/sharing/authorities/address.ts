@@ -1,6 +1,6 @@
 /**
  * Formats an authority's address, which one company gives to another. The format is `URL#fingerprint`.
- * The fingerprint is a hash of the authority's card, which holds its name, URL and public keys.
+ * The fingerprint is a hash of the authority's card. The card contains the authority's name, URL and public keys.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';

@@ -4,7 +4,7 @@ import { entityRolesAll } from '../chain-reader.ts';
 import type { ApplicationState, ApplicationStatus } from '../pkg-messages.ts';
 import { largestGroup, type Panel } from './panel.ts';
 
-/** The joint status of an application, and each company's own decision. */
+/** The combined status of an application, and each company's own decision. */
 export interface Admission extends ApplicationStatus {
   /** The number of companies that must approve. */
   readonly needed: number;
@@ -13,9 +13,10 @@ export interface Admission extends ApplicationStatus {
 }
 
 /**
- * An application is approved for a set of roles if a majority of the authorities has granted all of these roles.
- * Each authority in that majority must have granted the whole set.
- * The application counts as refused or revoked once too few authorities remain to form an approving majority.
+ * Returns the combined status of an application.
+ * The application is approved for a set of roles if a majority of the authorities has granted that set.
+ * Each authority in that majority must have granted every role in the set.
+ * The application counts as refused or revoked once so many authorities oppose it that the others are not a majority.
  */
 export function jointStatus(
   { size, threshold }: Pick<Panel, 'size' | 'threshold'>,

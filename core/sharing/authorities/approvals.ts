@@ -13,8 +13,8 @@ const DAY_SECONDS = 24 * 3600;
 export const APPROVAL_SECONDS = 7 * DAY_SECONDS;
 
 /**
- * Returns the deadline for a new call, rounded down to midnight UTC.
- * Operators who propose the same action on the same day therefore sign an identical call.
+ * Returns the deadline for a new contract call. The deadline is rounded down to midnight UTC.
+ * So if several operators propose the same action on the same day, they all sign an identical call.
  */
 export function deadlineAfter(nowSeconds: number): number {
   return Math.floor(nowSeconds / DAY_SECONDS) * DAY_SECONDS + APPROVAL_SECONDS;
@@ -31,7 +31,7 @@ export const supportSchema = z.string().max(NETWORK_FILE_BYTES_MAX).optional();
 export const approvalSchema = z.object({
   /** A hash of everything that the operator approves. */
   id: hexOfLength(32),
-  /** The description that the operator's own authority derived from the proposal. */
+  /** The description of the proposal. The operator's own authority, not the proposer, generates this text. */
   words: saidShape(z.string().max(20_000), 8),
   proposer: company,
   /** The companies that are known to have approved. */
@@ -53,17 +53,17 @@ export const approvalDecisionSchema = z.strictObject({ version, id: hexOfLength(
 /** `POST /v3/proposals`, signed by the operator. */
 export const proposalSchema = z.strictObject({ version, call: callSchema, support: supportSchema });
 const progressSchema = z.object({ isMade: z.boolean(), missing: companies });
-/** Says whether a call is final. If not, `missing` lists the companies that have not signed. */
+/** Says whether a call is final on the chain. If it is not, `missing` lists the companies that have not signed the call. */
 export type CallProgress = z.infer<typeof progressSchema>;
 /** `progress` is null while the authority is checking the call, asking the other authorities, or waiting for the chain. */
 export const proposalAnswerSchema = z.object({ version, progress: progressSchema.nullable() });
 
 /** `POST /v3/signatures`, signed by an authority. */
 export const signatureRequestSchema = proposalSchema.extend({ signatures: z.array(hexOfLength(65)).max(authoritiesMax) });
-/** `signature` is null while the authority waits for its operator or for a check. */
+/** `signature` is null while the authority waits for its operator's decision, or is still checking the call. */
 export const signatureAnswerSchema = z.object({ version, signature: hexOfLength(65).nullable() });
 
-/** Returns the error for an action that lacks the approval of other companies. */
+/** Returns the error for an action that other companies have not approved yet. */
 export function approvalsMissing(names: readonly string[]): AppError {
   const missing = names.join(', ');
   return new AppError(

@@ -17,7 +17,10 @@ export function validatorChangeWords(present: ValidatorList, next: ValidatorList
   return listed([...removed, ...added], ' ');
 }
 
-/** If any field of a storage node changes, the description says that the old node is removed and a new node is added. */
+/**
+ * Describes how the next market differs from the current market.
+ * If any field of a storage node changes, the text says that the old node is removed and a new node is added.
+ */
 export function marketWords(present: TradeMarket, next: TradeMarket): Sentence {
   const nodes = ({ proxies }: TradeMarket) => proxies.map(({ index: _, ...proxy }) => proxy);
   const removed = missingFrom(nodes(next), nodes(present)).map(({ url }) => say`Remove the storage node at ${shownUrl(url)}.`);
@@ -36,12 +39,12 @@ export function chainNodeWords(present: readonly string[], next: readonly string
   return listed([...removed, ...added, say`Members trust the answers of every listed chain node.`], ' ');
 }
 
-/** Normalizes a URL for display. A normalized URL has no spaces, so a proposer cannot hide a misleading sentence in it. */
+/** Normalizes a URL for display. A normalized URL has no spaces, so a proposer cannot insert a misleading sentence into the URL. */
 function shownUrl(url: string): string {
   return visibleLine(new URL(url).href);
 }
 
-/** Returns the items that `list` does not contain. */
+/** Returns the elements of `items` that are not in `list`. */
 function missingFrom<Item>(list: readonly Item[], items: readonly Item[]): Item[] {
   const contained = new Set(list.map((item) => canonicalize(item)));
   return items.filter((item) => !contained.has(canonicalize(item)));

@@ -1,4 +1,7 @@
-/** Signs calls and checks their signatures. The contract `Authorities` executes a call once a majority has signed it. */
+/**
+ * Signs contract calls and checks their signatures.
+ * The contract `Authorities` executes a call once a majority of the authorities has signed that call.
+ */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { recoverAddress } from 'ethers/transaction';
@@ -32,7 +35,7 @@ const callTypes = {
   ],
 };
 
-/** Half the order of secp256k1. The contracts refuse signatures with a larger s. */
+/** Half the group order of secp256k1. The contracts refuse a signature whose value s is larger than this. */
 const S_MAX = 0x7fffffffffffffffffffffffffffffff5d576e7357a4501ddfe92f46681b20a0n;
 
 /** Returns the EIP-712 hash of a call. */
@@ -44,7 +47,10 @@ export function signCall(account: ChainAccount, domain: CallDomain, call: Author
   return new SigningKey(toHex(account.privateKey)).sign(callDigest(domain, call)).serialized as Hex;
 }
 
-/** Returns the signer, or null if the contracts would refuse the signature. The contracts accept fewer encodings than ethers does. */
+/**
+ * Returns the signer, or null if the contracts would refuse the signature.
+ * The contracts accept fewer encodings of a signature than the library ethers does.
+ */
 export function signerOf(digest: Hex, signature: Hex): Hex | null {
   if (!/^0x[0-9a-f]{128}1[bc]$/.test(signature) || BigInt(`0x${signature.slice(66, 130)}`) > S_MAX) return null;
   try {

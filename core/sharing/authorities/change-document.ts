@@ -1,8 +1,8 @@
 /**
  * The document that authorities exchange to found a network, or to change the list of authorities (docs/formats-authorities.md).
- * The exchange has several rounds. In each round, authorities add signed messages, called pieces. One run through all rounds is an attempt.
- * Invariant: a piece's signature covers the attempt and the pieces of all earlier rounds.
- * So the proposer cannot replace those pieces later.
+ * In each round of the exchange, authorities add signed messages, called pieces. One run through all rounds is called an attempt.
+ * Invariant: when an authority signs a piece, it also signs a hash of the attempt and of the pieces from all earlier rounds.
+ * So the proposer cannot replace those earlier pieces later.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
@@ -32,7 +32,7 @@ export const proposalSchema = z.discriminatedUnion('kind', [
     contract: hexOfLength(20),
     next: z.array(authorityCard).min(1).max(authoritiesMax),
   }),
-  // `file` is the network file that takes effect with the change. It holds the new list of authorities.
+  // `file` is the network file that takes effect with the change. That file contains the new list of authorities.
   z.strictObject({ kind: z.literal('change'), number: z.int().positive(), file: z.string().max(NETWORK_FILE_BYTES_MAX) }),
 ]);
 export type Proposal = z.infer<typeof proposalSchema>;
@@ -62,7 +62,7 @@ const changeDocumentSchema = z.strictObject({
 });
 export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
 
-/** `POST /v3/changes`. `consents` and `needed` are for display only. They tell the operator how many approvals are missing. */
+/** The body of `POST /v3/changes`. The fields `consents` and `needed` serve only to show the operator how many approvals are missing. */
 export const changeRequestSchema = changeDocumentSchema.extend({
   consents: roundSchema,
   needed: z
@@ -73,16 +73,16 @@ export const changeRequestSchema = changeDocumentSchema.extend({
 export type ChangeRequest = z.infer<typeof changeRequestSchema>;
 
 export const changeAnswerSchema = z.object({ version: z.literal(3), piece: pieceSchema.or(z.enum(['waiting', 'refused'])) });
-/** An authority's piece, or the state of its operator's approval. */
+/** An authority's piece. Instead of a piece, the authority answers `waiting` if its operator has not decided yet, or `refused`. */
 export type ChangeAnswer = z.infer<typeof changeAnswerSchema>['piece'];
 
-/** The facts that an operator approves. They are the same in all attempts. */
+/** The facts that an operator approves. These facts stay the same in all attempts at one change. */
 export interface ChangeTerms {
   readonly network: z.infer<typeof placeSchema>;
   readonly contract: Hex;
   readonly number: number;
   readonly next: readonly AuthorityCard[];
-  /** The encoded public parameters. Null when a network is being founded, because they do not exist yet. */
+  /** The encoded public parameters. Null while a network is being founded, because the parameters do not exist yet. */
   readonly parameters: Hex | null;
 }
 
@@ -104,18 +104,18 @@ export function termsId(terms: ChangeTerms): Hex {
 
 /**
  * Returns the short fingerprint of a proposal, which the operators compare with each other.
- * The fingerprint has 160 bits, because a dishonest proposer could search for two lists of authorities with the same fingerprint.
+ * The fingerprint needs 160 bits. With fewer bits, a dishonest proposer could find two lists of authorities with the same fingerprint.
  */
 export function proposalCode(proposal: Proposal): string {
   return inGroups(termsId(termsOf(proposal)).slice(2, 42));
 }
 
-/** Hashes an attempt with the pieces of its completed rounds. */
+/** Returns a hash of the attempt and of the pieces from its completed rounds. */
 export function documentId({ attempt, pieces }: Omit<ChangeDocument, 'version'>): Hex {
   return digestOf('document', { attempt, pieces });
 }
 
-/** Signs `content` as the answer to the document with the id `document`. */
+/** Signs `content` as an authority's answer to a change document. `document` is the id of that document. */
 export function signPiece({ address: author, privateKey }: ChainAccount, document: Hex, content: Hex): Piece {
   const signature = new SigningKey(toHex(privateKey)).sign(digestOf('piece', { document, author, content })).serialized as Hex;
   return { author, content, signature };

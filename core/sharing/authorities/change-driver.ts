@@ -1,6 +1,6 @@
 /**
  * Collects the authorities' signed messages (pieces) for one attempt to change the authorities, round by round.
- * A round ends as soon as it has enough pieces, so a minority that does not answer causes no delay.
+ * A round ends as soon as it has enough pieces. If the round needs only a majority, the other authorities cannot delay it.
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';

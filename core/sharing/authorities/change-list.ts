@@ -11,14 +11,14 @@ type Cards = readonly AuthorityCard[];
 
 /**
  * Returns whether `cards` contains `card`. A card holds an authority's name, URL and public keys.
- * All fields are compared, so an authority with a changed address or key counts as a different authority.
+ * The function compares all fields, so an authority with a changed URL or key counts as a different authority.
  */
 export function hasCard(cards: Cards, card: AuthorityCard): boolean {
   return cards.some((other) => canonicalize(other) === canonicalize(card));
 }
 
 /**
- * Applies additions and removals. A new authority may have the same name as an authority that is removed.
+ * Returns the list of authorities after the additions and removals. A new authority may have the same name as a removed one.
  * @throws AppError `CHANGE_INVALID`
  */
 export function nextList(present: Cards, add: Cards, remove: readonly string[]): AuthorityCard[] {
@@ -39,7 +39,7 @@ export function requireDistinct(cards: Cards): void {
   }
 }
 
-/** Returns the content of the next network file. The content is that of the file `text`, but it lists `next` as the authorities. */
+/** Returns the content of the next network file: a copy of the file `text`, with `next` as its list of authorities. */
 export function contentWithList(text: string, next: Cards): NetworkContent {
   const content = contentOf(text);
   const [first] = next;
@@ -49,7 +49,8 @@ export function contentWithList(text: string, next: Cards): NetworkContent {
 }
 
 /**
- * Checks that the proposed network file changes only the list of authorities. This is needed because the operators approve only that list.
+ * Checks that the proposed network file changes only the list of authorities.
+ * The operators approve only that list, so they would not see any other change.
  * @throws AppError `CHANGE_INVALID`
  */
 export function requireOnlyListChanged(known: string, proposed: string, next: Cards): void {
@@ -57,7 +58,7 @@ export function requireOnlyListChanged(known: string, proposed: string, next: Ca
     throw changeInvalid(say`The proposed network file is outdated, or changes more than the list of authorities.`);
   const present = readNetworkFile(known).network.authorities?.members ?? [];
   // An authority's keys never change.
-  // If the proposer could list its own keys for another authority, it could pose as that authority's judge.
+  // Otherwise the proposer could put its own keys into another authority's card, and then act as that authority's judge.
   for (const { name, account, requestKey, messageKey } of present)
     if (next.some((card) => card.account === account && (card.requestKey !== requestKey || card.messageKey !== messageKey)))
       throw wrongCard(name);
@@ -72,7 +73,7 @@ export function wrongCard(name: string): Error {
 /** Returns the text that an operator reads about a proposal. `present` is null if the operator's authority has no network yet. */
 export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | 'proposer'>, present: Cards | null): Sentence {
   const { next, network } = termsOf(proposal);
-  // The proposer could list its own keys under another company's name. Only that company can confirm that the listed keys are its own.
+  // The proposer could list its own keys under another company's name. Only the named company can confirm that the keys belong to it.
   const witnesses = new Set([proposer, ...next.filter((card) => !hasCard(present ?? [], card))].map(({ name }) => name));
   const invitation =
     proposal.kind === 'founding'

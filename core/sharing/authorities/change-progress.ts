@@ -1,4 +1,7 @@
-/** HTTP bodies for changing the list of authorities. An operator sends a proposal to the company's authority and polls for the result. */
+/**
+ * The HTTP bodies for changing the list of authorities.
+ * An operator sends a proposal to the operator's own authority, and then polls that authority for the result.
+ */
 import { z } from 'zod';
 import { authoritiesMax } from '../../base/limits.ts';
 import { saidShape } from '../../base/said-shape.ts';
@@ -21,7 +24,10 @@ const progressSchema = z.discriminatedUnion('kind', [
 ]);
 export type ChangeProgress = z.infer<typeof progressSchema>;
 
-/** `POST /v3/change-proposals`. A request with a new `run` starts an attempt. Requests with the same `run` poll that attempt. */
+/**
+ * The body of `POST /v3/change-proposals`. A request with a new id in `run` starts an attempt.
+ * Later requests with the same id ask for the progress of that attempt.
+ */
 export const changeProposalSchema = z.strictObject({ version, run: hexOfLength(16), proposal: proposalSchema });
 export const changeProgressSchema = z.object({ version, progress: progressSchema });
 

@@ -71,7 +71,10 @@ export class ChangeRounds {
   /** The accounts of the authorities after the change. */
   readonly next: readonly Hex[];
   readonly domain: CallDomain;
-  /** A test identity that encrypts no data. Each authority proves that it has its new share by issuing a key part for this identity. */
+  /**
+   * A test identity under which no data is encrypted.
+   * Each authority issues a key part for this identity, to prove that the authority has its new share.
+   */
   readonly identity: string;
   readonly sealingKeys: SealingKey[] = [];
   readonly #engine: PairingEngine;
@@ -130,7 +133,7 @@ export class ChangeRounds {
     return this.#open;
   }
 
-  /** The accounts whose pieces would help to complete the open round. Empty if the round has enough pieces. */
+  /** The accounts that can still send a piece that the open round needs. Empty if the round has enough pieces. */
   get missing(): Hex[] {
     return this.missingAfter([]);
   }
@@ -140,7 +143,7 @@ export class ChangeRounds {
     return this.isFounding ? this.next.length : threshold + this.next.filter((account) => !accounts.includes(account)).length;
   }
 
-  /** Returns the accounts that would still be missing after the accounts in `expected` have sent their pieces. */
+  /** Returns the accounts that would still be in {@link missing} after the accounts in `expected` have sent their pieces. */
   missingAfter(expected: readonly Hex[]): Hex[] {
     const { accounts, threshold } = this.state;
     const lacks = (account: Hex) => !expected.includes(account) && !this.#open.some(({ author }) => author === account);
@@ -163,8 +166,9 @@ export class ChangeRounds {
   }
 
   /**
-   * Returns the context to which a founder's proof is bound. The context contains the document's id.
-   * That id is a hash over the chain, the contract, and the keys with which the shares are encrypted (the sealing keys).
+   * Returns the context bytes for the proof in a founder's deal. The proof is valid only with this context.
+   * The context consists of the document's id and the founder's account.
+   * That id is a hash whose input includes the chain, the contract, and the keys that encrypt the shares (the sealing keys).
    */
   contextOf(founder: Hex): Uint8Array {
     return concatBytes(fromHex(this.#id), fromHex(founder));
@@ -249,8 +253,8 @@ export class ChangeRounds {
           }
         : { parameters: this.#parameters, twins: this.#twins as Twins, deal: combineDeals(engine, this.#deals) };
     const bytes = encodePublishedShares(engine, sum);
-    // Even if each deal is valid, their sum can contain the point at infinity, which clients refuse.
-    // So decode the sum in the same way as a client does.
+    // Even if each deal is valid, the sum of the deals can contain the point at infinity, which clients refuse.
+    // To detect this case, decode the sum in the same way as a client does.
     const commitments = decoded(() => checkPublishedShares(engine, sum.parameters, decodePublishedShares(engine, bytes, this.next.length)));
     if (commitments === null) throw changeInvalid(say`The new shares do not match the network's public parameters.`);
     return { ...sum, commitments, published: toHex(bytes) };

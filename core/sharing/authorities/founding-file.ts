@@ -12,7 +12,7 @@ import { type Proposal, termsId, termsOf } from './change-document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
 
-/** A network's first file lists only one market, so this limit is much lower than the general limit for network files. */
+/** The size limit for the request body. It is much lower than the limit for other network files, because a first file has one market. */
 export const FOUNDING_BODY_BYTES_MAX = 256 * 1024;
 export const foundingRequestSchema = z.strictObject({ version: z.literal(3), file: z.string(), until: z.int().positive() });
 export const foundingAnswerSchema = z.object({ version: z.literal(3), signature: hexOfLength(65) });
@@ -23,7 +23,7 @@ export function withHash(engine: PairingEngine, parameters: Hex): FoundedParamet
   return { parameters, parametersHash: toHex(publicParametersHash(engine, decodePublicParameters(engine, fromHex(parameters)))) };
 }
 
-/** Whether `network` is the new network that the operators approved, with the parameters that the founders generated. */
+/** Whether `network` is the new network that the operators approved, and has the public parameters that the founders generated. */
 export function matchesFounding(network: Network, proposal: Proposal, founded: FoundedParameters): boolean {
   const { authorities, pkg, contracts, markets } = network;
   if (authorities === undefined) return false;

@@ -12,26 +12,30 @@ import { panelOf } from './panel.ts';
 import { isEarlierMarket } from './split.ts';
 
 const DAY_SECONDS = 24 * 3600;
-/** A sale times out this long after the purchase. */
+/** The time from a purchase until the sale times out. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
-/** While a sale has no verdict, one more judge gets access to the data each time that this interval passes. */
+/** As long as a sale has no verdict, an additional judge gets access to the data after each interval of this length. */
 const TURN_SECONDS = 6 * 3600;
 
 /**
- * A buyer has more days to confirm a purchase if the network has several judges.
- * With only one day, several companies would see the data just because the buyer was away for a weekend.
+ * Returns the number of days that a buyer has to confirm a purchase. The buyer gets more days if the network has several judges.
+ * With a limit of one day, several companies would see the data just because the buyer was away for a weekend.
  */
 const daysToConfirm = (judges: number) => (judges === 1 ? 1 : 3);
 
 /**
- * Describes who judges new sales. If the buyer has not confirmed after `days` days, `needed` of the companies in `names` check the data.
+ * Describes who judges new sales. `names` lists the companies that can judge, and `needed` says how many of them must check the data.
+ * They check the data if the buyer has not confirmed the purchase after `days` days.
  */
 export function judgesOf(network: Network): { readonly names: string[]; readonly needed: number; readonly days: number } {
   const { members, threshold, size } = panelOf(network, null);
   return { names: members.map(({ name }) => name), needed: threshold, days: daysToConfirm(size) };
 }
 
-/** Returns the PKG's account if that account alone judges `market`. Returns null if the contract `Authorities` is the judge. */
+/**
+ * Returns the PKG's account if the PKG is the only judge of `market`.
+ * Returns null if the authorities judge that market together, through the contract `Authorities`.
+ */
 export function soleJudgeOf(network: Network, market: Hex): Hex | null {
   const { authorities, earlier, pkg } = network;
   if (authorities === undefined) return pkg.enrolmentAddress;
@@ -40,7 +44,7 @@ export function soleJudgeOf(network: Network, market: Hex): Hex | null {
 
 /**
  * Returns the start of the judge's turn: the Unix time after which `judge` may read the data.
- * Returns null if the offer is not sold, or if `judge` is not one of its judges.
+ * Returns null if the offer is not in the state `sold`, or if `judge` is not one of the offer's judges.
  */
 export function turnOf(network: Network, authorities: readonly Hex[], offer: TradeOffer, judge: Hex): bigint | null {
   const sole = soleJudgeOf(network, offer.market);
@@ -52,7 +56,7 @@ export function turnOf(network: Network, authorities: readonly Hex[], offer: Tra
   return offer.dueAt + BigInt(wait - WINDOW_SECONDS);
 }
 
-/** Returns whether a turn has begun and the sale can still be decided. */
+/** Returns whether the judge's turn has begun and the sale has not timed out yet. */
 export function isInTurn(turn: bigint | null, { dueAt }: TradeOffer, now: bigint): boolean {
   return turn !== null && now > turn && now <= dueAt;
 }
@@ -71,7 +75,7 @@ export function notInTurn(turn: bigint | null, { dueAt }: TradeOffer): AppError 
 
 /**
  * Returns a chain reader that treats each authority in the network file as an enrolled pseudonym with the role `arbiter`.
- * Services that use this reader accept requests from the authorities.
+ * Services that use this reader therefore accept HTTP requests that an authority has signed.
  */
 export function withJudges(chain: ChainReader, held: { readonly network: Network }): ChainReader {
   return {

@@ -10,7 +10,7 @@ import { saleFragmentSchema } from '../trade/messages.ts';
 export const keyPartRequestSchema = z.strictObject({
   version: z.literal(3),
   identity: z.string().max(identityLengthMax),
-  /** The sale that entitles a buyer or a judge to a dataset's key. */
+  /** The id of the sold offer that entitles a buyer or a judge to the dataset's key. */
   offerId: saleFragmentSchema.shape.offerId.nullable(),
   /** The two datasets that an authority wants to compare. */
   comparison: z
@@ -19,13 +19,14 @@ export const keyPartRequestSchema = z.strictObject({
     .optional(),
 });
 export type KeyPartRequest = z.infer<typeof keyPartRequestSchema>;
-/** The reason why the requester may have the key of another pseudonym's dataset. */
+/** The reason why the requester may receive the key of a dataset that belongs to another pseudonym. */
 export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
 
 export const keyPartAnswerSchema = z.object({
   version: z.literal(3),
   /**
-   * Each change of the authorities creates new shares. `changes` identifies the change whose share the authority used for this key part.
+   * The number of the change that created the share from which the authority made this key part.
+   * Each change of the authorities creates new shares.
    */
   changes: z.int().min(0),
   box: hexUpTo(512),

@@ -1,6 +1,6 @@
 /**
- * The panel is the list of authorities that a client asks. This file builds that list.
- * It also builds the error for the case that no majority answers.
+ * Builds the panel, which is the list of authorities to which a client sends its requests.
+ * Also builds the error that a client reports if fewer than a majority of the authorities answer.
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -17,7 +17,7 @@ export interface PanelMember extends Pick<AuthorityCard, 'name' | 'url' | 'accou
 }
 
 export interface Panel {
-  /** If the client's network file is out of date, authorities that the file does not list are missing here. */
+  /** The authorities that the client can contact. If the client's network file is out of date, some authorities may be missing here. */
   readonly members: readonly PanelMember[];
   readonly size: number;
   readonly threshold: number;
@@ -35,7 +35,7 @@ export function panelOf({ authorities, name, pkg, authority }: Network, state: A
   return { members, size: accounts.length, threshold: majorityOf(accounts.length), state };
 }
 
-/** The outcome of asking every authority. An authority that was too slow is in neither map. */
+/** The outcome of asking every authority. An authority that did not answer in time appears in neither map. */
 export interface PanelAnswers<Value> {
   readonly values: ReadonlyMap<PanelMember, Value>;
   readonly failures: ReadonlyMap<PanelMember, AppError>;
@@ -46,7 +46,10 @@ export function largestGroup<Item>(items: Iterable<Item>, keyOf: (item: Item) =>
   return [...Map.groupBy(items, keyOf).values()].sort((left, right) => right.length - left.length)[0] ?? [];
 }
 
-/** Returns the error for too few usable answers. The error is permanent only if so many authorities refused that no majority is left. */
+/**
+ * Returns the error for the case that too few authorities gave a usable answer.
+ * The error is permanent only if so many authorities refused that the others are not a majority.
+ */
 export function noMajority({ members, size, threshold }: Panel, { values, failures }: PanelAnswers<unknown>): AppError {
   assert(values.size < threshold, 'a majority must be missing');
   const waiting = members.filter((member) => failures.get(member)?.code === 'AUTHORITIES_WAITING');

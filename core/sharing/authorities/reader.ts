@@ -4,16 +4,16 @@ import type { AuthoritiesCall } from './calls.ts';
 
 /** The contract's state at one block. */
 export interface AuthoritiesState {
-  /** The number of completed changes to the authorities or their shares. It is 0 until the first shares are published. */
+  /** The number of completed changes to the authorities or their shares. It is 0 until the first encrypted shares are on the chain. */
   readonly changes: number;
-  /** The authorities in the order of their shares. */
+  /** The accounts of the authorities, in the same order as their shares. */
   readonly accounts: readonly Hex[];
   readonly threshold: number;
-  /** The authorities' encrypted shares and the public points Ha and Hb, as `encodePublishedShares` writes them. */
+  /** The authorities' encrypted shares and the public points Ha and Hb (see `Twins`), in the encoding of `encodePublishedShares`. */
   readonly shares: Hex;
-  /** The SHA-256 of the current network file, or null before the hand-over. Until then, the operator's signature makes a file valid. */
+  /** The SHA-256 of the current network file. Null before the hand-over, when the operator's signature alone makes a file valid. */
   readonly networkFile: Hex | null;
-  /** The time of that block in Unix seconds, or 0 if the time is unknown. */
+  /** The time of the block at which this state was read, in Unix seconds. It is 0 if the time is unknown. */
   readonly blockSeconds: number;
 }
 

@@ -13,7 +13,7 @@ export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boo
 
 /**
  * Refuses a new offer on a market from before the split.
- * As the only judge, the old PKG could buy the offer, read the data, and refund itself.
+ * The old PKG is the only judge there. It could buy the offer, read the data, and then decide that it gets a refund.
  * @throws AppError `OFFER_MARKET_CLOSED`
  */
 export function requireCurrentJudges(network: Network, market: Hex): void {
@@ -25,7 +25,10 @@ export function requireCurrentJudges(network: Network, market: Hex): void {
   });
 }
 
-/** Refuses to remove the old PKG from the authorities while it is the only judge of an open sale. @throws AppError `CHANGE_SALES_OPEN` */
+/**
+ * Refuses to remove the old PKG from the authorities while an open sale has the old PKG as its only judge.
+ * @throws AppError `CHANGE_SALES_OPEN`
+ */
 export async function requireJudgeStays(
   network: Network,
   next: readonly AuthorityCard[],
@@ -37,7 +40,7 @@ export async function requireJudgeStays(
   if (pkg === undefined || next.some(isPkg)) return;
   let lastDue = 0n;
   // Count only the sales of owners who are enrolled in the new `EntityRegistry`.
-  // The old PKG can still enrol invented owners in the old registry. If their sales counted, the old PKG could block its own removal.
+  // The old PKG can still enrol fake owners in the old registry. If their sales counted, the old PKG could block its own removal.
   for (const { market, owner, dueAt } of await trade.soldOffers())
     if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
   if (lastDue < (await trade.timeSeconds())) return;
