@@ -1,11 +1,12 @@
 /**
- * Operating errors: failures that can occur in a correct program. Each says what happened, what it means for the user's data, and what
- * to do next.
- * Programmer errors are assertions (assert.ts). Checks of untrusted input return a verdict and do not throw.
+ * Operating errors are failures that can occur in a correct program, such as a full disk.
+ * Each error says what happened, what that means for the user's data, and what to do next.
+ * Bugs are reported by assertions (assert.ts) instead.
+ * A function that checks untrusted input does not throw. It returns a result that says whether the input is valid.
  */
 import { english, type Said, type Sentence, sentenceOf } from './sentence.ts';
 
-/** Facts that help to act on an error (a line, a size, a path). Never a secret. */
+/** Facts that help the user to act on an error, such as a line number, a size or a path. They must never include a secret. */
 export type ErrorData = Readonly<Record<string, string | number | boolean | null>>;
 
 /** The three sentences that a user reads. */
@@ -19,8 +20,9 @@ export interface ErrorText<Text extends Said = string> {
 }
 
 /**
- * An operating error with a stable code (`AREA_REASON`). `text` is the English version of `sentences`.
- * `message` joins the three sentences, so an uncaught error is still readable.
+ * An operating error. Its `code` has the form `AREA_REASON` and does not change between releases.
+ * `sentences` can be translated, and `text` is their English version.
+ * `message` joins the three English sentences, so an uncaught error is still readable.
  */
 export class AppError<Code extends string = string> extends Error {
   readonly code: Code;

@@ -6,7 +6,10 @@ import { assert } from './assert.ts';
 import { fromHex, type Hex, toHex } from './bytes.ts';
 import { DecodeError, Decoder, Encoder } from './codec.ts';
 
-/** If a value exceeds the limits, `write` fails an assertion and `read` throws {@link DecodeError}. */
+/**
+ * Writes and reads values of one type. If a value exceeds the format's limits, `write` fails an assertion, and `read` throws
+ * {@link DecodeError}.
+ */
 export interface Format<T> {
   write(encoder: Encoder, value: T): void;
   read(decoder: Decoder): T;
@@ -92,7 +95,7 @@ export function optional<T>(format: Format<T>): Format<T | null> {
   };
 }
 
-/** Encodes an enumeration as the index of the value. */
+/** Encodes one of several strings as its index in `choices`. */
 export function oneOf<T extends string>(...choices: readonly T[]): Format<T> {
   const position = uint(1, choices.length - 1);
   return {

@@ -1,4 +1,4 @@
-/** Reads a stream of bytes in pieces of known length. */
+/** Reads a stream of bytes in pieces whose length the caller chooses. */
 import { concatBytes } from './bytes.ts';
 
 export class ByteSource {

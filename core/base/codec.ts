@@ -12,7 +12,7 @@ const spareBuffersMax = 16;
 const bufferBytes = 512;
 const finished = new Uint8Array(0);
 
-/** Appends fields. Call `finish` once to get the encoding. */
+/** Builds an encoding by appending fields. Call `finish` once to get the encoding. */
 export class Encoder {
   #buffer = spareBuffers.pop() ?? new Uint8Array(bufferBytes);
   #length = 0;
@@ -75,7 +75,7 @@ export class DecodeError extends Error {
   override name = 'DecodeError';
 }
 
-/** Reads fields in order. Throws {@link DecodeError} on a read past the end, or if bytes remain at `finish`. */
+/** Reads fields in order. Throws {@link DecodeError} on a read past the end, or if unread bytes remain when `finish` is called. */
 export class Decoder {
   readonly #input: Uint8Array;
   #offset = 0;

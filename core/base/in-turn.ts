@@ -1,6 +1,6 @@
 /** A queue that runs asynchronous steps one at a time. */
 
-/** Runs a step after all earlier ones have ended. */
+/** Runs a step after all earlier steps in the queue have succeeded or failed. */
 export type InTurn = <Result>(step: () => Promise<Result>) => Promise<Result>;
 
 /** Creates an empty queue. */

@@ -4,8 +4,8 @@
  */
 
 /**
- * The maximum length of terms of use, in characters.
- * Even if each character takes three bytes in JSON, the text fits into one request to a proxy.
+ * The maximum length of a text with terms of use, in characters.
+ * Even if each character takes three bytes in JSON, the text stays within the size limit of one HTTP request to a proxy.
  */
 export const TERMS_LENGTH_MAX = 20_000;
 

@@ -1,5 +1,6 @@
 /**
- * Interfaces (ports) for time and randomness. The pure layers receive a clock and a random source as arguments instead of using globals.
+ * Interfaces (ports) for time and randomness.
+ * Code in the layers without I/O receives a clock and a random source as arguments, instead of using globals.
  */
 
 export interface Clock {

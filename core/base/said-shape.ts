@@ -1,11 +1,11 @@
 /**
  * Validates translatable sentences that come from other processes.
- * This code needs zod, which is slow to import. It is kept out of sentence.ts, because every command loads that file at start-up.
+ * This code is separate from sentence.ts because it needs zod, which is slow to import. Every command loads sentence.ts at start-up.
  */
 import { z } from 'zod';
 import type { Said, Sentence, SentenceValue } from './sentence.ts';
 
-/** Formatting a date beyond this limit throws. */
+/** The largest time that a Date can represent, in milliseconds. Formatting a later time throws an error. */
 const DATE_MS_MAX = 8.64e15;
 
 /** Returns the schema of a sentence. `text` validates each string, and `depth` limits how deeply sentences can nest. */
@@ -19,7 +19,10 @@ function sentenceShape(text: z.ZodType<string>, depth: number): z.ZodType<Senten
   return z.strictObject({ template: text.refine(usesEachValueOnce), values: z.array(value) });
 }
 
-/** Refuses a template that repeats a placeholder. With such templates, a few kilobytes of nested sentences could expand to gigabytes. */
+/**
+ * Returns false if a template repeats a placeholder.
+ * If repeats were allowed, a few kilobytes of nested sentences could expand to gigabytes of text.
+ */
 function usesEachValueOnce(template: string): boolean {
   const indices = [...template.matchAll(/\{(\d+)\}/g)].map(([, index]) => Number(index));
   return new Set(indices).size === indices.length;

@@ -1,6 +1,7 @@
 /**
- * Translatable sentences: an English template and its values. The template is also the key in the translation catalogues. The command
- * line and logs use English, and the app's screens use the user's language.
+ * A translatable sentence consists of an English template and the values for the template's placeholders.
+ * The template is also the key under which the translation catalogues store the sentence.
+ * The command line and logs use English, and the app's screens use the user's language.
  */
 
 /** A point in time, in Unix milliseconds. */
@@ -8,7 +9,10 @@ interface Moment {
   readonly atMs: number;
 }
 
-/** Strings are inserted unchanged. Numbers and moments are formatted for the language. Nested sentences are translated. */
+/**
+ * The value for a placeholder. Strings are inserted unchanged. Numbers and moments are formatted for the user's language.
+ * Nested sentences are translated.
+ */
 export type SentenceValue = string | number | Moment | Sentence;
 
 /** A sentence or phrase with the placeholders `{0}`, `{1}` and so on. */
@@ -17,7 +21,7 @@ export interface Sentence {
   readonly values: readonly SentenceValue[];
 }
 
-/** A message for the user. A plain string counts as a sentence without values. */
+/** A message for the user. A plain string is treated as a sentence without placeholders. */
 export type Said = string | Sentence;
 
 /** Template tag that creates a sentence: say`There is no file ${path}.` */
@@ -39,7 +43,7 @@ export function sentenceOf(said: Said): Sentence {
   return typeof said === 'string' ? { template: said, values: [] } : said;
 }
 
-/** Returns the form that is sent between processes: a string if the sentence has no values, and otherwise the sentence itself. */
+/** Prepares a sentence for sending to another process. A sentence without values becomes a string. Other sentences stay unchanged. */
 export function plainly(sentence: Sentence): Said {
   return sentence.values.length === 0 ? sentence.template : sentence;
 }

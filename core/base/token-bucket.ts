@@ -1,13 +1,13 @@
-/** A token bucket: allows bursts up to a limit, then a steady rate. A token can stand for a request, a byte or a millisecond. */
+/** A token bucket allows a burst up to a limit, and a steady rate after that. A token can stand for a request, a byte or a millisecond. */
 
 export interface RateLimit {
   /** The number of tokens that may be used at once. */
   readonly burst: number;
-  /** Refill rate. */
+  /** The number of tokens that are added to the bucket each second. */
   readonly perSecond: number;
 }
 
-/** Times are in milliseconds, from any clock. Setting the clock back adds no tokens. */
+/** The caller passes the time in milliseconds, and may use any clock. If that clock is set back, the bucket gains no tokens. */
 export class TokenBucket {
   readonly #rate: RateLimit;
   #tokens: number;
@@ -25,7 +25,7 @@ export class TokenBucket {
     return seconds;
   }
 
-  /** Takes the tokens unconditionally. The balance may become negative. */
+  /** Takes the tokens even if the bucket has too few. The number of tokens in the bucket may then become negative. */
   spend(tokens: number, nowMs: number): void {
     this.#fill(nowMs);
     this.#tokens -= tokens;

@@ -1,4 +1,7 @@
-/** Normalizes text that users type, paste or save. Editors add byte-order marks and line breaks, and copying adds invisible characters. */
+/**
+ * Normalizes text that users type, paste or save in a file.
+ * Such text needs cleaning, because editors add byte-order marks and line breaks, and copying adds invisible characters.
+ */
 import { type Hex, isHex } from './bytes.ts';
 
 /** Decodes a file in UTF-8 or UTF-16, with or without a byte-order mark. */
@@ -12,7 +15,7 @@ export function decodeText(bytes: Uint8Array): string {
   return new TextDecoder(isLittle ? 'utf-16le' : isBig ? 'utf-16be' : 'utf-8').decode(bytes);
 }
 
-/** Removes all invisible characters from a value that the user typed. Also trims spaces and quotes from both ends. */
+/** Removes all invisible characters from a value that the user typed. Also trims spaces, quotes and angle brackets from its ends. */
 export function typedValue(text: string): string {
   return text
     .normalize('NFKC')
@@ -20,7 +23,7 @@ export function typedValue(text: string): string {
     .replace(/^[\s"'<]+|[\s"'>]+$/g, '');
 }
 
-/** Parses typed hexadecimal in upper or lower case. Returns null unless it has exactly `byteLength` bytes. */
+/** Parses hexadecimal text that the user typed, in upper or lower case. Returns null unless the text encodes exactly `byteLength` bytes. */
 export function typedHex(text: string, byteLength: number): Hex | null {
   const hex = typedValue(text).toLowerCase();
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;

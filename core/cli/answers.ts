@@ -5,11 +5,14 @@ import { printError } from './output.ts';
 /** Runs a query and returns its result or its error. */
 export type Ask = <Answer>(question: () => Promise<Answer>) => Promise<Answer | AppError>;
 
-/** Runs `work`, which makes its queries through `ask`. If any query failed, prints each kind of error once and sets exit status 1. */
+/**
+ * Runs `work`, which makes its queries through `ask`.
+ * If any query failed, this function then prints one error for each error code, and sets the exit status to 1.
+ */
 export async function askingOthers(work: (ask: Ask) => Promise<void>): Promise<void> {
   const failures = new Map<string, AppError>();
   await work(async (question) => {
-    // Do not ask an unreachable chain again, because each attempt may take minutes.
+    // Once the chain was unreachable, skip all further queries, because each attempt may take minutes.
     const silent = failures.get('CHAIN_UNREACHABLE');
     if (silent !== undefined) return silent;
     try {

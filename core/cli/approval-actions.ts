@@ -10,7 +10,7 @@ import { type HomeOptions, lockOf } from './unlock.ts';
 
 const stateWords = { waiting: 'waits for you', approved: 'approved by you', refused: 'refused by you', done: 'carried out' };
 
-/** Approves or refuses the proposal whose id is `text`. Without `text`, lists the proposals. */
+/** Approves or refuses the proposal whose id is `text`. If `text` is undefined, lists the proposals instead. */
 export async function approve(text: string | undefined, options: HomeOptions & { readonly refuse?: boolean }): Promise<void> {
   if (text === undefined && options.refuse) throw argumentInvalid('--refuse needs the id of a proposal');
   const id = text === undefined ? undefined : hexArgument(text, 32, 'the id of a proposal');

@@ -1,4 +1,4 @@
-/** The stages of `vouchsafe demo --authorities`. Each stage ends with a list of the parties that could have read the data. */
+/** The stages of `vouchsafe demo --authorities`. At the end of each stage, the demo lists the parties that could have read the data. */
 import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -27,7 +27,7 @@ interface Scene {
   readonly home: string;
   readonly companies: DemoCompanies;
   readonly listener: StoryListener;
-  /** The warnings that the members saw. */
+  /** The warnings about faulty authorities that the owner and the buyer received. */
   readonly warnings: string[];
 }
 
@@ -144,7 +144,7 @@ async function sell({ plan, listener, owner, buyer, datasetId }: Trading, { conf
   return BigInt(offerId);
 }
 
-/** Admits, funds and enrols a member, then runs `work` as that member. */
+/** Creates a member, approves its application, sends it coins and enrols it. Then runs `work` as that member. */
 async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (member: Participant) => Promise<void>): Promise<void> {
   const { plan, companies, listener, warnings } = scene;
   const name = role === 'owner' ? 'owner' : 'buyer';

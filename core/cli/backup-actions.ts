@@ -11,7 +11,7 @@ interface BackupOptions {
   readonly backupPassphraseFd?: string;
 }
 
-/** For each kind of home: the contents of its backup, and the next step after a restore. */
+/** The texts for each kind of home. `holds` describes what its backup contains, and `next` tells the user what to do after a restore. */
 const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; readonly next: (home: string) => string }>> = {
   person: {
     holds: 'everything of yours: keys, trades, datasets and received data',
@@ -38,7 +38,7 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
   },
 };
 
-/** Saves a home in a file. */
+/** Saves a backup of a home to a file. */
 export async function save(file: string, options: HomeOptions & BackupOptions & { readonly ciphertexts: boolean }): Promise<void> {
   const store = await openForBackup(options.home, await lockOf(options));
   const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
@@ -87,7 +87,10 @@ function contentsOf({ kind, documents, datasets, received, ciphertexts }: Backup
   return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
 }
 
-/** Selects the source of the backup's passphrase. A backup has its own passphrase, because the backup is stored apart from the home. */
+/**
+ * Selects where the backup's passphrase is read from: a file descriptor or a prompt.
+ * A backup has its own passphrase, because the backup is stored apart from the home.
+ */
 function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
   return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
 }

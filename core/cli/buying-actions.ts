@@ -1,4 +1,4 @@
-/** Implements `vouchsafe requirement|purchase ...` in a network of version 2. */
+/** Implements `vouchsafe requirement|purchase ...` for networks that use version 2 of the market. */
 
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
@@ -75,7 +75,7 @@ export async function goOnPublishing(participant: Participant, requestId: string
   );
 }
 
-/** Shows the requests of a home. */
+/** Lists the requests that are stored in this home. */
 export async function list(participant: Participant, home: string): Promise<void> {
   const all = await requests(participant);
   addEntries([]);
@@ -162,7 +162,7 @@ function stepOf(decimals: number): string {
   return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
 }
 
-/** Runs the next steps of a purchase. Buys or confirms only if `decided` allows that step. */
+/** Runs the next steps of a purchase. Buys only if `decided.buy` is set, and confirms only if `decided.confirm` is set. */
 export async function goOn(
   participant: Participant,
   offer: string,
@@ -210,14 +210,14 @@ async function nextStep({ trade, network }: Participant, work: BoughtWork, home:
   return work.state === 'fetched' && offer?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
 }
 
-/** Returns the name that version 1 uses for the purchase's state. Users' scripts depend on the state names of version 1. */
+/** Translates a purchase's state to the name that version 1 uses for that state. Users' scripts depend on those names. */
 function listedState(work: BoughtWork): string {
   if (work.state === 'fetched') return 'keyed';
   if (work.state === 'bought') return 'accepted';
   return work.state === 'ended' && !work.received ? 'closed' : work.state;
 }
 
-/** Shows the purchases of a home. */
+/** Lists the purchases that are stored in this home. */
 export async function listBought(participant: Participant, home: string): Promise<void> {
   const all = await boughtOffers(participant);
   addEntries([]);
@@ -232,7 +232,7 @@ export async function listBought(participant: Participant, home: string): Promis
   });
 }
 
-/** Copies the received original file to `file`. */
+/** Copies the owner's original file, which the buyer has received, to the path `file`. */
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   addResult({ file, name, bytes, sha256: sha256.slice(2) });

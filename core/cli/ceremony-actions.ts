@@ -87,7 +87,7 @@ function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, min
     print('Phase 1 is not the public file. Its contributors together could forge proofs, even if you contribute to phase 2.');
 }
 
-/** Prints each step once, and then its progress every ten seconds. */
+/** Returns a progress listener that prints each step when it starts. While the step runs, it prints a percentage every ten seconds. */
 function printedProgress(): CeremonyWatch {
   let last = { text: '', atMs: 0 };
   return {

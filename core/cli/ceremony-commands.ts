@@ -1,4 +1,4 @@
-/** Defines `vouchsafe ceremony ...`: the members make the network's proving keys together. */
+/** Defines `vouchsafe ceremony ...`, the commands with which the members make the network's proving keys together. */
 import { Command } from 'commander';
 
 const actions = () => import('./ceremony-actions.ts');

@@ -1,4 +1,4 @@
-/** The demo's ceremony. It is a rehearsal with a small circuit, because the real circuits take many minutes. */
+/** The demo's ceremony. It is a rehearsal with a small circuit, because a ceremony for the real circuits takes many minutes. */
 import { english } from '../base/sentence.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
 import type { NetworkOperator } from '../services/network-operator.ts';

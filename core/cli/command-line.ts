@@ -18,14 +18,14 @@ import { personCommands } from './person-commands.ts';
 import { serviceCommands } from './service-commands.ts';
 import { verifyCommand } from './verify-command.ts';
 
-/** Defines all commands. Actions are imported only when they run, so help and usage errors appear quickly. */
+/** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {
   const program = new Command('vouchsafe')
     .description(
       'Vouch for data, share it safely: prove that data meets a request without showing it, and deliver it encrypted to the buyer.',
     )
     .version('0.1.0')
-    // Bind each option to the command that it follows, because both `pkg` and `pkg list` define `--passphrase-fd`.
+    // An option applies only to the command that it follows. This matters because both `pkg` and `pkg list` define `--passphrase-fd`.
     .enablePositionalOptions()
     .showHelpAfterError();
 
@@ -48,7 +48,7 @@ export function commandLine(): Command {
   return program;
 }
 
-/** Adds `--json` to every command, and stops commander from exiting the process. */
+/** Adds `--json` to every command. Also makes the library commander throw an error where it would otherwise exit the process. */
 function addSharedRules(command: Command): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
@@ -69,7 +69,9 @@ export async function runCommandLine(args: readonly string[]): Promise<void> {
   finishOutput();
 }
 
-/** Finishes after commander has printed help, the version or a usage error. */
+/**
+ * Sets the exit status after commander has printed help, the version or a usage error. With `--json`, also adds the error to the result.
+ */
 async function endUnparsed({ exitCode, code, message }: CommanderError, args: readonly string[]): Promise<void> {
   process.exitCode = exitCode;
   if (exitCode === 0 || !args.includes('--json')) return;
@@ -79,7 +81,7 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, args: re
   addResult({ error: errorView(argumentInvalid(what)) });
 }
 
-// Loads the module with the web proxy settings for electron/headless.ts.
-// That file is bundled, so a direct import there would create a second copy of the module.
+// electron/headless.ts calls this function to load web-proxy-settings.ts.
+// headless.ts is bundled, so a direct import there would create a second copy of web-proxy-settings.ts.
 // The commands would not see settings that were made in the second copy.
 export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');

@@ -23,7 +23,7 @@ export async function init(options: HomeOptions & ReachOptions & { readonly name
   print(`List its invitation with: ${command('authorities approve', home)}`);
 }
 
-/** Shows or sets the chain node of the company's authority. */
+/** Shows or sets the blockchain node that the company's authority trusts. */
 export async function node(url: string | undefined, { home, reset }: { readonly home: string; readonly reset?: boolean }): Promise<void> {
   if (url !== undefined && reset) throw argumentInvalid('specify either an address or --reset');
   const isChange = url !== undefined || reset;

@@ -7,7 +7,7 @@ import { addResult, print } from './output.ts';
 
 /**
  * The completions for one command. `path` is the command's full name, such as "vouchsafe backup".
- * `words` holds its subcommands and the allowed values of its first argument. `words` and `options` are space-separated lists.
+ * `words` lists the command's subcommands and the allowed values of its first argument. `words` and `options` are space-separated lists.
  */
 interface Completions {
   readonly path: string;
@@ -41,8 +41,9 @@ function completionsOf(command: Command, path: string): Completions[] {
 }
 
 /**
- * Returns a script fragment for bash and zsh. The fragment sets `names` and `flags` to the completions for the arguments in `typed`.
- * After an option or a positional argument, it suggests no subcommands.
+ * Returns a script fragment for bash and zsh. `typed` is a shell expression for the arguments that the user has typed so far.
+ * The fragment sets `names` to the words that may come next, and `flags` to the options that may come next.
+ * Once the user has typed an option or a positional argument, the fragment suggests no subcommands.
  */
 function lookUp(commands: readonly Completions[], typed: string): string {
   return `  local word place names flags

@@ -1,4 +1,4 @@
-/** Defines the buyer's commands, `vouchsafe requirement|purchase ...`. Repeating a command resumes it. */
+/** Defines the buyer's commands, `vouchsafe requirement|purchase ...`. To resume an interrupted command, the user runs it again. */
 import { Command } from 'commander';
 import { homeCommand } from './owner-commands.ts';
 

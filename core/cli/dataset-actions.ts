@@ -20,7 +20,7 @@ interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'
   readonly preset?: string;
 }
 
-/** Shows the contents of a file, or of several files read as one table. */
+/** Shows the contents of a file. If several files are given, they are read together as one table. */
 export async function inspect(paths: readonly string[], options: InspectOptions): Promise<void> {
   await withFiles(paths, (files, signal) => inspectFiles(files, options, signal));
 }
@@ -58,12 +58,12 @@ export async function importFile(paths: readonly string[], options: TableOptions
   );
 }
 
-/** Encrypts, uploads and records a dataset, and proves its readings. */
+/** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
 export async function publish(datasetId: string, options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => (await version2()).publish(participant, datasetId, options.home));
 }
 
-/** Deletes a dataset that is not recorded on the chain. */
+/** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
 export async function remove(datasetId: string, options: HomeOptions): Promise<void> {
   await withParticipant(options, async (participant) => {
     await removeDataset(participant, id32(datasetId, 'dataset'));

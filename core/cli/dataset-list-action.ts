@@ -6,7 +6,7 @@ import { addEntries, print, printError } from './output.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
-/** Shows the datasets of a home. */
+/** Lists the datasets that are stored in this home. */
 export async function listDatasets(options: HomeOptions): Promise<void> {
   await withDocuments(options, async (documents) => {
     const all = await recordsIn(documents, datasetDocument('0x'), datasetWorkSchema, printError);

@@ -33,12 +33,12 @@ const SAMPLE = new URL('../../resources/sample/machine-temperature.csv', import.
 const OWN_CHAIN_ID = 76401;
 /** The smallest number of authorities that still leaves a majority after two of them fail. */
 const COMPANIES_MIN = 5;
-/** All authorities run on this machine. A higher number could slow the machine down so much that requests between them time out. */
+/** The demo runs all authorities on this machine. With more of them, the machine could become so slow that their requests time out. */
 const COMPANIES_MAX = 7;
 
 /**
- * The demo's passphrase is 18 random bytes, so it needs no slow hash.
- * The passphrase is hashed once for each of the network's many homes, so the lowest Argon2id cost saves time.
+ * The lowest cost settings of Argon2id. They are safe here, because the demo's passphrase is 18 random bytes and cannot be guessed.
+ * They save time, because the passphrase is hashed once for each of the network's many homes.
  */
 const leastCost: PassphraseCost = { memoryKibibytes: 8, passes: 1, lanes: 1 };
 
@@ -139,7 +139,7 @@ async function networkPlanOf({ chain }: DemoOptions, { folder, lock }: StoryPlan
   };
 }
 
-/** Returns the path of the file to sell. With --rows, that file is a copy that has only the first rows. */
+/** Returns the path of the file to sell. With --rows, this function copies the first rows to a new file, and returns that file's path. */
 async function dataOf(options: DemoOptions, folder: string): Promise<string> {
   const source = options.data ?? fileURLToPath(SAMPLE);
   await access(source, constants.R_OK).catch(() => {

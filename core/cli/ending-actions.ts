@@ -1,6 +1,7 @@
 /**
- * Implements `offer revoke|expire|claim` and `purchase refund` in a version 2 network. Scripts rely on the exit status, so a command
- * succeeds only if the offer has the matching outcome. For example, `claim` fails unless the owner was paid.
+ * Implements `offer revoke|expire|claim` and `purchase refund` for networks that use version 2 of the market.
+ * Scripts rely on the exit status, so a command succeeds only if the offer ended in the way that the command asks for.
+ * For example, `claim` fails unless the owner was paid.
  */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
@@ -17,8 +18,8 @@ import { stateSentences } from './trade-words.ts';
 type Step = 'revoke' | 'expire' | 'claim' | 'refund';
 
 /**
- * For each command, `done` lists the offer states that count as success. `early` is the state of an offer that has not timed out yet.
- * In that state, the user is told to retry later.
+ * For each command, `done` lists the offer states in which the command succeeds.
+ * `early` is the state that the offer has until it times out. If the offer is in that state, the command tells the user to retry later.
  */
 const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?: SaleState; readonly failure: string }> = {
   revoke: { done: ['unsold'], failure: 'The offer was not taken back.' },
@@ -27,7 +28,10 @@ const steps: Record<Step, { readonly done: readonly SaleState[]; readonly early?
   refund: { done: ['at-fault', 'no-verdict'], early: 'sold', failure: 'Nothing was refunded.' },
 };
 
-/** Runs `offer revoke`, `expire` or `claim`. An offer that has timed out is settled first, even if the command then fails. */
+/**
+ * Runs `offer revoke`, `expire` or `claim`. If the offer has timed out, this function first ends the offer on the chain.
+ * It does so even if the resulting state makes the command fail.
+ */
 export async function endSale(participant: Participant, step: Exclude<Step, 'refund'>, text: string): Promise<void> {
   const offerId = offerIdArgument(text);
   const work = await saleNamed(participant, String(offerId));
@@ -46,7 +50,7 @@ export async function endSale(participant: Participant, step: Exclude<Step, 'ref
 export async function refund(participant: Participant, text: string): Promise<void> {
   const offerId = offerIdArgument(text);
   const before = await recordedOffer(participant, offerId);
-  // Fail now if no refund is possible. Otherwise `advanceBuying` would download the data of a purchase that is still running.
+  // Fail now if no refund is possible. Otherwise, if the sale is still in progress, `advanceBuying` would download the data.
   if (!turnOf('buyer', before, await participant.trade.timeSeconds()).actions.includes('settle')) requireDone('refund', before);
   addResult(purchaseView(await advanceBuying(participant, offerId, { buy: false, confirm: false })));
   await printEnd(participant, 'refund', await recordedOffer(participant, offerId));

@@ -14,7 +14,7 @@ import { cancelled } from '../dataset/import/refusals.ts';
 import { stopSignals } from './service-processes.ts';
 
 const STANDARD_INPUT = '-';
-/** How long to wait for a signal to terminate the process. */
+/** How long the process waits to be terminated after it has sent a signal to itself. */
 const SIGNAL_MS = 1000;
 
 /**
@@ -42,7 +42,8 @@ export async function withFiles<Result>(
     for (const signal of stopSignals) process.off(signal, stop);
     if (received !== undefined) {
       process.kill(process.pid, received);
-      // Wait for the process to terminate. This is not immediate, because libraries with exit handlers catch the signal and raise it again.
+      // Wait until the signal terminates this process. That takes a moment, because some libraries catch the signal to run their exit
+      // handlers, and then raise it again.
       await wait(SIGNAL_MS);
     }
   }

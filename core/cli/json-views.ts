@@ -1,6 +1,6 @@
 /**
- * Builds the `--json` values that several commands share (docs/scripting.md). Each function copies only selected fields, because a
- * whole stored record would reveal secret keys.
+ * Builds the `--json` values that several commands share (docs/scripting.md).
+ * Each function copies only selected fields, because printing a whole stored record would reveal secret keys.
  */
 import { AppError } from '../base/app-error.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
@@ -9,11 +9,11 @@ import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import type { MarketOffer } from '../version-1/market.ts';
 import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 
-/** The largest time that a Date can hold. */
+/** The latest time that a Date can represent, in Unix seconds. */
 const secondsMax = 8_640_000_000_000;
 
 /**
- * Formats a chain time in ISO 8601.
+ * Formats a time from the chain, given in Unix seconds, in ISO 8601.
  * The time is capped at `secondsMax`, because another member can choose a deadline beyond the range of Date.
  */
 export function isoTime(seconds: bigint | number): string {

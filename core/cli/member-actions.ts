@@ -56,7 +56,7 @@ async function listedIn(file: string): Promise<ListedValidator> {
   throw argumentInvalid(`the file ${file} is not the validator.json that \`vouchsafe validator init\` wrote`);
 }
 
-/** Labels for validators that are not taking part in consensus. */
+/** The labels that the list shows for validators that are not taking part in the consensus. */
 const absences: Readonly<Partial<Record<MemberState, string>>> = {
   behind: 'has not all blocks yet',
   alone: 'NOT CONNECTED with the others',

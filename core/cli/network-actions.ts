@@ -97,7 +97,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   const all = [...validators, folders.pkg, ...folders.proxies];
   const absent = all.filter((folder) => !existsSync(folder));
   if (absent.length === all.length) return serveUntilStopped(all, options);
-  // A company that was invited to the network has only one service in its folder: its authority.
+  // If a company joined the network by invitation, its folder contains only one service: the company's authority.
   if (address !== null && absent.length === all.length - 1) return serveUntilStopped([folders.pkg], options);
   // Homes can be missing after a validator was replaced, or after a partial restore.
   if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
@@ -108,7 +108,7 @@ export async function start(options: HomeOptions & MetricsOptions): Promise<void
   });
 }
 
-/** Upgrades the network. If the upgrade fails, prints the error, and the network keeps running unchanged. */
+/** Upgrades the network. If the upgrade fails, this function prints the error, and the network keeps running unchanged. */
 async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<void> {
   try {
     await upgradeHere(home, lock);
@@ -118,7 +118,10 @@ async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<v
   }
 }
 
-/** Changes the proxies or the threshold, if an option asks for that. Otherwise upgrades a running network to version 2. */
+/**
+ * With `--proxy`, `--retire` or `--threshold`, changes the proxies or the threshold.
+ * Without these options, upgrades a running network to version 2.
+ */
 export async function upgrade(options: ChangeOptions): Promise<void> {
   addResult({ upgraded: false });
   if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);

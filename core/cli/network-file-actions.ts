@@ -1,4 +1,4 @@
-/** Implements `vouchsafe network nodes`, and reports which services have a new network file. */
+/** Implements `vouchsafe network nodes`. After the network file has changed, this code also reports which services lack the new file. */
 import { changeNodes, listNodes } from '../services/chain-node-change.ts';
 import type { NodeChange } from '../services/chain-nodes.ts';
 import { servicesBehind } from '../services/proxy-change.ts';

@@ -35,7 +35,10 @@ export interface ReachOptions {
   readonly privateKey?: string;
 }
 
-/** Returns the public host and certificate from the options, or undefined if the service is local only. */
+/**
+ * Returns the public host and the certificate from the options.
+ * Without `--host`, the service serves only this machine, and the function returns undefined.
+ */
 export function reachOf(options: ReachOptions) {
   const { host, certificate, privateKey } = options;
   const tls = certificate && privateKey ? { certificate: resolve(certificate), privateKey: resolve(privateKey) } : undefined;

@@ -28,7 +28,7 @@ export async function make(
   await trading(options, async (participant) => (await version2()).make(participant, requestId, datasetId, options));
 }
 
-/** Resumes an offer. */
+/** Resumes the work on an offer after an interruption. */
 export async function goOn(offerId: string, options: HomeOptions): Promise<void> {
   await byVersion(
     options,
@@ -38,7 +38,7 @@ export async function goOn(offerId: string, options: HomeOptions): Promise<void>
   );
 }
 
-/** Shows the offers of a home. */
+/** Lists the offers that are stored in this home. */
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await offers(participant);

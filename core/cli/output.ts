@@ -13,7 +13,7 @@ let entries: readonly object[] | undefined;
 /** Whether the output is a service log. */
 let isLog = false;
 
-/** Marks all further output as a service log. Services keep running even if their log cannot be written. */
+/** Marks all further output as a service log. Errors in writing the output are then ignored, so that the service keeps running. */
 export function printLog(): void {
   isLog = true;
 }
@@ -84,7 +84,7 @@ export function addEntries(more: readonly object[]): void {
   entries = [...(entries ?? []), ...more];
 }
 
-/** Prints a log entry at once, as one line. `text` overrides the human-readable form. */
+/** Prints a log entry at once, as one line. If `text` is given, it replaces the default line, except with `--json`. */
 export function printEvent(event: string, data: unknown, text?: string): void {
   const time = new Date().toISOString();
   if (isJson) printJson({ time, event, data });
@@ -98,7 +98,7 @@ export function fail(error: unknown): void {
   process.exitCode = 1;
 }
 
-/** Prints the JSON of a command that has ended. */
+/** With `--json`, prints the command's result. Call this function after the command has ended. */
 export function finishOutput(): void {
   if (!isJson) return;
   if ('error' in result) printJson(result);
@@ -124,7 +124,7 @@ export function printError(error: unknown): void {
   } else process.stderr.write(`\nUNEXPECTED\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
 }
 
-/** Formats a chain time for display. */
+/** Formats a time from the chain, given in Unix seconds, for display. */
 export function formatSeconds(seconds: bigint): string {
   return `${isoTime(seconds).slice(0, 16).replace('T', ' ')} UTC`;
 }

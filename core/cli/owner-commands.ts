@@ -1,4 +1,4 @@
-/** Defines the owner's commands, `vouchsafe dataset|offer ...`. Repeating a command resumes it. */
+/** Defines the owner's commands, `vouchsafe dataset|offer ...`. To resume an interrupted command, the user runs it again. */
 import { Command } from 'commander';
 
 const datasetActions = () => import('./dataset-actions.ts');
@@ -8,7 +8,7 @@ export function ownerCommands(): Command[] {
   return [datasetCommand(), offerCommand()];
 }
 
-/** Adds a subcommand with the options that open a home. */
+/** Adds a subcommand with the options `--home` and `--passphrase-fd`, which the subcommand needs to open a home. */
 export function homeCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)

@@ -84,7 +84,7 @@ export async function enrol(options: HomeOptions & { readonly count: string }): 
   });
 }
 
-/** Pays out a pseudonym's balance. */
+/** Withdraws the coins that the market keeps for a pseudonym, and sends them to the address in `--to`. */
 export async function withdraw(options: HomeOptions & { readonly to: string; readonly pseudonym: string }): Promise<void> {
   await withParticipant(options, async (participant) => {
     const to = addressArgument(options.to);
@@ -141,7 +141,7 @@ function printTimeline(timeline: readonly TimelineEntry[]): void {
 async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
   const { applied, chain, market, pseudonyms } = participant;
   // If the user has not applied yet, `application()` throws an error that must end the command.
-  // In that case, do not call it through `ask`, which would catch the error.
+  // So in that case, call `application()` directly. `ask` would catch the error.
   const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
   if (status instanceof AppError) {
     addResult({
@@ -178,7 +178,7 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
   addResult({ pseudonyms: accounts });
 }
 
-/** Prints each company's decision, if the network has several authorities. */
+/** Prints each company's decision on the application, if the network has several authorities. */
 function printCompanies({ needed, companies }: Admission): void {
   if (needed === 1) return;
   addResult({ needed, companies });

@@ -10,7 +10,7 @@ import { addEntries, addResult, print } from './output.ts';
 import { command, shellWord } from './turns.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
 
-/** Shows the presets of a home. */
+/** Lists the presets that are stored in this home. A preset is a saved set of import settings. */
 export async function listPresets(options: HomeOptions): Promise<void> {
   const all = await withDocuments(options, importPresets);
   addEntries(all.map(({ name, header, units, columns }) => ({ name, header, units, columns })));
@@ -25,7 +25,7 @@ export async function removeNamed(name: string, options: HomeOptions): Promise<v
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
-/** Returns the preset called `named`. If no name is given, suggests a preset that matches the file's header. */
+/** Returns the preset whose name is `named`. If no name is given, suggests a preset that was saved for files with the same header. */
 export async function findPreset(
   documents: Documents,
   files: Inputs,

@@ -13,7 +13,7 @@ export function proxyCommand(): Command {
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .addOption(metricsOption())
     .action(async (options) => {
-      // Check `--home` here. With `requiredOption`, commander would also demand `--home` in front of every subcommand.
+      // Check `--home` here instead of using `requiredOption`. Otherwise commander would demand `--home` before every subcommand too.
       if (options.home === undefined) proxy.error("error: required option '--home <folder>' not specified");
       await (await import('./service-actions.ts')).runProxy(options);
     });

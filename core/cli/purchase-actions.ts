@@ -18,7 +18,7 @@ import { type HomeOptions, withParticipant } from './unlock.ts';
 
 const version2 = () => import('./buying-actions.ts');
 
-/** Runs the next steps of a purchase. Buys or confirms only if `decided` allows that step. */
+/** Runs the next steps of a purchase. Buys only if `decided.accept` is set, and confirms only if `decided.confirm` is set. */
 export async function goOn(
   offerId: string,
   decided: { readonly accept: boolean; readonly confirm: boolean },
@@ -37,7 +37,7 @@ export async function goOn(
   });
 }
 
-/** Copies the received original file to `file`. */
+/** Copies the owner's original file, which the buyer has received, to the path `file`. */
 export async function save(offerId: string, file: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { sha256, bytes, name } = await saveReceivedFile(participant, String(offerIdArgument(offerId)), file);
@@ -66,7 +66,7 @@ export async function exportTo(offerId: string, file: string, options: HomeOptio
   });
 }
 
-/** Shows the purchases of a home. */
+/** Lists the purchases that are stored in this home. */
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await purchases(participant);
@@ -103,7 +103,7 @@ export async function step(name: 'acknowledge' | 'notDelivered' | 'refund', offe
   );
 }
 
-/** Describes the buyer's next step, or whose turn it is. Queries the chain only if the stored state is not enough. */
+/** Describes the buyer's next step, or says whose turn it is. Queries the chain only if the stored state does not determine the answer. */
 async function nextStep({ market }: Participant, work: PurchaseWork, home: string): Promise<string> {
   const { offerId } = work;
   if (work.state === 'received')

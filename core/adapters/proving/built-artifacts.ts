@@ -1,7 +1,7 @@
 /**
  * Locates the artifacts: the prebuilt contracts, circuits and keys. In a source checkout they are in build/.
- * In a packaged app they are next to app.asar, which holds a manifest with their SHA-256 hashes.
- * Invariant: a packaged file is used only if it matches the manifest.
+ * In a packaged app they are next to the archive app.asar. That archive contains a manifest, which lists each artifact's SHA-256 hash.
+ * Invariant: a packaged file is used only if its hash equals the hash in the manifest.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ export const manifestName = join('build', 'artifacts.json');
 
 const manifestSchema = z.strictObject({
   version: z.literal(1),
-  /** Keyed by relative path, with forward slashes. */
+  /** The hash and size of each artifact, keyed by the artifact's relative path. Paths use forward slashes. */
   files: z.record(
     z.string().regex(/^[\w-]+(?:[/.][\w-]+)*$/),
     z.strictObject({ sha256: z.string().regex(/^0x[0-9a-f]{64}$/), bytes: z.int() }),
@@ -109,7 +109,7 @@ function missing(name: string, cause: unknown): AppError {
   );
 }
 
-/** Returns the artifacts of the program at `root`. `root` is a source checkout or a packaged app's archive. */
+/** Returns the artifacts of a program. `root` is the path of a source checkout, or of a packaged app's archive. */
 export function artifactsOf(root: string): BuiltArtifacts {
   if (basename(root) !== archiveName) return new BuiltArtifacts(join(root, 'build'), null);
   const manifest = JSON.parse(readFileSync(join(root, manifestName), 'utf8')) as ArtifactManifest;

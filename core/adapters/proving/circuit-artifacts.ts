@@ -1,6 +1,7 @@
 /**
- * Provides a circuit's witness calculator and keys. A packaged app includes these files for some circuits, and a source checkout builds
- * them on demand. These keys are for development only, because the single party that generates them could forge proofs.
+ * Provides a circuit's witness calculator and keys. A packaged app includes these files for some circuits.
+ * In a source checkout, the files are built on demand.
+ * The keys are for development only, because one party generates them alone, and that party could forge proofs.
  */
 import { stat } from 'node:fs/promises';
 import { z } from 'zod';
@@ -30,8 +31,8 @@ export const circuitArtifactNames = (circuit: string) => ({
 const keysSchema = z.object({ verifyingKey: z.unknown() });
 
 /**
- * Builds missing circuits in a source checkout, or waits for another process that is building them. Does nothing in a packaged app. If
- * cancelled, throws `signal.reason`, but a build that has started continues.
+ * Builds missing circuits in a source checkout. If another process is already building them, this function waits for that process.
+ * In a packaged app, the function does nothing. If the caller cancels, it throws `signal.reason`, but a build that has started continues.
  * @throws AppError `CIRCUIT_NOT_MADE`
  */
 export async function makeMissingCircuits(
@@ -45,7 +46,7 @@ export async function makeMissingCircuits(
   const making = twoAtATime(circuits, async (circuit) => {
     await madeHere(circuit, (text) => {
       // The number of steps is unknown, so the progress is an estimate.
-      // The first steps take longest, so each finished step counts as 70% of the remaining work.
+      // The first steps take longest, so the estimate assumes that each step completes 70% of the remaining work.
       const before = done.get(circuit);
       done.set(circuit, before === undefined ? 0 : before + 0.7 * (1 - before));
       onProgress(text, [...done.values()].reduce((sum, part) => sum + part, 0) / circuits.length);
@@ -88,7 +89,7 @@ export async function circuitArtifacts(circuit: string): Promise<CircuitArtifact
 }
 
 async function madeHere(circuit: string, report?: (text: string) => void): Promise<DevelopmentKeys> {
-  // Import lazily, because a packaged app contains neither the compiler nor this module.
+  // Import prepared-keys.ts only when it is needed, because a packaged app contains neither that file nor the circuit compiler.
   const { preparedKeys } = await import('../../../circuits/prepared-keys.ts');
   try {
     return await preparedKeys(circuit, report);

@@ -7,7 +7,7 @@ declare module 'ffjavascript' {
     /** The generator. */
     readonly gAffine: Uint8Array;
     fromRng(random: ChaCha): Uint8Array;
-    /** Returns the big-endian coordinates that snarkjs hashes. */
+    /** Returns the point's coordinates as big-endian bytes. snarkjs uses this form when it hashes a point. */
     toUncompressed(point: Uint8Array): Uint8Array;
     batchToAffine(points: Uint8Array): Promise<Uint8Array>;
     neg(point: Uint8Array): Uint8Array;
@@ -19,7 +19,7 @@ declare module 'ffjavascript' {
     timesFr(point: Uint8Array, factor: Uint8Array): Uint8Array;
     timesScalar(point: Uint8Array, factor: bigint): Uint8Array;
     isZero(point: Uint8Array): boolean;
-    /** Whether the point is on the curve. This does not check the subgroup. */
+    /** Whether the point is on the curve. This does not check that the point is in the prime-order subgroup. */
     isValid(point: Uint8Array): boolean;
   }
 
@@ -46,7 +46,7 @@ declare module 'ffjavascript' {
     /** The modulus of the coordinates. */
     readonly q: bigint;
     readonly Fr: ScalarField;
-    /** Takes pairs of points in G1 and G2. Returns whether the product of their pairings is 1. */
+    /** Takes pairs of points, each pair with one point of G1 and one of G2. Returns whether the product of their pairings is 1. */
     pairingEq(...points: Uint8Array[]): Promise<boolean>;
     /** Stops the worker threads. */
     terminate(): Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * Loads a proving key (.zkey) into the fast prover's memory. The constraint matrices are converted to a compact form while they are read,
- * so the whole file is never in memory.
+ * Loads a proving key (.zkey) into the memory of the fast prover (wasm-prover.ts).
+ * The loader converts the constraint matrices to a compact form while it reads them, so it never keeps the whole file in memory.
  */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { DamagedFileError } from './proof-engine.ts';
 const MAGIC = 'zkey\x01\0\0\0';
 const HEAD_BYTES = 12;
 const MATRICES_SECTION = 4;
-/** The section that holds the points of B in G1. This prover does not need them. */
+/** This section of the key file contains the G1 points of Groth16's matrix B. The fast prover does not need these points. */
 const UNUSED_SECTION = 6;
 const ENTRY_BYTES = 44;
 const ENTRIES_PER_READ = 4096;
@@ -25,7 +25,7 @@ export interface KeyFunctions {
   finishKey(): number;
 }
 
-/** Returns a range of the module's memory, growing the memory if needed. @throws RangeError when memory is short */
+/** Returns a range of the WebAssembly module's memory, and grows that memory if needed. @throws RangeError if memory runs out */
 type MemoryRange = (address: number, bytes: number) => Buffer;
 
 /** Rounds an address up to a multiple of the cache line size. */
@@ -34,8 +34,9 @@ export function aligned(address: number): number {
 }
 
 /**
- * Loads the key into memory at `address`, and returns the address where it ends.
- * @throws DamagedFileError, or a plain Error if the file is intact but not a usable key
+ * Loads the key into memory at `address`, and returns the address at which the loaded key ends.
+ * @throws DamagedFileError if the file is missing or damaged
+ * @throws Error if the file is intact, but the fast prover cannot use the key
  */
 export function loadKey(file: ArtifactFile, key: KeyFunctions, range: MemoryRange, address: number): number {
   const reader = new HashingReader(file);

@@ -1,5 +1,6 @@
 /**
- * Implements the Poseidon hash with circomlibjs' WebAssembly. It hashes 16 inputs in 0.6 ms, where plain JavaScript takes 6.6 ms.
+ * Implements the Poseidon hash with the WebAssembly module of circomlibjs.
+ * That module hashes 16 inputs in 0.6 ms. Plain JavaScript needs 6.6 ms for the same work.
  * Callers pass plain bigints. Converting these to the library's internal format is cheap: it takes a twelfth of the hashing time.
  */
 import { assert } from '../../base/assert.ts';
@@ -15,7 +16,8 @@ export function loadPoseidon(): Promise<FieldHash> {
 }
 
 async function compilePoseidon(): Promise<FieldHash> {
-  // Import this file directly. The package's entry point also loads ethers 5 and other hashes, which takes four times as long.
+  // Import poseidon_wasm.js directly.
+  // Importing the whole package takes four times as long, because the package also loads ethers 5 and other hash functions.
   const file = new URL('src/poseidon_wasm.js', import.meta.resolve('circomlibjs'));
   const { buildPoseidon } = (await import(file.href)) as typeof import('circomlibjs');
   const poseidon = await buildPoseidon();

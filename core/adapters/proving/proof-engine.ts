@@ -9,7 +9,7 @@ export interface ProofEngine {
   readonly name: ProofEngineName;
   /** The reason why the engine stopped. Undefined while it is usable. */
   readonly ended: unknown;
-  /** Loads a proving key and checks its hash, unless that key is already loaded. @throws DamagedFileError */
+  /** Loads a proving key and checks its hash. Does nothing if that key is already loaded. @throws DamagedFileError */
   load(provingKey: ArtifactFile): Promise<void>;
   /** Returns the proof in snarkjs' JSON format. `witness` is a file in snarkjs' format "wtns". If cancelled, throws `signal.reason`. */
   prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown>;
@@ -35,7 +35,7 @@ export async function readArtifact({ path, sha256 }: ArtifactFile): Promise<Uint
   return bytes;
 }
 
-/** Frees a buffer immediately. V8 collects large buffers late, which wastes about 30 MB over ten proofs. */
+/** Frees a buffer immediately. V8's garbage collector frees large buffers late, which would waste about 30 MB over ten proofs. */
 export function freeAtOnce(bytes: Uint8Array): void {
   (bytes.buffer as ArrayBuffer).transfer(0);
 }

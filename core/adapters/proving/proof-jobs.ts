@@ -1,7 +1,7 @@
 /**
  * Computes witnesses, makes proofs and verifies them, all in a separate process.
  * The command line starts that process as a child (prover-process.ts), and the desktop app runs it as a service.
- * Invariant: every returned proof verifies against the requested public signals.
+ * Invariant: a proof is returned only after it has been verified against the public signals in the job.
  */
 
 import type { Groth16Proof, ProofEngineName } from '../../proofs/proof.ts';
@@ -25,7 +25,7 @@ interface ProveJob {
   readonly provingKey: ArtifactFile;
 }
 
-/** Field elements are decimal strings. */
+/** A job for the proving process. In a job, all field elements are written as decimal strings. */
 export type ProofJob =
   | ProveJob
   | { readonly kind: 'verify'; readonly verifyingKey: unknown; readonly publicSignals: readonly string[]; readonly proof: unknown }
@@ -36,7 +36,7 @@ export type ProofAnswer =
   | { readonly kind: 'verdict'; readonly holds: boolean }
   /** Identifies the engine that made the last proof. Before the first proof, it identifies the engine that will be tried. */
   | { readonly kind: 'engine'; readonly name: ProofEngineName }
-  /** The statement is false. */
+  /** The statement that the job asked to prove is false. */
   | { readonly kind: 'refused'; readonly reason: string }
   /** The witness calculator or the proving key is missing or damaged. */
   | { readonly kind: 'damaged'; readonly reason: string }
@@ -58,7 +58,7 @@ export class ProofJobs {
     keepHeapSmall();
   }
 
-  /** Runs a job. Failures are returned as answers. If cancelled, throws `signal.reason`. */
+  /** Runs a job. If the job fails, the returned answer describes the failure. If the caller cancels, throws `signal.reason`. */
   async perform(job: ProofJob, signal: AbortSignal): Promise<ProofAnswer> {
     try {
       signal.throwIfAborted();
@@ -83,7 +83,7 @@ export class ProofJobs {
     await this.#fast?.close();
   }
 
-  /** Makes a proof. If the engine fails, retries once with snarkjs, which reads the key again. */
+  /** Makes a proof. If the first attempt fails, this method tries once more with snarkjs, which reads the proving key from disk again. */
   async #prove(job: ProveJob, signal: AbortSignal): Promise<unknown> {
     return (
       (await this.#withWitness(job, signal, (witness) => this.#firstAttempt(job, witness, signal))) ??
@@ -111,7 +111,7 @@ export class ProofJobs {
     }
   }
 
-  /** Returns the proof, or null if a retry may help. */
+  /** Returns the proof. Returns null if the attempt failed and a second attempt with snarkjs may succeed. */
   async #firstAttempt(job: ProveJob, witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const engine = this.#engine();
     try {
@@ -139,8 +139,9 @@ export class ProofJobs {
       if (engine !== this.#snarkjs) wipe(witness);
       const made = (await proving) as Groth16Proof;
       const curve = await singleThreadedCurve();
-      // Re-randomise a proof from snarkjs. To blind the proof's point A, snarkjs uses a part of the proving key that verification does not
-      // check. Without re-randomisation, a hostile key could use that part to leak the private data.
+      // Re-randomise a proof from snarkjs. snarkjs blinds the proof's point A with a value from the proving key.
+      // Verifying the proof does not check that value.
+      // Without re-randomisation, an attacker who made the key could choose a value that makes the proof leak the private data.
       const proof = engine === this.#snarkjs ? rerandomised(curve, key, made) : made;
       if (!hidesWitness(curve, key, proof)) throw new Error('the proving key would not hide the data');
       if (!(await verifyProof(key, publicSignals, proof))) throw new Error('the proof does not verify');
@@ -176,7 +177,7 @@ class Lock {
   }
 }
 
-/** Aborts `signal` after a timeout. Time during which the computer sleeps does not count. */
+/** Aborts `signal` after a timeout. The timer pauses while the computer sleeps. */
 class AwakeLimit {
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;

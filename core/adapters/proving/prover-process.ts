@@ -1,4 +1,4 @@
-/** The entry point of the process that prover.ts starts. The process exits when its parent exits. */
+/** The entry point of the child process that prover.ts starts. The child exits when its parent exits. */
 import { type ProofAnswer, type ProofJob, ProofJobs } from './proof-jobs.ts';
 
 /** A job with its id, or the id of a job to cancel. */

@@ -1,6 +1,6 @@
 /**
- * The prover's public interface. By default, jobs run in a child process (prover-process.ts). Proving never blocks the caller, and a
- * crash fails only the pending jobs.
+ * The prover's public interface. By default, jobs run in a child process (prover-process.ts).
+ * Proving therefore never blocks the caller. If the child crashes, only the pending jobs fail.
  */
 
 import type { ChildProcess } from 'node:child_process';
@@ -23,7 +23,10 @@ export interface ProvingFiles {
   readonly provingKey: ArtifactFile;
 }
 
-/** Finds a circuit's files, and downloads them if needed. With the option `compare`, it also checks hashes and replaces damaged files. */
+/**
+ * Finds a circuit's files, and downloads them if needed.
+ * If the option `compare` is set, the function also checks the hashes of cached files, and downloads damaged files again.
+ */
 export type FilesOfCircuit = (circuit: string, options?: ArtifactOptions) => Promise<ProvingFiles>;
 
 export interface JobRunner {
@@ -32,7 +35,7 @@ export interface JobRunner {
   close(): Promise<void>;
 }
 
-/** Creates a prover. Without a `runner`, the first job starts a child process. */
+/** Creates a prover. If no `runner` is given, the prover starts a child process when it gets its first job. */
 export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new ChildRunner()): Prover {
   return {
     prove: (circuit, statement, { signal, key } = {}) =>
@@ -46,7 +49,7 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
     async verify(verifyingKey, publicSignals, proof) {
       if (!proofShape.safeParse(proof).success) return false;
       const answer = await runner.run({ kind: 'verify', verifyingKey, publicSignals: publicSignals.map(String), proof });
-      // A failed job counts as an invalid proof, because snarkjs throws instead of returning false if a point is not on the curve.
+      // If the job failed, report the proof as invalid. When a point is not on the curve, snarkjs throws instead of returning false.
       return answer.kind === 'verdict' && answer.holds;
     },
     async engine() {
@@ -58,7 +61,10 @@ export function createProver(filesOf: FilesOfCircuit, runner: JobRunner = new Ch
   };
 }
 
-/** Calls `prove`. If a file is damaged, calls `prove` once more with the option `compare`, which causes that file to be replaced. */
+/**
+ * Calls `prove`. If that call fails because a file is damaged, this function calls `prove` once more with the option `compare`.
+ * With that option, the damaged file is downloaded again.
+ */
 export async function withSoundFiles<Result>(prove: (options?: { readonly compare: true }) => Promise<Result>): Promise<Result> {
   try {
     return await prove();
@@ -93,12 +99,12 @@ class ChildRunner implements JobRunner {
     } finally {
       signal?.removeEventListener('abort', onAbort);
       this.#waiting.delete(id);
-      // An idle prover does not keep the program alive.
+      // Unreference the channel when no job is pending, so that an idle prover does not prevent the program from exiting.
       if (this.#waiting.size === 0) child.channel?.unref();
     }
   }
 
-  /** Kills the process, which has no state to save. */
+  /** Kills the child process. This is safe, because the child has no state to save. */
   async close(): Promise<void> {
     const child = this.#child;
     if (child === undefined) return;
@@ -148,7 +154,7 @@ function proofOf(answer: ProofAnswer, circuit: string): Groth16Proof {
   throw crashed(answer.kind === 'failed' ? verbatim(answer.reason) : say`it gave no proof`);
 }
 
-/** Converts the field elements to decimal strings for a job. */
+/** Converts the field elements in `inputs` to decimal strings, which is the form that a job requires. */
 export function decimalInputs(inputs: WitnessInputs): Record<string, unknown> {
   const decimal = (input: WitnessInput): unknown => (typeof input === 'bigint' ? input.toString() : input.map(decimal));
   return Object.fromEntries(Object.entries(inputs).map(([name, input]) => [name, decimal(input)]));

@@ -1,13 +1,16 @@
 /**
- * Uses snarkjs to verify every proof, and to make proofs when the fast prover (wasm-prover.ts) cannot.
- * snarkjs needs a separate process, because it blocks the event loop for seconds, and because it crashes if it runs in a worker thread.
+ * Uses snarkjs to verify every proof. snarkjs also makes the proofs that the fast prover (wasm-prover.ts) cannot make.
+ * snarkjs must run in a separate process. It would block the caller's event loop for seconds, and it crashes in a worker thread.
  */
 import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';
 import type { ArtifactFile } from './built-artifacts.ts';
 import { type ProofEngine, readArtifact } from './proof-engine.ts';
 
-/** snarkjs caches its curve engine here. If the cache is empty, snarkjs creates an engine with threads. */
+/**
+ * snarkjs caches its curve engine, the object that does the elliptic-curve arithmetic, in this global variable.
+ * If the variable is empty, snarkjs creates a multi-threaded engine.
+ */
 const shared = globalThis as { curve_bn128?: Curve | null };
 
 export class SnarkjsProver implements ProofEngine {
@@ -23,12 +26,14 @@ export class SnarkjsProver implements ProofEngine {
   }
 
   /**
-   * snarkjs cannot cancel a proof, so cancelling terminates the threads of its curve engine. Each proof therefore gets a new curve engine.
+   * snarkjs has no way to cancel a proof. To cancel, this method terminates the threads of the curve engine.
+   * A terminated engine cannot be used again, so each proof gets a new one.
    */
   async prove(witness: Uint8Array, signal: AbortSignal): Promise<unknown> {
     const prove = await snarkjsFunction<typeof groth16.prove>('groth16_prove');
     signal.throwIfAborted();
-    // Clear the cache. Verification leaves a single-threaded engine there, which would prove slowly and could not be cancelled.
+    // Clear the cached curve engine. Verification leaves a single-threaded engine in the cache.
+    // With that engine, the proof would be slow and could not be cancelled.
     shared.curve_bn128 = null;
     const engine = await buildBn128();
     const ended = Promise.withResolvers<never>();
@@ -61,13 +66,13 @@ export async function verifyingKeyOf(provingKey: string): Promise<unknown> {
   return (await snarkjsFunction<typeof zKey.exportVerificationKey>('zkey_export_verificationkey'))(provingKey);
 }
 
-/** Returns the curve engine for verification. It is created without threads, because they cost memory and start-up time. */
+/** Returns the curve engine for verification. The engine has no worker threads, because threads cost memory and start-up time. */
 export async function singleThreadedCurve(): Promise<Curve> {
   shared.curve_bn128 ??= await buildBn128(true);
   return shared.curve_bn128;
 }
 
-/** Imports a single function of snarkjs. The package's entry point would load all proof systems and ceremonies into memory. */
+/** Imports a single function of snarkjs. Importing the whole package would load the code of all its proof systems and ceremonies. */
 async function snarkjsFunction<Signature>(file: string): Promise<Signature> {
   return (await import(new URL(`src/${file}.js`, import.meta.resolve('snarkjs')).href)).default;
 }

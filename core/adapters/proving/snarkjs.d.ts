@@ -12,7 +12,7 @@ declare module 'snarkjs' {
   }
 
   export const wtns: {
-    /** Computes a witness into `witness`; rejects when an assertion of the circuit fails. */
+    /** Computes a witness and stores it in `witness`. The promise rejects if an assertion of the circuit fails. */
     calculate(inputs: unknown, wasm: string | MemoryFile, witness: MemoryFile): Promise<void>;
   };
   export const zKey: {

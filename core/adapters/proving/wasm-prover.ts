@@ -1,7 +1,7 @@
 /**
- * The fast prover runs circuits/groth16/prover.wasm in threads that share one memory. The proving key stays in that memory between
- * proofs.
- * Invariant: the witness and all derived values are wiped after every proof, including failed and cancelled ones.
+ * The fast prover. It runs circuits/groth16/prover.wasm in several threads that share one memory.
+ * The proving key stays in that memory between proofs.
+ * Invariant: the witness and all values derived from it are wiped after every proof, even if the proof failed or was cancelled.
  */
 
 import { randomFillSync } from 'node:crypto';
@@ -15,12 +15,12 @@ import { type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
 
 const moduleFile = new URL('../../../circuits/groth16/prover.wasm', import.meta.url);
 const PAGE_BYTES = 65_536;
-/** 4 GiB, the module's whole address space. */
+/** This many pages make 4 GiB, which is the module's whole address space. */
 const PAGES_MAX = 65_536;
 /** Must match the stack size in circuits/groth16/build.ts. */
 const STACK_BYTES = 262_144;
 const THREADS_MAX = 16;
-/** Two blinding numbers, 64 bytes each. */
+/** The size of the two random numbers that blind a proof. Each number has 64 bytes. */
 const RANDOM_BYTES = 128;
 const FIELD_BYTES = 32;
 /** A cancelled proof normally stops within half a second. If it still runs after this timeout, its threads are terminated. */
@@ -50,7 +50,7 @@ interface ThreadData {
 interface ThreadWork {
   readonly prover: number;
   readonly thread: number;
-  /** The top of the thread's stack, which grows down. */
+  /** The address at which the thread's stack starts. The stack grows from there towards lower addresses. */
   readonly stack: number;
 }
 
@@ -61,12 +61,15 @@ interface Layout {
   readonly random: number;
   readonly witness: number;
   readonly prover: number;
-  /** The top of each thread's stack. */
+  /** The address at which each thread's stack starts. */
   readonly stacks: readonly number[];
   readonly end: number;
 }
 
-/** Starts the prover. Returns undefined if the runtime or the processor cannot run it. @throws RangeError when memory is short */
+/**
+ * Starts the prover. Returns undefined if the JavaScript runtime or the processor cannot run the prover.
+ * @throws RangeError if memory runs out
+ */
 export function createWasmProver(): ProofEngine | undefined {
   const module = compileModule();
   if (module === undefined) return undefined;
@@ -79,7 +82,7 @@ function compileModule(): WebAssembly.Module | undefined {
   try {
     return new WebAssembly.Module(readFileSync(moduleFile));
   } catch (error) {
-    // Runtimes without relaxed SIMD refuse the module.
+    // A JavaScript runtime cannot compile the module unless it supports WebAssembly's relaxed SIMD instructions.
     if (error instanceof WebAssembly.CompileError) return undefined;
     throw error;
   }
@@ -164,9 +167,9 @@ class WasmProver implements ProofEngine {
   }
 
   /**
-   * Stops all threads. This is needed when one thread has died, because the others would wait for it forever.
-   * Rejecting the proof's promise makes `prove` wipe the memory, and no thread may write to the memory after that.
-   * The promise is therefore rejected only after the threads have stopped.
+   * Stops all threads. If one thread has died, the others must be stopped, because they would wait for it forever.
+   * This method rejects the proof's promise only after the threads have stopped.
+   * The rejection makes `prove` wipe the memory, and no thread may write to the memory after the wipe.
    */
   async #end(reason: unknown): Promise<void> {
     if (this.ended !== undefined) return;

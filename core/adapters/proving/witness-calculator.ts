@@ -12,8 +12,8 @@ import { freeAtOnce, readArtifact } from './proof-engine.ts';
 /** The program's error code for a failed constraint. */
 const CONSTRAINT_FAILS = 4;
 /**
- * In spite of {@link compileOnce}, V8 optimises the program after about 50 witnesses.
- * The program is reloaded before that point, to avoid the cost of optimising.
+ * {@link compileOnce} only delays V8's optimising compiler, which still starts after about 50 witnesses.
+ * To avoid the cost of optimising, the calculator reloads the program after this smaller number of witnesses.
  */
 const WITNESSES_PER_LOAD = 32;
 
@@ -24,7 +24,7 @@ export class StatementFalseError extends Error {}
 interface LoadedProgram {
   readonly sha256: string;
   readonly calculator: Awaited<ReturnType<typeof WitnessCalculatorBuilder>>;
-  /** Returns the program's original error, because circom_runtime replaces it with a generic `Error`. */
+  /** Returns the error that the program raised. This is needed because circom_runtime replaces that error with a generic `Error`. */
   readonly failure: () => Error | undefined;
 }
 
@@ -51,8 +51,8 @@ export class WitnessCalculator {
 }
 
 /**
- * Compiles a circuit's program and stops V8 from recompiling it with the optimising compiler. Optimising costs 3 s of processor time
- * and 50 MB, and does not make computing witnesses faster.
+ * Compiles a circuit's program, and makes V8 wait much longer than usual before it optimises the program.
+ * Optimising costs 3 s of processor time and 50 MB, and does not make the program faster.
  */
 function compileOnce(program: Uint8Array<ArrayBuffer>): WebAssembly.Module {
   setFlagsFromString('--wasm-tiering-budget=2000000000');

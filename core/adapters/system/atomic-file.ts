@@ -1,6 +1,7 @@
 /**
  * Writes files atomically. Each file is written under a temporary name, flushed and renamed, and then its folder is flushed.
- * Even after a power cut, a file with its final name is complete. A crash leaves only `.partial` files, which the next start removes.
+ * A file that has its final name is therefore complete, even after a power cut.
+ * After a crash, only temporary files (`.partial`) can be incomplete. In a home, the program removes them when it next starts.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -12,7 +13,7 @@ import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import { systemClock } from './system-clock.ts';
 
-/** A partial file counts as abandoned if it has not changed for this long. */
+/** A partial file is treated as abandoned if it has not changed for this many milliseconds. */
 const abandonedMs = 60_000;
 
 /** Suffix of an incomplete file. */
@@ -31,7 +32,7 @@ export class AtomicFile {
     this.#handle = handle;
   }
 
-  /** Starts a file that will replace `path`. The permissions in `mode` already apply to the temporary file. */
+  /** Creates the temporary file that will replace `path`. The temporary file gets the permissions in `mode` from the start. */
   static async create(path: string, mode = 0o600): Promise<AtomicFile> {
     const partialPath = join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
     return new AtomicFile(path, partialPath, await writing(path, () => open(partialPath, 'wx', mode)));
@@ -63,11 +64,11 @@ export class AtomicFile {
     });
   }
 
-  /** Removes the partial file. An existing file with the final name is kept. */
+  /** Removes the partial file. If a file with the final name already exists, that file stays unchanged. */
   async discard(): Promise<void> {
     if (this.#ended) return;
     this.#ended = true;
-    // Cleanup can fail too, if the disk or network share was disconnected.
+    // Closing and removing the file can fail too, for example if the disk or network share was disconnected.
     await writing(this.path, async () => {
       await this.#handle.close();
       await rm(this.#partialPath, { force: true });
@@ -75,7 +76,7 @@ export class AtomicFile {
   }
 }
 
-/** Calls `write` with a temporary path, then replaces `path` with the complete file. */
+/** Calls `write`, which must create a file at the temporary path that it receives. Then renames that file to `path`. */
 export async function replacing<T>(path: string, write: (partialPath: string) => Promise<T>): Promise<T> {
   const partialPath = `${path}${partialSuffix}`;
   await rm(partialPath, { force: true });
@@ -84,7 +85,7 @@ export async function replacing<T>(path: string, write: (partialPath: string) =>
   return written;
 }
 
-/** Runs a step that writes `path`. System errors become `DISK_FULL` or `DISK_NOT_WRITABLE`. */
+/** Runs a step that writes to `path`. Converts the step's system errors to `DISK_FULL` or `DISK_NOT_WRITABLE`. */
 export async function writing<T>(path: string, step: () => Promise<T>): Promise<T> {
   try {
     return await step();
@@ -93,7 +94,7 @@ export async function writing<T>(path: string, step: () => Promise<T>): Promise<
   }
 }
 
-/** Converts a system error to `DISK_FULL` or `DISK_NOT_WRITABLE`. Other errors pass through. */
+/** Converts a system error to `DISK_FULL` or `DISK_NOT_WRITABLE`. Returns other errors unchanged. */
 export function writeFailure(path: string, cause: unknown): unknown {
   const reason = (cause as NodeJS.ErrnoException).code;
   if (reason === undefined) return cause;
@@ -111,7 +112,7 @@ export function writeFailure(path: string, cause: unknown): unknown {
   );
 }
 
-/** Runs an optional step, such as cleanup. The step is skipped if the disk is full or read-only. */
+/** Runs an optional step, such as cleanup. Ignores the step's error if the disk is full or read-only, or if permission is denied. */
 export async function ifWritable(step: () => Promise<void>): Promise<void> {
   try {
     await step();
@@ -169,8 +170,8 @@ export async function flushFolder(folder: string): Promise<void> {
 }
 
 /**
- * Removes the abandoned partial files that earlier attempts to write `path` left in a folder that the user chose.
- * These files are hidden, so they could fill the disk unnoticed.
+ * Removes the abandoned partial files of earlier attempts to write `path`. Use this function when the user chose the folder.
+ * Partial files are hidden, so they could fill the disk without the user noticing.
  */
 export async function clearAbandoned(path: string): Promise<void> {
   const folder = dirname(path);
@@ -182,7 +183,10 @@ export async function clearAbandoned(path: string): Promise<void> {
   }
 }
 
-/** Removes the partial files in `folder`, or only those of `file`. No other process may be writing these files. */
+/**
+ * Removes all partial files in `folder`. If `file` is given, removes only the partial files for that file name.
+ * The caller must ensure that no other process is writing these files.
+ */
 export async function clearPartialFiles(folder: string, file = ''): Promise<void> {
   const leftovers = (await readdir(folder)).filter((name) => name.startsWith(`.${file}`) && name.endsWith(partialSuffix));
   for (const name of leftovers) await rm(join(folder, name), { force: true });

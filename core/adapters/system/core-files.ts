@@ -4,13 +4,13 @@
  */
 import { writeFileSync } from 'node:fs';
 
-/** Applies to this process and to the children that it starts afterwards. */
+/** Excludes memory from the core dumps of this process, and of the child processes that it starts afterwards. */
 export function keepMemoryOutOfCoreFiles(): void {
   if (process.platform !== 'linux') return;
   try {
     // The value is a bit mask of the memory types to dump.
     writeFileSync('/proc/self/coredump_filter', '0');
   } catch {
-    // If the system forbids this write, the system's own settings for core dumps apply. That is no reason to stop the program.
+    // If the system forbids this write, the program continues with the system's own settings for core dumps.
   }
 }

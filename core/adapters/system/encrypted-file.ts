@@ -1,7 +1,7 @@
 /**
- * Encrypts and decrypts files in constant memory, overlapping I/O and computation. core/crypto/file-stream.ts defines the format.
- * Invariants: encryption reads the source once, and leaves no output if the source differs from its announced size or hash. Decrypted
- * output gets its final name only after the whole file is authenticated.
+ * Encrypts and decrypts files in constant memory. Disk I/O runs in parallel with the cipher. core/crypto/file-stream.ts defines the format.
+ * Invariants: encryption reads the source only once. It leaves no output if the source's size or hash differs from what the caller stated.
+ * Decrypted output gets its final name only after the whole file is authenticated.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -28,11 +28,11 @@ const blockBytes = 1 << 20;
 /** The writer flushes each time it has written this many bytes, so that the final flush is quick. */
 const flushBytes = 64 << 20;
 
-/** Blocks of bytes in order. The source may overwrite a block once the next one is requested. */
+/** A sequence of blocks of bytes. The source may overwrite a block as soon as the reader requests the next block. */
 type ByteSource = AsyncIterable<Uint8Array>;
 
 interface Supervision {
-  /** Aborting removes the unfinished output and rejects with `FILE_CANCELLED`. */
+  /** If this signal is aborted, the unfinished output is removed, and the operation rejects with `FILE_CANCELLED`. */
   readonly signal?: AbortSignal;
   /** Called after every block with the number of plaintext bytes processed so far. */
   readonly onProgress?: (plaintextBytesDone: number) => void;
@@ -41,7 +41,7 @@ interface Supervision {
 interface EncryptToFileOptions extends Supervision {
   readonly source: ByteSource;
   readonly outputPath: string;
-  /** A fresh 32-byte key for this attempt. Reusing a key is a bug. */
+  /** A new 32-byte key. The caller must never use a key twice, not even to retry a failed encryption. */
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
   /**
@@ -61,13 +61,13 @@ interface DecryptToFileOptions extends Supervision {
 interface EncryptedFileReport {
   readonly plaintextBytes: number;
   readonly ciphertextBytes: number;
-  /** The 32-byte hash, computed during encryption. */
+  /** The SHA-256 of the encrypted file, computed during encryption. */
   readonly ciphertextSha256: Uint8Array;
 }
 
 /**
  * Encrypts a source to `outputPath`. A failure leaves no output.
- * @throws AppError `FILE_SOURCE_CHANGED` if the source's size differs from the size in `label`, or its hash from `plaintextSha256`
+ * @throws AppError `FILE_SOURCE_CHANGED` if the source does not have the size in `label` or the hash in `plaintextSha256`
  * @throws AppError `FILE_CANCELLED`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function encryptToFile(options: EncryptToFileOptions): Promise<EncryptedFileReport> {
@@ -266,7 +266,7 @@ async function readFully(input: FileHandle, buffer: Uint8Array, position: number
   return length;
 }
 
-/** Yields at most `lengthMax` bytes from `start`, in blocks of up to `size` bytes. It reads one block ahead. */
+/** Yields at most `lengthMax` bytes, beginning at the offset `start`, in blocks of up to `size` bytes. It reads one block ahead. */
 async function* readBlocks(input: FileHandle, size: number, start: number, lengthMax: number): AsyncGenerator<Uint8Array> {
   const buffers = [new Uint8Array(size), new Uint8Array(size)] as const;
   const readAt = (turn: number): Promise<number> => {
@@ -288,11 +288,11 @@ async function* readBlocks(input: FileHandle, size: number, start: number, lengt
   }
 }
 
-/** Collects pieces into blocks, and writes one block while the next is filled. */
+/** Collects small pieces of output into large blocks. It writes one block to the file while the caller fills the next block. */
 class BlockWriter {
   readonly #file: AtomicFile;
   readonly #hash: Hash | null;
-  /** The block being filled, and the one being written. */
+  /** `#filling` is the block that the caller is filling. `#spare` is the block that is being written to the file. */
   #filling: Uint8Array;
   #spare: Uint8Array;
   #length = 0;

@@ -6,14 +6,14 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
 /**
- * This range avoids the ephemeral ports, which the system assigns to outgoing connections.
- * Otherwise such a connection could take a service's port while the service is stopped.
+ * Services get ports from this range, which lies outside the ephemeral ports that the system assigns to outgoing connections.
+ * Otherwise an outgoing connection could take a service's port while the service is stopped.
  */
 const portsFrom = 20_000;
 const portsTo = 32_000;
 
 /**
- * Returns distinct free ports. Each port stays bound until the search ends.
+ * Returns `count` different free ports. The function listens on each port that it finds, and releases all of them before it returns.
  * @throws AppError `PORTS_NOT_FREE`
  */
 export async function freePorts(count: number): Promise<number[]> {
@@ -32,7 +32,7 @@ export async function freePorts(count: number): Promise<number[]> {
   return [...held.keys()];
 }
 
-/** Checks that `count` consecutive ports from `first` are available. @throws AppError `SERVICE_PORT_TAKEN` */
+/** Checks that `count` consecutive ports, starting at `first`, are available. @throws AppError `SERVICE_PORT_TAKEN` */
 export async function requireFreePorts(host: string, first: number, count: number): Promise<void> {
   for (let port = first; port < first + count; port++) {
     const server = await heldAt(port, host);

@@ -1,6 +1,6 @@
 /**
- * Encrypts files with AES-256 in counter mode, which allows random access. The caller holds the key, so a file left by a crash is
- * unreadable unless its key was saved. The bytes are not authenticated.
+ * Encrypts files with AES-256 in counter mode, which allows random access. The bytes are not authenticated.
+ * The key is not stored in the file. A file that a crash leaves behind is therefore unreadable, unless the caller saved the key.
  */
 import { type Cipheriv, createCipheriv } from 'node:crypto';
 import { writeSync } from 'node:fs';

@@ -6,7 +6,7 @@ import { type Aead, type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypt
 const algorithm = 'aes-256-gcm';
 const options = { authTagLength: aeadTagBytes };
 
-/** The number of bytes per cipher call. It is small so that the allocator can reuse freed memory for each output buffer. */
+/** The number of bytes per cipher call. Each call allocates an output buffer, and a small buffer can reuse memory that was just freed. */
 const pieceBytes = 16 * 1024;
 
 /**
@@ -18,7 +18,8 @@ function run(cipher: CipherGCM | DecipherGCM, input: Uint8Array, target: Uint8Ar
   for (let offset = 0; offset < input.length; offset += pieceBytes) {
     const output = cipher.update(input.subarray(offset, offset + pieceBytes));
     target.set(output, offset);
-    if (output.length === output.buffer.byteLength) output.buffer.transfer(0); // a short buffer may be part of Node's shared pool
+    // Free the memory only if `output` uses all of it. A short output may be a slice of Node's shared buffer pool.
+    if (output.length === output.buffer.byteLength) output.buffer.transfer(0);
   }
 }
 

@@ -5,7 +5,7 @@ import type { Sign, Verify } from '../../consensus/signing.ts';
 
 /** The SubjectPublicKeyInfo prefix of a 32-byte key (RFC 8410). */
 const keyInfoPrefix = fromHex('0x302a300506032b6570032100');
-/** Size of the cache of parsed keys, enough for two epochs of the largest network. */
+/** The number of parsed keys to cache. It is enough for the validators of two epochs in the largest possible network. */
 const keysMax = 8_192;
 /** The number of valid signatures to cache, enough for a few hundred blocks. */
 const signaturesMax = 16_384;

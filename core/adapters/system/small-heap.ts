@@ -1,4 +1,4 @@
-/** Keeps the memory of a process small. By default, V8 lets garbage grow to several times the live data. */
+/** Keeps the memory of a process small. By default, V8 lets garbage grow to several times the size of the data that is in use. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 

@@ -4,7 +4,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeText } from '../../base/typed-text.ts';
 
-/** `what` describes the file in the error message. @throws AppError `FILE_NOT_READABLE` */
+/** Reads a text file. `what` is a description of the file, for the error message. @throws AppError `FILE_NOT_READABLE` */
 export async function textFile(path: string, what: Sentence): Promise<string> {
   try {
     return decodeText(await readFile(path));

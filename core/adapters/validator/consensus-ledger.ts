@@ -1,6 +1,6 @@
 /**
- * Adapts the ledger to the consensus. Operations run one at a time, in order. Execution results are cached until the next block is
- * committed, so each block is executed only once.
+ * Gives the consensus access to the ledger. Ledger operations run one at a time, in the order of the calls.
+ * The result of executing a block is cached until the next commit, so the commit does not have to execute the block again.
  */
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -30,7 +30,7 @@ interface ConsensusLedgerOptions {
   readonly onInvalid: (block: ProposedBlock, reason: string) => void;
   /** Called after each committed block. */
   readonly onCommitted: () => void;
-  /** Called once on a fatal error, such as a failed disk or a final block that cannot be executed. */
+  /** Called once on a fatal error, for example if the disk fails or a final block cannot be executed. */
   readonly onFailure: (error: unknown) => void;
 }
 
@@ -42,7 +42,7 @@ interface Execution {
 
 export class OrderedConsensusLedger implements ConsensusLedger {
   readonly #options: ConsensusLedgerOptions;
-  /** Results for the current height, by block hash. */
+  /** The execution results of the blocks that were proposed since the last commit, by block hash. */
   readonly #executions = new Map<Hex, Execution>();
   #work: Promise<void> = Promise.resolve();
   #isOver = false;
@@ -109,7 +109,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     });
   }
 
-  /** Drops transactions that cannot be executed. The ledger detects such transactions while it builds a trial block. */
+  /** Drops pending transactions that cannot be executed. To find them, the ledger builds a trial block, which is then discarded. */
   sift(): void {
     this.#next(async () => {
       const { ledger } = this.#options;
@@ -150,7 +150,7 @@ export class OrderedConsensusLedger implements ConsensusLedger {
     return proposed;
   }
 
-  /** Executes a block, or reuses the result of another validator in this process. Only the results of valid blocks are reused. */
+  /** Executes a block. If another validator in this process has already executed the block and found it valid, that result is reused. */
   async #verify(proposed: ProposedBlock, checkClock: boolean): Promise<BlockVerdict> {
     const { ledger, blocks } = this.#options;
     const block = blocks.read(proposed);
@@ -188,8 +188,8 @@ export class OrderedConsensusLedger implements ConsensusLedger {
 }
 
 /**
- * Returns the records that a vote log lacks after a snapshot was installed: the current epoch and the last final block.
- * The returned list is empty unless the ledger is ahead of the vote log.
+ * After a snapshot is installed, the ledger is ahead of the vote log. This function returns the records that the vote log then lacks.
+ * They describe the current epoch and the last final block. If the ledger is not ahead of the vote log, the list is empty.
  */
 export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableRecord[]): DurableRecord[] {
   const { height } = ledger.head().header;
@@ -203,7 +203,7 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
   };
   const { number, startHeight, validators } = ledger.epoch;
   const records: DurableRecord[] = [];
-  // Add an epoch record only for a new epoch, because such a record discards all earlier votes.
+  // Add an epoch record only if the ledger's epoch is newer than the vote log's. Such a record makes the log discard all earlier votes.
   if (number > (log.findLast((record) => record.kind === 'epoch')?.epoch ?? 0)) {
     const start = { height: startHeight, blockHash: votesAt(startHeight).blockHash };
     records.push({ kind: 'epoch', epoch: number, start, members: membersOf(validators) });
@@ -212,8 +212,8 @@ export function recordsOfLedger(ledger: OrderedLedger, log: readonly DurableReco
 }
 
 /**
- * Returns the height of the last final block whose body is not in the vote log.
- * The vote log can supply only later blocks, so a ledger below this height cannot catch up from it.
+ * Returns the height of the last final block whose body is missing from the vote log.
+ * The vote log can supply only the blocks above this height. A ledger below this height therefore cannot catch up from the vote log.
  */
 export function heightBeforeLog(log: readonly DurableRecord[]): number {
   const bodies = new Set(log.flatMap((record) => (record.kind === 'body' ? record.block.hash : [])));

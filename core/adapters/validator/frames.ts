@@ -1,10 +1,10 @@
-/** Frames on a stream, each with a 4-byte length prefix (docs/formats-consensus.md). */
+/** Encodes, reads and queues frames. A frame is a 4-byte length followed by that many bytes (docs/formats-consensus.md). */
 import { assert } from '../../base/assert.ts';
 import { concatBytes } from '../../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../../base/codec.ts';
 
 const lengthBytes = 4;
-/** Memory overhead per queued frame. */
+/** The memory that a queued frame uses in addition to its own bytes. */
 const frameOverheadBytes = 128;
 /** Initial buffer size for an incomplete frame. */
 const firstBufferBytes = 65_536;
@@ -23,8 +23,8 @@ export class FrameReader {
 
   /**
    * Passes each complete frame to `onFrame`, and stops if `onFrame` returns false.
-   * `bytesMax` is called before each frame, and returns the size limit for that frame.
-   * @throws DecodeError for an oversized frame, before it is buffered
+   * The reader calls `bytesMax` before each frame, to get the size limit for that frame.
+   * @throws DecodeError if a frame's length prefix exceeds the limit. Such a frame is not buffered.
    */
   push(chunk: Uint8Array, bytesMax: () => number, onFrame: (frame: Uint8Array) => boolean): void {
     for (let offset = 0; ; ) {
@@ -48,7 +48,7 @@ export class FrameReader {
     this.#wanted = wanted;
     this.#isLength = isLength;
     this.#filled = 0;
-    // The declared length is untrusted, so the buffer grows only as bytes arrive.
+    // The peer may lie about the length, so the buffer grows only as bytes arrive.
     this.#buffer = new Uint8Array(Math.min(wanted, firstBufferBytes));
   }
 
@@ -84,7 +84,7 @@ export class FrameQueue {
     return this.#first === this.#frames.length;
   }
 
-  /** Adds a frame. Returns the number of dropped frames. */
+  /** Adds a frame. Returns the number of old frames that were dropped to make room. */
   push(frame: Uint8Array): number {
     assert(costOf(frame) <= this.#bytesMax, 'a frame must fit into an empty queue');
     this.#frames.push(frame);

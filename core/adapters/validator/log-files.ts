@@ -1,4 +1,7 @@
-/** The file operations of the vote log, one per method. This lets tests simulate a power failure between any two operations. */
+/**
+ * The file operations that the vote log uses. Each method performs one operation.
+ * Tests can therefore simulate a power failure between any two operations.
+ */
 
 import { constants } from 'node:fs';
 import { open, readFile, rm, truncate } from 'node:fs/promises';
@@ -15,7 +18,7 @@ export interface LogFile {
   close(): Promise<void>;
 }
 
-/** The files of a folder. Creating, renaming or removing a file is durable after {@link LogFiles.sync}. */
+/** The files of a folder. A file's creation, renaming or removal is certain to survive a power failure only after {@link LogFiles.sync}. */
 export interface LogFiles {
   /** The path, for error messages. */
   readonly folder: string;
@@ -32,7 +35,7 @@ export interface LogFiles {
   sync(): Promise<void>;
 }
 
-/** The folder must exist. */
+/** Returns the file operations for a folder on disk. The folder must exist. */
 export function filesIn(folder: string): LogFiles {
   const openFile = async (name: string, flags: number): Promise<LogFile> => {
     const handle = await open(join(folder, name), flags, 0o600);
@@ -43,7 +46,7 @@ export function filesIn(folder: string): LogFiles {
           offset += bytesWritten;
         }
       },
-      // Truncate by path, because Windows cannot truncate through an append handle.
+      // Truncate by path, because Windows cannot truncate a file through a handle that was opened for appending.
       truncate: (length) => truncate(join(folder, name), length),
       sync: () => handle.datasync(),
       close: () => handle.close(),

@@ -41,7 +41,7 @@ export class MisbehaviourReporter {
     this.advance();
   }
 
-  /** Call this after each block. It sends the next proof if the previous proof's transaction is final or was dropped. */
+  /** Call this method after each block. It sends the next proof, unless the transaction with the previous proof is still pending. */
   advance(): void {
     if (this.#isSending || this.#isOver || this.#found.length === 0) return;
     if (this.#waiting !== null && this.#ledger.isWaiting(this.#waiting)) return;
@@ -77,7 +77,8 @@ export class MisbehaviourReporter {
       });
       this.#waiting = fromHex(raw as Hex);
       const verdict = await this.#ledger.submit(this.#waiting);
-      // The pool of pending transactions is full, or a report from before a restart is still pending. Retry after the next block.
+      // The ledger refuses the transaction if its pool is full, or if a report from before a restart is still pending.
+      // In that case, retry after the next block.
       if (!verdict.ok) this.#found.unshift(next);
       return;
     }

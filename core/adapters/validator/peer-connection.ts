@@ -18,17 +18,20 @@ const greetingBytes = 4 + greetingTag.length + 2 + 32;
 /** An empty frame is a keepalive. */
 const ping = frameOf(new Uint8Array(0));
 
-/** The size limit of one peer's send queue. Dropping the oldest frames is safe, because the consensus retransmits and polls. */
+/**
+ * The size limit of one peer's send queue. A full queue drops its oldest frames.
+ * This is safe, because validators resend their messages and ask their peers for newer data.
+ */
 export const queueBytesMax = 16_777_216;
 /**
- * Limits the bytes that a peer may send. Each signed part of a message counts as `partCostBytes` additional bytes, because verifying a
- * signature takes time. The limit allows about 1,000 parts per second. That is ten times the traffic of a view change in a large network.
+ * Limits how many bytes a peer may send. Verifying a signature takes time, so each signed part of a message is charged an extra
+ * `partCostBytes`. The limit allows about 1,000 signed parts per second. A view change in a large network needs a tenth of that rate.
  */
 export const inboundRate: RateLimit = { burst: 134_217_728, perSecond: 33_554_432 };
 export const partCostBytes = 32_768;
 /**
- * The limits for an observer, which is a node that does not vote. It only requests blocks and forwards transactions.
- * An observer's send queue can hold the largest message.
+ * The limits for an observer, which is a node that does not vote. An observer only requests blocks and forwards transactions.
+ * The queue for messages to an observer is large enough for the largest possible message.
  */
 export const observerRate: RateLimit = { burst: 8_388_608, perSecond: 1_048_576 };
 export const observerPartCostBytes = 4_096;
@@ -42,14 +45,14 @@ export interface PeerCounters {
   receivedBytes: number;
   /** Envelopes that were not sent, because the queue was full or there was no connection. */
   dropped: number;
-  /** Malformed envelopes, and messages that failed verification. */
+  /** Envelopes that were malformed or exceeded the rate limit, and messages that failed verification. */
   refused: number;
 }
 
 /** How many more bytes a peer may send. Reconnecting does not reset this allowance. */
 export interface Allowance {
   readonly bytes: TokenBucket;
-  /** Extra bytes charged for each signed part. */
+  /** The number of extra bytes that are deducted from the allowance for each signed part of a message. */
   readonly partCost: number;
 }
 
@@ -63,7 +66,10 @@ interface PeerConnectionOptions {
   readonly allowance: Allowance;
   readonly onGreeted: () => void;
   readonly onEnvelope: (envelope: Envelope) => void;
-  /** Called once when the connection ends, even if {@link PeerConnection.close} ended it. `code` is null for a deliberate local close. */
+  /**
+   * Called once when the connection ends, even if {@link PeerConnection.close} ended it.
+   * `code` is null if this node closed the connection on purpose, without a fault.
+   */
   readonly onClosed: (code: PeerFaultCode | null, cause?: unknown) => void;
 }
 
@@ -103,7 +109,7 @@ export class PeerConnection {
     this.#flush();
   }
 
-  /** Sends a keepalive, and closes the connection if the peer has been silent too long. */
+  /** Closes the connection if the peer has been silent too long. Otherwise sends a keepalive if nothing was sent since the last tick. */
   tick(silentTicksMax: number): void {
     this.#silentTicks++;
     if (this.#silentTicks > silentTicksMax) this.#end('PEER_SILENT');
@@ -185,8 +191,8 @@ export class PeerConnection {
 }
 
 /**
- * Counts the signed parts of an envelope that must be checked on arrival. The blocks in a snapshot reply are not counted.
- * This node requested those blocks, so it must not ban the sender for sending them quickly.
+ * Counts the signed parts of an envelope whose signatures this node must verify on arrival.
+ * The blocks in a snapshot reply are not counted. This node requested those blocks, so it must not ban the peer for sending them quickly.
  */
 function partsIn({ messages }: Envelope): number {
   let parts = 0;

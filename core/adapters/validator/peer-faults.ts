@@ -1,4 +1,4 @@
-/** The errors of a single peer connection. They never stop the validator. The operator sees them in the list of peers. */
+/** The errors of a connection to one peer. These errors never stop the validator. The operator sees them in the list of peers. */
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say, sentenceOf } from '../../base/sentence.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Accepts connections from other nodes. The port is public and TLS handshakes are expensive. The listener therefore limits the
- * handshake rate per IP network, and the number of unfinished handshakes.
+ * Accepts connections from other nodes. Anyone can reach the port, and TLS handshakes are expensive.
+ * The listener therefore limits the number of unfinished handshakes, and the rate of handshakes from each IP network.
  */
 import type { AddressInfo, Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
@@ -11,17 +11,17 @@ import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts'
 
 export interface ListenerLimits {
   /**
-   * The limit of unfinished handshakes. At the limit, the oldest handshake from the new client's IP network is dropped. If that network has
-   * none, the oldest of all handshakes is dropped.
+   * The maximum number of unfinished handshakes. If a new client exceeds this limit, the listener drops one older handshake.
+   * It drops the oldest handshake from the new client's IP network. If there is no such handshake, it drops the oldest of all.
    */
   readonly strangersMax: number;
   /** The handshake timeout. */
   readonly handshakeMs: number;
-  /** The handshake rate per IP network. */
+  /** The rate limit for handshakes from one IP network. */
   readonly handshakes: RateLimit;
 }
 
-/** Statistics about connections from unknown nodes. */
+/** The number of incoming connections that failed or were refused, and the error of the latest one. */
 export interface StrangerStatus {
   readonly refused: number;
   readonly fault: PeerFault | null;
@@ -49,7 +49,7 @@ export class PeerListener {
       socket.on('error', () => socket.destroy());
       onCaller(socket);
     });
-    // Counts errors that occur while accepting a connection. `listen` handles its own errors.
+    // Count the errors that occur while the server accepts a connection. The function `listen` handles errors in opening the port.
     this.#server.on('error', (error) => this.#count('PEER_HANDSHAKE_FAILED', 'unknown', error));
     this.#server.on('tlsClientError', (error, socket) => {
       this.#strangers.delete(remoteOf(socket));

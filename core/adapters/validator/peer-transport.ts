@@ -1,7 +1,8 @@
 /**
- * Connects validators over TLS 1.3 with pinned Ed25519 keys. In each pair of validators, the one with the smaller public key (`name`)
- * dials, so the pair has one connection. A few other nodes may connect as observers, with lower rate limits.
- * Delivery is best effort: messages for slow or offline peers are dropped and counted.
+ * Connects validators over TLS 1.3 with pinned Ed25519 keys. Each pair of validators has one connection.
+ * The validator with the smaller public key (`name`) dials, which means that it opens the connection.
+ * A few other nodes may connect as observers, with lower rate limits.
+ * Delivery is not guaranteed: the transport drops messages for slow or offline peers, and counts the dropped messages.
  */
 import { constants, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
@@ -49,8 +50,8 @@ export interface TransportLimits extends ListenerLimits {
   /** How long a misbehaving peer is banned. */
   readonly cutOffMs: number;
   /**
-   * The limit of connected observers. At the limit, a new observer replaces an old one, so nobody is locked out.
-   * Disconnected observers are replaced first. Next come the observers that are in the same IP network as the new one.
+   * The maximum number of observers. At the limit, a new observer replaces an old one, so old observers cannot lock out new ones.
+   * The transport replaces a disconnected observer if there is one. Its second choice is an observer in the new observer's IP network.
    */
   readonly observersMax: number;
   /**
@@ -58,7 +59,7 @@ export interface TransportLimits extends ListenerLimits {
    * The timeout is needed because a peer stops dialling once it has removed this node from its validator list.
    */
   readonly orphanMs: number;
-  /** The rate of invalid messages above which a peer is banned. */
+  /** A peer is banned if it sends invalid messages faster than this rate. */
   readonly lies: RateLimit;
 }
 
@@ -189,7 +190,10 @@ export class PeerTransport {
     }
   }
 
-  /** Signals to disconnected peers that this node is online. Each such peer then skips its backoff and dials this node. */
+  /**
+   * Dials each disconnected peer to announce that this node is online.
+   * A peer whose role is to dial closes that connection and dials back at once, without waiting for its retry delay.
+   */
   announce(): void {
     for (const peer of this.#peers.values()) if (isIdle(peer)) this.#call(peer);
   }
@@ -275,7 +279,7 @@ export class PeerTransport {
     });
   }
 
-  /** Skips the backoff, because the peer announced that it is online. */
+  /** Dials the peer without waiting for the retry delay, because the peer announced that it is online. */
   #callNow(peer: Peer): void {
     if (peer.retry === null || nowMs() < peer.cutOffUntilMs) return;
     clearTimeout(peer.retry);
@@ -297,7 +301,7 @@ export class PeerTransport {
     else this.#connect(peer, socket);
   }
 
-  /** Admits an unknown node as an observer. The node's transport key serves as its name. Returns null if the node is refused. */
+  /** Admits an unknown node as an observer, and uses the node's transport key as its `name`. Returns null if the node is refused. */
   #admit(key: Hex, socket: TLSSocket): Peer | null {
     const known = this.#observers.get(key);
     if (known !== undefined) return known;
@@ -316,7 +320,7 @@ export class PeerTransport {
   }
 
   #connect(peer: Peer, socket: TLSSocket): void {
-    // A peer that reconnects has abandoned its old connection. Any outgoing attempt is now unnecessary.
+    // A peer that reconnects has abandoned its old connection, so close that connection. Also cancel our own attempt to dial the peer.
     peer.connection?.close();
     hangUp(peer);
     const connection: PeerConnection = new PeerConnection({
@@ -373,7 +377,7 @@ function statusOf(peer: Peer): PeerStatus {
   };
 }
 
-/** Whether a peer has no connection, attempt or scheduled retry. */
+/** Whether a peer is disconnected, and this node is neither dialling it nor waiting to retry. */
 function isIdle({ connection, calling, retry }: Peer): boolean {
   return connection === null && calling === null && retry === null;
 }

@@ -18,13 +18,16 @@ export function proposedBlockOf(block: Block, hash: Hex): ProposedBlock {
   return { hash, height, parentHash, view, nextMembers: nextMembersOf(block), bytes: encodeBlock(block) };
 }
 
-/** Returns the next epoch's validators, or null if the block does not change them. The ledger validates the change later. */
+/**
+ * Returns the new list of validators that the block sets for the next epoch, or null if the block does not change the list.
+ * This function does not validate the change. The ledger does that later.
+ */
 function nextMembersOf({ transactions }: Block): Members | null {
   const order = membershipOrderIn(transactions);
   return order === null ? null : membersOf(order.validators);
 }
 
-/** The size of the block cache. Caching helps because the same block arrives in several messages during a vote. */
+/** The number of blocks to cache. Caching helps because the same block arrives in several messages while the validators vote on it. */
 const recentBlocksMax = 8;
 
 interface Remembered {
@@ -34,15 +37,15 @@ interface Remembered {
 }
 
 /**
- * Decodes blocks from peers, and caches each block while the consensus refers to it.
+ * Decodes blocks from peers. A decoded block stays cached as long as the consensus keeps a reference to its `ProposedBlock`.
  * Validators that use the same instance of this class also reuse each other's execution results.
  */
 export class ProposedBlocks {
   readonly #keccak256: Keccak256;
   readonly #read = new WeakMap<ProposedBlock, Block | null>();
   /**
-   * Verified blocks by hash. Each message carries its own copy of a block. A copy with the same bytes as a cached block is not verified
-   * again.
+   * The most recently verified blocks, by hash. Each message carries its own copy of a block.
+   * If such a copy has the same bytes as a cached block, the copy is not verified again.
    */
   readonly #recent = new Map<Hex, Remembered>();
 
@@ -50,7 +53,10 @@ export class ProposedBlocks {
     this.#keccak256 = keccak256;
   }
 
-  /** Decodes a block. Returns null unless its hash, fields and transaction root match its bytes. */
+  /**
+   * Decodes the bytes of a proposed block. Returns null if the bytes are malformed, or if the header's transaction root is wrong.
+   * Also returns null if the hash or another field of `proposed` differs from the decoded block.
+   */
   read(proposed: ProposedBlock): Block | null {
     const known = this.#read.get(proposed);
     if (known !== undefined) return known;

@@ -1,6 +1,6 @@
 /**
- * Connects the runtime of RBFT, the consensus protocol, to a validator's ledger, vote log, peer connections and clock.
- * This file makes no consensus decisions. They all belong in core/consensus.
+ * Runs the consensus protocol RBFT in a validator. It connects the class `Runtime` to the ledger, the vote log, the peers and the clock.
+ * This file makes no consensus decisions. All such decisions belong in core/consensus.
  */
 import { type KeyObject, randomInt } from 'node:crypto';
 import type { Hex } from '../../base/bytes.ts';
@@ -34,7 +34,7 @@ export interface ValidatorKeys {
   readonly consensus: KeyObject;
   /** Authenticates TLS connections to the other validators. */
   readonly transport: KeyObject;
-  /** The id of the vote log that belongs to the consensus key. */
+  /** The id of the vote log that records the votes of the consensus key. */
   readonly logId: Uint8Array;
   /** The secp256k1 key that signs reports of misbehaviour. */
   readonly account: Uint8Array;
@@ -44,7 +44,7 @@ interface RbftOptions {
   readonly ledger: OrderedLedger;
   /** The ledger's store. */
   readonly store: LedgerStore;
-  /** Receives a snapshot when this validator is far behind. */
+  /** The place that stores a downloaded snapshot. The validator downloads one when it is far behind its peers. */
   readonly copyPlace: CopyPlace;
   /** For tests: how many blocks this validator must be behind before it downloads a snapshot. */
   readonly farBehindBlocks?: number;
@@ -70,9 +70,12 @@ export type OrderingEvent =
   | { readonly kind: 'consensus'; readonly line: string }
   | { readonly kind: 'invalid-block'; readonly height: number; readonly hash: Hex; readonly reason: string }
   | { readonly kind: 'refused-message'; readonly from: Hex; readonly message: string }
-  /** Peers hold votes from this validator that are missing from its vote log. The validator stops voting, and its key must be replaced. */
+  /**
+   * Peers have votes that this validator signed but that its vote log lacks.
+   * The validator stops voting, and the operator must replace its key.
+   */
   | { readonly kind: 'votes-lost' }
-  /** The snapshot failed, so the validator catches up block by block. */
+  /** The validator could not store the snapshot, so it catches up block by block. */
   | { readonly kind: 'copy-given-up'; readonly reason: string }
   /** The ledger lost blocks. The validator neither votes nor answers clients until it has fetched those blocks again. */
   | { readonly kind: 'ledger-refilling'; readonly from: number; readonly to: number }
@@ -93,7 +96,7 @@ export interface OrderingStatus {
   readonly term: number;
   /** The leader of this validator's group, if known. */
   readonly leader: Hex | null;
-  /** The follower in this validator's group that receives the other groups' votes, as the leader does. */
+  /** The supervisor of this validator's group. Other groups send their votes to this follower as well as to the leader. */
   readonly supervisor: Hex | null;
   readonly peers: readonly PeerStatus[];
   readonly strangers: StrangerStatus;
@@ -192,8 +195,9 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
 }
 
 /**
- * Opens the vote log and returns the runtime's signing options. If the ledger lacks blocks up to the height `refillTo`, the validator runs
- * as an observer. An observer has no key and writes no records, so it cannot vote twice.
+ * Opens the vote log, and returns the options that `Runtime` needs for signing votes.
+ * If the ledger lacks blocks that the vote log cannot supply, `refillTo` is the height up to which the validator must fetch blocks.
+ * The validator then runs as an observer. An observer has no key and writes no records, so it cannot cast conflicting votes.
  */
 export async function openVoteLog(
   { ledger, folder, keys, onEvent }: Pick<RbftOptions, 'ledger' | 'folder' | 'keys' | 'onEvent'>,
@@ -208,8 +212,8 @@ export async function openVoteLog(
   }
   // If the vote log was truncated, do not add records from the ledger.
   // The ledger lacks the lost votes, so the validator must first recover those votes from its peers.
-  // The exception is an empty vote log after a restore from backup, which does get the ledger's records.
-  // All peers may have been restored too, and their vote logs would then be empty as well.
+  // There is one exception: a restore from backup leaves an empty vote log, and such a log does get the ledger's records.
+  // The reason is that all peers may have been restored too. Their vote logs would then be empty as well.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -271,7 +275,7 @@ function spreadTransactions(ledger: OrderedLedger, runtime: Runtime): void {
   runtime.notifyExecutable();
 }
 
-/** Returns the key of the accused validator. The evidence holds only the validator's index, which is valid only in that epoch. */
+/** Returns the key of the accused validator. The evidence identifies the validator only by its index in the validator list of `epoch`. */
 function accusedIn(ledger: OrderedLedger, epoch: number, evidence: Evidence): Hex {
   return ledger.epochAt(epoch)?.validators.flat()[accusedBy(evidence)]?.key as Hex;
 }
@@ -323,7 +327,7 @@ class LedgerPeers {
 function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
   // Removed validators stay connected until the new epoch has a final block.
-  // A node that missed the change may know only the removed validators, and can then catch up only through them.
+  // A node that missed the change of validators may know only the removed ones. It needs them in order to catch up.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));
@@ -334,7 +338,7 @@ function peersOf(ledger: OrderedLedger): { readonly version: string; readonly pe
   return { version: `${number} ${leaving === undefined}`, peers: new Map(peers) };
 }
 
-/** Returns the largest number of validators that may lie about their ledger while the consensus is still safe. */
+/** Returns the largest number of Byzantine validators that the consensus tolerates. That many validators could lie about their ledgers. */
 function liarsMaxOf({ validators: groups }: LedgerEpoch): number {
   return unsafeGroupsOf(groups.length) * Math.max(...groups.map(({ length }) => length));
 }
@@ -349,7 +353,7 @@ function startTicking(runtime: Runtime, port: OrderedConsensusLedger, isOver: ()
     if (present > view) port.sift();
     view = present;
   };
-  // If the event loop was blocked, messages may be waiting. With setImmediate, they are handled before `tick` checks for timeouts.
+  // If the event loop was blocked, messages may be waiting. setImmediate lets Node handle these messages before `tick` checks for timeouts.
   return setInterval(() => setImmediate(tick), tickMs);
 }
 

@@ -8,14 +8,17 @@ import { farBehindBlocks } from '../../consensus/limits.ts';
 import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus/rbft/message.ts';
 import type { LedgerCopy } from '../../ledger/ledger-copy.ts';
 
-/** The error codes for a disk that cannot hold a second ledger. */
+/** These error codes mean that the disk cannot store the copy of the ledger. */
 const noRoomCodes: readonly string[] = ['DISK_FULL', 'LEDGER_DISK_FAILED', 'LEDGER_FOLDER_UNUSABLE'];
 /** The timeout for a peer's reply. */
 const answerMs = 10_000;
 
-/** The destination of a snapshot. */
+/** The place where a downloaded snapshot is stored. The stored snapshot is a second ledger, called the copy. */
 export interface CopyPlace {
-  /** Discards any earlier copy and starts a new one, reusing the current ledger's blocks. Returns null if cancelled. */
+  /**
+   * Discards any earlier copy, and starts a new copy with the blocks that the current ledger already has.
+   * Returns null if `isWanted` returns false in the meantime.
+   */
   begin(isWanted: () => boolean): Promise<LedgerCopy | null>;
   discard(): Promise<void>;
   /** Restarts the validator. The validator then uses the copy if there is one, and the existing ledger otherwise. */
@@ -43,7 +46,7 @@ interface SnapshotClientOptions {
 
 type AnswerTo<Asked extends SnapshotQuestion> = Extract<SnapshotMessage, { kind: Asked['kind'] extends 'past-wanted' ? 'past' : 'state' }>;
 
-/** Whether a message answers this request rather than an earlier one. */
+/** Whether `message` is the reply to `question`, and not a late reply to an earlier request. */
 function isAnswer(question: SnapshotQuestion, message: Message): message is SnapshotMessage {
   return question.kind === 'past-wanted'
     ? message.kind === 'past' && message.fromHeight === question.fromHeight
@@ -87,7 +90,7 @@ export class SnapshotClient {
 
   /**
    * Whether enough peers report that this node is far behind.
-   * More than `liarsMax` peers must agree, so that Byzantine peers alone cannot trigger a copy.
+   * More than `liarsMax` peers must report this, so that Byzantine peers alone cannot trigger a download.
    */
   get #isAgreed(): boolean {
     return [...this.#offers.values()].filter((height) => this.#isFar(height)).length > this.#options.liarsMax();
@@ -148,7 +151,7 @@ export class SnapshotClient {
       const blocks = answer?.blocks.slice(0, height - copy.height) ?? [];
       if (!(await copy.addBlocks(blocks))) return this.#refuse(node, 'past');
       // Give up on a peer that sends no blocks.
-      // Also give up if the existing ledger, which catches up block by block, has reached the height of the copy.
+      // During the download, the existing ledger keeps catching up block by block. Also give up if it has reached the height of the copy.
       if (blocks.length === 0 || copy.height <= this.#options.height()) return false;
     }
     return true;

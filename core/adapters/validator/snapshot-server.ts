@@ -1,6 +1,7 @@
 /**
- * Serves snapshots: blocks with their receipts, and the state. Requests run one at a time and use a limited fraction of the validator's
- * time. Each client reads a frozen view of the state while the chain continues.
+ * Serves snapshots of the ledger to other nodes. A snapshot consists of the blocks with their receipts, and the state.
+ * The server answers one request at a time, and uses only a limited fraction of the validator's time.
+ * Each client reads a frozen state, which is a view of the state that does not change when new blocks arrive.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
@@ -13,15 +14,18 @@ import { RateLimiter } from '../http/rate-limiter.ts';
 
 /** After a reply the server pauses nine times as long as it worked, so snapshots use a tenth of the validator's time. */
 const restShare = 9;
-/** The maximum pause. If the machine stalls during a reply, the stall counts as work and would otherwise cause a very long pause. */
+/**
+ * The maximum pause after a reply. If the machine stalls during a reply, the server measures the stall as working time.
+ * Without this maximum, a very long pause would follow.
+ */
 const restMsMax = 1_000;
 /**
- * The limit of clients that have a queued request or a frozen state. It is higher than the transport's limit of observers.
- * Above this limit, the oldest clients are evicted.
+ * The maximum number of clients with a queued request, and also of clients with a frozen state. Above it, the oldest clients are evicted.
+ * This number is higher than the number of observers that the transport admits.
  */
 const nodesMax = 64;
 /**
- * The idle timeout and the maximum age of a frozen state.
+ * A frozen state expires if its client sends no request for `idleMs`. After `keptMsMax`, requests stop extending the state's life.
  * A frozen state must expire, because the store cannot delete overwritten values from the disk while that state exists.
  */
 const idleMs = 60_000;

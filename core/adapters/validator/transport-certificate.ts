@@ -1,6 +1,6 @@
 /**
- * Creates a node's self-signed TLS certificate. Peers check only its Ed25519 key, so the other fields are constants. The certificate is
- * therefore simple enough to encode without a certificate library (X.690 DER, RFC 5280, RFC 8410).
+ * Creates a node's self-signed TLS certificate. Peers check only the certificate's Ed25519 key, so the other fields are constants.
+ * The certificate is therefore simple enough to encode without a certificate library (X.690 DER, RFC 5280, RFC 8410).
  */
 import { createPublicKey, type KeyObject, sign, type X509Certificate } from 'node:crypto';
 import { assert } from '../../base/assert.ts';

@@ -23,8 +23,8 @@ interface LogHeader {
   /** The log's id. It must match the id in the validator's key file. */
   readonly logId: Uint8Array;
   /**
-   * Random bytes that begin every batch of this file. After a crash, the file can contain disk blocks of an older log.
-   * The batches of that log have a different marker, so they are not accepted.
+   * Random bytes that begin every batch of this file. After a crash, the file can contain leftover disk blocks of an older log.
+   * The batches of that older log have a different marker, so the reader does not accept them.
    */
   readonly marker: Uint8Array;
 }
@@ -138,7 +138,7 @@ function checksum(bytes: Uint8Array): Uint8Array {
   return new Encoder().uint(crc32(bytes), checksumBytes).finish();
 }
 
-/** The consequence and remedy for a log that is missing, is damaged, or belongs to another key. */
+/** The texts that three errors share: the log is missing, the log is damaged, or the log belongs to another key. */
 const lostVotes = {
   consequence:
     'The validator did not start, and the file was not changed. Without its vote log, the validator could cast conflicting votes, which looks like fraud.',

@@ -1,7 +1,7 @@
 /**
- * The vote log on disk, with group commit: all appends that arrive during one fsync are made durable by the next fsync.
- * The `done` callbacks run in the order of the appends, each after its records are durable.
- * The home's lock ensures that only one process opens the log.
+ * The vote log on disk. It batches its writes: all appends that arrive during one fsync become durable together, in the next fsync.
+ * An append's `done` callback runs once the append's records are durable. The callbacks run in the order of the appends.
+ * The lock on the validator's home ensures that only one process opens the log.
  */
 import { AppError } from '../../base/app-error.ts';
 import type { Random } from '../../base/ports.ts';
@@ -19,8 +19,8 @@ import { encodeBatch, encodeHeader, logIdBytes, missingLog, readLog } from './vo
 export const voteLogName = 'vote-log';
 const partialName = voteLogName + partialSuffix;
 /**
- * The name of an empty marker file. The file is created when the log is truncated.
- * It is deleted once the validator has recovered its votes from its peers.
+ * The name of an empty marker file, which signals that the log may lack votes. The marker file is created when the log is truncated.
+ * The marker file is deleted once the validator has recovered its votes from its peers.
  */
 const cutName = `${voteLogName}-cut`;
 /** The maximum number of bytes of records per fsync. A larger append is split. */
@@ -32,9 +32,9 @@ interface VoteLogOptions {
   readonly files: LogFiles;
   /** The log id that is stored in the key file. */
   readonly logId: Uint8Array;
-  /** The height up to which blocks are durable in the ledger. */
+  /** Returns the height of the last block that the ledger has stored durably. */
   readonly settledHeight: () => number;
-  /** Called once on a disk error. No append is acknowledged after that. */
+  /** Called once on a disk error. After that, the log calls no more `done` callbacks. */
   readonly onFailure: (error: AppError) => void;
   /** Overrides {@link compactionBytes} in tests. */
   readonly compactionBytes?: number;
@@ -46,9 +46,10 @@ export interface OpenedVoteLog {
   /** The stored records that are still needed, in order. */
   readonly records: readonly DurableRecord[];
   /**
-   * Whether an invalid last batch was removed. Disk damage looks the same as an interrupted write, so the batch may have been complete, and
-   * its votes may have been sent. The validator must therefore recover its votes from its peers before it signs.
-   * The flag survives restarts until {@link FileVoteLog.confirmCut} is called.
+   * Whether the log may lack votes, for example because an invalid last batch was removed.
+   * Disk damage looks like an interrupted write. So the removed batch may have been complete, and its votes may have been sent.
+   * The validator must recover its votes from its peers before it signs again.
+   * The flag stays set, even across restarts, until {@link FileVoteLog.confirmCut} is called.
    */
   readonly isCut: boolean;
 }
@@ -74,7 +75,7 @@ export class FileVoteLog implements VoteLog {
   #batches: number;
   #bytes: number;
   #compactAt: number;
-  /** The records that are durable and needed. */
+  /** The records that are already on disk and that compaction must keep. */
   #needed: readonly DurableRecord[];
   #queue: Pending[] = [];
   /** The current or last write loop. */
@@ -100,7 +101,8 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Creates an empty log and returns its id for the key file. Set `isCut` if the key has signed before.
+   * Creates an empty log and returns its id, which the caller stores in the key file.
+   * Set `isCut` if the validator's key has signed votes before, because the new log lacks those votes.
    * @throws AppError `VOTE_LOG_EXISTS`, `VOTE_LOG_UNUSABLE`
    */
   static async create(files: LogFiles, random = systemRandom, { isCut = false } = {}): Promise<Uint8Array> {
@@ -114,7 +116,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Opens the log of a key.
+   * Opens the log, and checks that its id equals `options.logId`.
    * @throws AppError `VOTE_LOG_MISSING`, `VOTE_LOG_OTHER`, `VOTE_LOG_VERSION`, `VOTE_LOG_DAMAGED`, `VOTE_LOG_UNUSABLE`
    */
   static async open(options: VoteLogOptions): Promise<OpenedVoteLog> {
@@ -153,7 +155,7 @@ export class FileVoteLog implements VoteLog {
     this.#writing = this.#write();
   }
 
-  /** Removes the truncation marker after recovery. @throws AppError `VOTE_LOG_UNUSABLE` */
+  /** Removes the marker file. Call this once the validator has recovered its votes. @throws AppError `VOTE_LOG_UNUSABLE` */
   async confirmCut(): Promise<void> {
     const { files } = this.#options;
     await using(files, async () => {
@@ -163,9 +165,9 @@ export class FileVoteLog implements VoteLog {
   }
 
   /**
-   * Flushes and closes the log. First appends an empty batch, so that the newest records are not in the last batch.
-   * An invalid last batch counts as an interrupted write.
-   * With the empty batch at the end, damage to the newest records is recognised as damage.
+   * Flushes the log, appends an empty batch, and closes the log. The empty batch ensures that the newest records are not in the last batch.
+   * This matters because `open` treats an invalid last batch as an interrupted write, and removes it.
+   * If any earlier batch is invalid, `open` reports the damage.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -175,7 +177,7 @@ export class FileVoteLog implements VoteLog {
   }
 
   async #write(): Promise<void> {
-    // Lets other appends from this turn of the event loop join the batch.
+    // Wait a moment, so that other appends from the same turn of the event loop can join the batch.
     await Promise.resolve();
     while (this.#queue.length > 0) {
       const batch = this.#takeBatch();
@@ -227,7 +229,8 @@ export class FileVoteLog implements VoteLog {
     this.#marker = marker;
     this.#batches = batches;
     this.#bytes = bytes;
-    // If the ledger lags, most records are still needed, and compaction removes little. Let the file grow before the next attempt.
+    // If the ledger is behind the log, most records are still needed, and compaction removes little.
+    // So do not compact again until the file has at least doubled in size.
     this.#compactAt = Math.max(this.#options.compactionBytes ?? compactionBytes, 2 * bytes);
   }
 
