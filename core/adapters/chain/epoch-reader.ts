@@ -17,7 +17,7 @@ const epochSchema: z.ZodType<LedgerEpoch> = z.object({
   authorities: hexOfLength(20).exactOptional(),
 });
 
-/** Refuses a network on an external chain. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
+/** Throws if the network uses an external chain, and so has no validators of its own. @throws AppError `CHAIN_WITHOUT_VALIDATORS` */
 export function requireValidators({ chain }: Network): void {
   if (chain.genesisHash === null)
     throw new AppError('CHAIN_WITHOUT_VALIDATORS', {
@@ -27,7 +27,7 @@ export function requireValidators({ chain }: Network): void {
     });
 }
 
-/** Returns the current epoch as one node reports it. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
+/** Asks one node for the current epoch and its validator list. @throws AppError `CHAIN_UNREACHABLE`, `CHAIN_WITHOUT_VALIDATORS` */
 export async function askValidators(provider: ChainProvider, network: Network): Promise<LedgerEpoch> {
   requireValidators(network);
   try {

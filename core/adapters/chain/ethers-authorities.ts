@@ -11,7 +11,7 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
   const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
   /**
    * Reads the time and the contract's state from the same block.
-   * With an older state and a newer time, a share that was just published would look unpublished and expired.
+   * If the time came from a newer block than the state, an authority's newly published share could look unpublished and expired.
    */
   const timedState = async () => {
     const tag = await finalTag();
@@ -21,7 +21,7 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
     } catch (error) {
       if (!isError(error, 'CALL_EXCEPTION')) throw error;
     }
-    // The node lacks that block's state. It lags behind after a failover, or it has just added a block.
+    // The node cannot return that block's state. Either the node lags behind after a failover, or it has just added a newer block.
     // Report the time as 0, so that no share looks expired.
     return { values: await stateAt(tag), blockSeconds: 0 };
   };

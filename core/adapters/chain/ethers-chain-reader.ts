@@ -24,8 +24,8 @@ const zeroWord = `0x${'0'.repeat(64)}`;
 type Read = (contract: ContractName, method: string, ...values: readonly unknown[]) => Promise<Record<string, unknown>>;
 
 /**
- * Creates a reader of the state at the block that is `confirmations` blocks older than the newest block.
- * If `confirmations` is 0, the newest block is read.
+ * Creates a reader of the chain's state. The reader uses the block that lies `confirmations` blocks before the newest block.
+ * If `confirmations` is 0, the reader uses the newest block.
  */
 export function createEthersChainReader(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
   const contracts = new Map<ContractName, Contract>();
@@ -35,7 +35,7 @@ export function createEthersChainReader(provider: JsonRpcProvider, addresses: Co
     return known;
   };
 
-  /** Runs all reads of one query against the same block. */
+  /** Runs one query. A query may need several contract calls, and all of them use the same block tag (a number or `latest`). */
   async function atFinalBlock<Answer>(answer: (read: Read) => Promise<Answer>): Promise<Answer> {
     const answering = async (): Promise<Answer> => {
       const newest = await provider.getBlockNumber();

@@ -20,12 +20,12 @@ import { tellSlowService } from '../http/slow-services.ts';
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;
-/** The timeouts are shorter if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
+/** The shorter timeouts that apply if there are several nodes. The last attempt gets more time, because all nodes may be busy. */
 const answerMsMaxOfSeveral = 5_000;
 const answerMsMaxOfLast = 15_000;
 /**
- * After a failover, we wait for the new node to reach the previous node's height. The wait is limited, because the previous node may have
- * reported a false height.
+ * After a failover, we poll the new node until it reaches the previous node's block height.
+ * The number of polls is limited, because the previous node may have reported a false height.
  */
 const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
@@ -33,15 +33,15 @@ const catchUpPollMs = 200;
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
 
-/** Converts Node's connection errors to the ordinary network errors of ethers, because ethers itself rethrows them unchanged. */
+/** Converts a connection error of Node.js to a `NETWORK_ERROR` of ethers. Without this, ethers would rethrow the error unchanged. */
 function networkFailure(error: unknown): unknown {
   if (!(error instanceof Error) || error instanceof TypeError || 'shortMessage' in error || !('code' in error)) return error;
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
 /**
- * Waits as long as the `Retry-After` header asks. We do this ourselves, because ethers reads the header's value as milliseconds instead
- * of seconds. Returns false without waiting if the request would time out.
+ * Waits for the number of seconds in the `Retry-After` header. We do this ourselves, because ethers reads that number as milliseconds.
+ * Returns false at once if the wait would be at least as long as the request's timeout.
  */
 async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
   const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
@@ -51,19 +51,19 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * Keeps using one node, so that reads see earlier writes. Switches to another node when that node fails.
+ * This provider sends all requests to the same node, so that reads see earlier writes. If that node fails, the provider uses the next one.
  * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
- * The chain id is passed in instead of detected.
+ * The caller supplies the chain id, so ethers does not ask a node for it.
  */
 export class ChainProvider extends JsonRpcProvider {
   #nodes: readonly FetchRequest[] = [];
   /**
-   * One connection pool per node, which we close ourselves. ethers leaves timed-out connections open, and they would keep the process
-   * alive.
+   * One connection pool per node. We close the pools ourselves, because ethers leaves a connection open after a timeout.
+   * An open connection would keep the process from exiting.
    */
   readonly #agents = new Map<string, Agent>();
   readonly #authority: Network['authority'];
-  /** No event of the network is older than this block. */
+  /** The block at which a search for the network's events can start. Earlier blocks contain none of these events. */
   readonly firstBlock: number;
   /** The highest block number seen in a response, and the URL of the node that is known to have that block. */
   #seen = { height: 0, node: '' };
@@ -88,7 +88,7 @@ export class ChainProvider extends JsonRpcProvider {
     return this.#nodes[this.#current]?.url ?? '';
   }
 
-  /** Replaces the list of nodes. The current node stays in use if the new list contains it. Requests that have already started finish. */
+  /** Replaces the list of nodes. The current node stays in use if the new list contains it. Running requests are not cancelled. */
   setNodes(rpcUrls: readonly string[]): void {
     assert(rpcUrls.length > 0, 'a chain needs the URL of at least one node');
     const urls = [...new Set(rpcUrls)];
@@ -144,7 +144,8 @@ export class ChainProvider extends JsonRpcProvider {
   }
 
   /**
-   * ethers fails with an internal error if a node returns text instead of an object. This method reports such a reply as the node's fault.
+   * Checks the type of a node's reply, and records the highest block number seen.
+   * If a node returns text instead of an object, ethers would fail with an internal error. This method throws `BAD_DATA` instead.
    */
   override async _perform(request: PerformActionRequest): Promise<unknown> {
     const answer: unknown = await super._perform(request);
@@ -156,7 +157,10 @@ export class ChainProvider extends JsonRpcProvider {
     return answer;
   }
 
-  /** After a failover, waits until the new node has the blocks seen so far. Otherwise a final transaction would seem to vanish. */
+  /**
+   * After a failover, waits until the new node has all blocks that we have seen so far.
+   * Otherwise the new node could report a final transaction as missing.
+   */
   async #waitUntilCaughtUp(node: string): Promise<void> {
     let height = 0;
     for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {

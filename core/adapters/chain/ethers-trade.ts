@@ -1,4 +1,4 @@
-/** Implements {@link TradeReader} with ethers: reads the market of version 2 over Ethereum JSON-RPC. */
+/** Implements {@link TradeReader} with ethers: reads a market contract of protocol version 2 over Ethereum JSON-RPC. */
 
 import { Contract, type Result, zeroPadValue } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';

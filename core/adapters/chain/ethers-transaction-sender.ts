@@ -1,6 +1,6 @@
 /**
- * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers. The outbox (core/sharing/outbox.ts) decides what to send,
- * and stores each transaction before it is sent.
+ * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers.
+ * The outbox (core/sharing/outbox.ts) decides which transactions to send, and stores each one before it is sent.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type Interface, isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
@@ -22,24 +22,24 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 /** Polling interval for a pending transaction. */
 const POLL_MS = 100;
-/** A transaction that is still missing after this many polls is sent again. */
+/** We send a transaction again if it is still not in a block after this many polls. */
 const POLLS_PER_DELIVERY = 50;
-/** Switch nodes after this many polls, because the current node may be cut off from the others. */
+/** We switch to another node after this many polls, because the current node may be cut off from the other nodes. */
 const POLLS_PER_NODE = 100;
-/** The margin added to the gas estimate, because the state may change between simulation and inclusion. */
+/** The margin that we add to the gas estimate. The chain's state may change between the simulation and the real execution. */
 const GAS_MARGIN_PERCENT = 25n;
-/** The fee limit of one transaction. A more expensive transaction is not signed. */
+/** The highest fee that we pay for one transaction. We do not sign a transaction that could cost more. */
 const FEE_WEI_MAX = 10n ** 18n / 4n;
 
-/** EIP-1474: the request exceeds a limit of the node. Our validators return it when a quota is used up. */
+/** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
 const LIMIT_EXCEEDED = -32_005;
 
 /** Matches a node's error message for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
 
 /**
- * Converts a connection failure, an RPC error or an invalid answer to an AppError.
- * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node. Other errors are returned unchanged.
+ * Converts a connection failure, an RPC error or an invalid answer to an AppError. Returns all other errors unchanged.
+ * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node.
  */
 export function chainFailure(error: unknown): unknown {
   if (error instanceof AppError) return error;
@@ -65,7 +65,7 @@ export function chainFailure(error: unknown): unknown {
 
 /**
  * Returns the reason for a revert, or undefined if the error is not a revert.
- * The node's message is checked too, because ethers also reports a revert when the node is merely lagging or overloaded.
+ * ethers also reports a revert when the node is only lagging or overloaded. This function therefore checks the node's own message too.
  */
 function revertReason(error: unknown, abis: readonly Interface[]): string | undefined {
   if (!isError(error, 'CALL_EXCEPTION')) return undefined;
@@ -185,8 +185,8 @@ export class EthersTransactionSender implements TransactionSender {
 }
 
 /**
- * Sends a transaction from a connected wallet and returns its final receipt.
- * The transaction is not resent after a crash, so use this function only for operator actions.
+ * Sends a transaction from a wallet that is connected to a provider. Returns the receipt once the transaction is final.
+ * This function does not store the transaction, so nothing resends it after a crash. Use the function only for an operator's actions.
  * @throws AppError `CHAIN_INSUFFICIENT_FUNDS`, `CHAIN_TRANSACTION_REJECTED`, `CHAIN_UNREACHABLE`
  */
 export async function sendAndWait(
@@ -221,13 +221,17 @@ export async function signWith(wallet: Wallet, request: TransactionRequest): Pro
   return { raw, hash: hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
 }
 
-/** Polls until a transaction that the node signed is in a block. {@link finalReceipt} explains why polling is needed. */
+/**
+ * Polls until a transaction is in a block. Use this function after `eth_sendTransaction`, where the node signs the transaction.
+ * {@link finalReceipt} explains why polling is needed.
+ */
 export async function waitUntilIncluded(provider: ChainProvider, hash: string): Promise<void> {
   while ((await provider.getTransactionReceipt(hash)) === null) await delay(POLL_MS);
 }
 
 /**
- * Sends a signed transaction, resends it if needed, and returns its final receipt. Returns null if another transaction used its nonce.
+ * Sends a signed transaction, resends it if needed, and returns its receipt once the transaction is final.
+ * Returns null if another transaction has used the same nonce.
  * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
  */
 async function finalReceipt(
@@ -259,8 +263,8 @@ async function broadcast(provider: ChainProvider, transaction: SignedTransaction
     const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
     const message = String(answer?.message ?? (error as Error).message);
     if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
-    // Ignore errors that mean that the chain already has this transaction, or that its nonce is used.
-    // The next poll finds out which is the case.
+    // Ignore two kinds of error: "the chain already has this transaction" and "the nonce is already used".
+    // The next poll finds out whether this transaction or another one used the nonce.
     if (!/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message)) throw error;
   }
 }

@@ -12,7 +12,7 @@ import { membershipAddress } from '../../ledger/system-transactions.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
-/** The error data that a validator returns for a refused change (core/ledger/ethereum-methods.ts). */
+/** The error data that a validator returns when it refuses a membership order (core/ledger/ethereum-methods.ts). */
 const refusalShape = z.object({ membershipFault: saidShape(z.string().max(1000), 4) });
 
 /** Sends an encoded order and waits until it is final. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */

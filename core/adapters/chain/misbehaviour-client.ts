@@ -7,13 +7,13 @@ import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
 const pageSize = 100n;
-/** The block range of one log query. */
+/** The maximum number of blocks that one log query searches. */
 const logBlocksMax = 10_000;
 const kinds = ['two-prepares', 'two-commits', 'two-proposals', 'amnesia'] as const;
 
 /**
- * A recorded violation. "Amnesia" means that a validator ignored its own earlier COMMIT vote. For amnesia, `height` and `view` refer to
- * that COMMIT.
+ * A violation of the consensus rules, as recorded on the chain. The kind "amnesia" means that a validator ignored its own earlier COMMIT
+ * vote. For this kind, `height` and `view` are those of the earlier COMMIT vote.
  */
 export interface RecordedMisbehaviour {
   /** The signer of the conflicting messages. */
@@ -29,7 +29,10 @@ export interface RecordedMisbehaviour {
   readonly transactionHash: Hex;
 }
 
-/** Returns all records, oldest first. The list is empty if the chain lacks the contract. @throws AppError `CHAIN_UNREACHABLE` */
+/**
+ * Returns all records, oldest first. Returns an empty list if the chain has no contract for such records.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
 export async function recordedMisbehaviour(provider: ChainProvider): Promise<RecordedMisbehaviour[]> {
   try {
     if ((await provider.getCode(misbehaviourAddress)) === '0x') return [];
@@ -66,8 +69,8 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
 type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>;
 
 /**
- * Finds the block and the transaction of each record. They come from the contract's events, each of which carries a record's number.
- * Searches the newest blocks first.
+ * Finds the block and the transaction that added each record. The contract emits one event per record, with the record's number.
+ * This function searches for these events, starting with the newest blocks.
  */
 async function placesOf(provider: ChainProvider, contract: Contract, count: number): Promise<RecordPlace[]> {
   const topics = contract.interface.encodeFilterTopics('MisbehaviourRecorded', []);

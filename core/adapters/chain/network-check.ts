@@ -1,6 +1,7 @@
 /**
- * Checks that a chain matches the network file. The check covers the chain id, the genesis block, the public parameters, the verifying
- * keys, and the contracts with their references to each other. It detects a wrong chain or wrong contracts before anything is signed.
+ * Checks that a chain matches the network file. This detects a wrong chain or wrong contracts before anything is signed.
+ * The check compares the chain id, the genesis block, the public parameters and the verifying keys.
+ * It also checks that the contracts exist, and that they store each other's correct addresses.
  */
 
 import { Contract, concat, type JsonRpcProvider, keccak256, toBeHex } from 'ethers';
@@ -34,7 +35,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
   const { groth16Verifier, sharingMarket } = contracts;
   yield* registerDifferences(ask, network, { ...contracts, enrolmentAddress: pkg.enrolmentAddress });
   if (earlier !== undefined) yield* registerDifferences(ask, network, earlier);
-  // A network without authorities may have contracts of version 1, which have no function `earlier`.
+  // Only a network with authorities is sure to have the contract function `earlier`. Other networks may use contracts of version 1.
   if (authorities !== undefined) {
     if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
     for (const name of ['entityRegistry', 'dataRecords'] as const)

@@ -8,12 +8,15 @@ import { finalEvents, hex } from './contract-events.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
 /**
- * Validators limit the gas that a remote client may estimate.
- * Copying one pseudonym costs about 85,000 gas, so a batch of this size stays below that limit.
+ * The number of pseudonyms that one transaction copies. Each pseudonym costs about 85,000 gas.
+ * Validators limit the gas of a remote client's `eth_estimateGas` call, and a batch of this size stays below that limit.
  */
 const BATCH = 50;
 
-/** Copies the entries that `registry` lacks. Safe to repeat until the PKG has been split among the authorities. */
+/**
+ * Copies the entries of the earlier registry that the new `registry` lacks.
+ * It is safe to call this function again, as long as the PKG has not yet been split among the authorities.
+ */
 export async function adoptMembers({ provider, deployerKey, confirmations = 0 }: Deployer, registry: Hex): Promise<void> {
   const { abi } = loadContractArtifact('entityRegistry');
   const current = new Contract(registry, abi, provider);

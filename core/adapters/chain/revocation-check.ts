@@ -1,5 +1,6 @@
 /**
- * Reads whether a pseudonym is revoked. Unlike ethers-chain-reader.ts, this check also covers pseudonyms that never enrolled on the chain.
+ * Reads whether a pseudonym is revoked. The registry can also revoke a pseudonym that never enrolled on the chain.
+ * This check detects such a revocation, but ethers-chain-reader.ts does not.
  */
 import { Contract, type JsonRpcProvider } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';

@@ -13,7 +13,7 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 type PaymentInBlock = Omit<TradePayment, 'atSeconds'> & { readonly blockNumber: number };
 
-/** Returns a function that reads all payments so far. The function may throw `CHAIN_UNREACHABLE`. */
+/** Returns a function that reads all payments made so far. The returned function may throw `CHAIN_UNREACHABLE`. */
 export function paymentReader(provider: ChainProvider, { markets, contracts, chain }: Network): () => Promise<TradePayment[]> {
   const clock = new BlockClock(provider);
   const events = async (name: 'tradeMarket' | 'sharingMarket', address: Hex, wanted: readonly string[]) => {
@@ -58,7 +58,7 @@ function paymentsOfVersion1(events: readonly ContractEvent[]): PaymentInBlock[] 
     }));
 }
 
-/** Indexes the events called `name` by their argument `field`. */
+/** Returns a lookup function for the events called `name`. The function finds an event by the value of its argument `field`. */
 function indexOf(events: readonly ContractEvent[], name: string, field: string): (id: unknown) => Result {
   const known = new Map(events.filter(({ event }) => event === name).map(({ args }) => [args[field], args]));
   return (id) => {

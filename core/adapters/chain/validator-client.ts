@@ -14,7 +14,7 @@ import { ServiceConnection } from '../http/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 
-/** Size limit of an encoded block or certificate. */
+/** The maximum size of an encoded block or certificate. */
 const encodedBytesMax = 8_388_608;
 const answerBytesMax = 33_554_432;
 
@@ -58,11 +58,11 @@ const statusSchema = z.object({
   nowMs: z.int(),
   /**
    * The newest format version of membership orders (changes to the validator list) that the validator accepts.
-   * The field is absent if that version is 1.
+   * The field is absent if the validator accepts only version 1.
    */
   orderVersion: count.optional(),
 });
-/** A validator's reported status, the wire form of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
+/** The status that a validator reports. It is the wire format of {@link import('../validator/rbft-ordering.ts').OrderingStatus}. */
 export type ValidatorStatus = z.infer<typeof statusSchema>;
 
 const waits = z.object({ count, totalMs: z.number().min(0), leastMs: z.number().min(0), greatestMs: z.number().min(0) });
@@ -107,7 +107,7 @@ export interface TransactionResult {
   readonly logs: number;
 }
 
-/** A fault, ready for display. */
+/** An error that a validator reported, in a form that is ready for display. */
 export interface ToldFault extends ErrorText<Said> {
   readonly code: string;
   readonly data: ErrorData;
@@ -132,7 +132,10 @@ export class ValidatorClient {
     });
   }
 
-  /** Returns the validator's genesis document. The caller must check its hash. @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION` */
+  /**
+   * Returns the validator's genesis document. The caller must check the genesis hash.
+   * @throws AppError `GENESIS_INVALID`, `GENESIS_VERSION`
+   */
   async genesis(): Promise<GenesisDocument> {
     return parseGenesisDocument(await this.#ask('vouchsafe_genesis', [], z.unknown()));
   }
@@ -159,7 +162,7 @@ export class ValidatorClient {
     return (await this.#ask('vouchsafe_validators', [epoch], epochSchema))?.startHeight ?? null;
   }
 
-  /** Returns the results of a final block's transactions in order, or null if this validator lacks the block. */
+  /** Returns the results of a final block's transactions, in the block's order. Returns null if this validator lacks the block. */
   async outcomes(height: number): Promise<TransactionResult[] | null> {
     const receipts = await this.#ask('eth_getBlockReceipts', [`0x${height.toString(16)}`], receiptsSchema);
     return (

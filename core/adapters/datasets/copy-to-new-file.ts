@@ -8,7 +8,7 @@ import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 
-/** Copies bytes to a new file and flushes it to disk. An incomplete copy is deleted. */
+/** Copies bytes to a new file and flushes the file to disk. If the copy fails, this function deletes the incomplete file. */
 export async function copyToNewFile(
   source: AsyncIterable<Uint8Array>,
   target: string,

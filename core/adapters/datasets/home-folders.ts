@@ -8,21 +8,25 @@ import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-f
 
 export const datasetPaths = {
   own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
-  /** Returns the temporary folder of an import. Save the dataset's document (its metadata in the home), then call {@link finishImport}. */
+  /**
+   * Returns the temporary folder of an import.
+   * To complete the import, first save the dataset's document (its metadata in the home), then call {@link finishImport}.
+   */
   imported: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.import`,
   received: (home: string, offerId: string): string => join(home, 'received', offerId),
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),
 } as const;
 
 /**
- * Cleans up after a crash. `datasetIds` lists the datasets whose documents were saved, and their imports are finished here.
- * Other imports, partial files and temporary decrypted payloads are deleted. No other process may be using the home.
+ * Cleans up after a crash. No other process may use the home during this call.
+ * `datasetIds` lists the datasets whose documents were saved. This function finishes the imports of these datasets.
+ * It deletes all other unfinished imports, all partial files and all temporary decrypted payloads.
  */
 export async function settleFolders(home: string, datasetIds: readonly Hex[]): Promise<void> {
   await ifWritable(async () => {
     for (const folder of ['datasets', 'ciphertexts', 'received']) await mkdir(join(home, folder), { recursive: true, mode: 0o700 });
     for (const datasetId of datasetIds) if (existsSync(datasetPaths.imported(home, datasetId))) await finishImport(home, datasetId);
-    // Only temporary folders have a dot in their name. Final names are hexadecimal for datasets and decimal for received data.
+    // Only temporary entries have a dot in their name. A final name is a hexadecimal dataset id or a decimal offer id.
     for (const folder of ['datasets', 'received'])
       for (const name of await readdir(join(home, folder)))
         if (name.includes('.')) await rm(join(home, folder, name), { recursive: true, force: true });

@@ -1,6 +1,6 @@
 /**
- * Proves the readings of recorded tables, and stores the proofs for later submission to a market.
- * This needs no private key and no network connection.
+ * Creates the proofs for the readings of recorded tables, and stores the proofs until they are sent to a market.
+ * This work needs no private key and no network connection.
  */
 
 import type { Hex } from '../../base/bytes.ts';
@@ -14,11 +14,14 @@ import type { TableFacts, TableWorkshop } from './table-datasets.ts';
 export interface ReadingsTools {
   readonly tables: TableWorkshop;
   readonly prover: Prover;
-  /** The SHA-256 of the proving key. A stored proof is valid only for the key that it was made with. */
+  /** The SHA-256 of the proving key. A stored proof is valid only for the proving key that was used to create it. */
   readonly key: Hex;
 }
 
-/** A range of segments in the column at `position`. `from` is inclusive and `until` is exclusive. */
+/**
+ * A range of segments in the column at `position`. A segment is a fixed number of consecutive cells, and has its own proof.
+ * `from` is inclusive and `until` is exclusive.
+ */
 export interface Segments {
   readonly datasetId: TableFacts['datasetId'];
   readonly position: number;
@@ -28,8 +31,8 @@ export interface Segments {
 }
 
 /**
- * Proves segments that have no stored proof. Two jobs run at a time, so that the prover can compute the next witness during the current
- * proof.
+ * Returns a proof for each segment in the range. Creates and stores the proofs that are not stored yet.
+ * Two jobs run at a time, so that the prover can compute the next witness while it works on the current proof.
  */
 export async function proveSegments(
   { tables, prover, key }: ReadingsTools,
@@ -55,7 +58,7 @@ export async function proveSegments(
   return proved;
 }
 
-/** Proves every reading of a committed dataset. */
+/** Proves every reading of a dataset. The dataset's commitment is computed first, unless it is already stored. */
 export async function proveAhead(tools: ReadingsTools, facts: TableFacts, hash: FieldHash, signal: AbortSignal): Promise<void> {
   const { datasetId } = facts;
   const { columns }: Commitment = await tools.tables.commitment(facts, { signal });

@@ -1,7 +1,7 @@
 /**
  * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/trade.md, "The judge").
- * Buyers run this check before they confirm, and owners run it before they offer.
- * The judge runs it too, so all three reach the same result.
+ * A buyer runs this check before confirming a sale, and an owner runs it before making an offer.
+ * The judge runs the same check, so buyer, owner and judge reach the same result.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
@@ -22,18 +22,18 @@ import { decryptToFile } from '../system/encrypted-file.ts';
 import { TableFile } from './table-file.ts';
 import { describeFolder, type TableDocument, tablePaths } from './table-folder.ts';
 
-/** The properties of the data according to the chain. */
+/** The properties that the data must have, according to the chain. */
 export interface ExpectedTable {
   readonly datasetId: Hex;
   readonly datasetRoot: bigint;
   /**
-   * The requirement, and the positions of the columns that match it. Both are needed to check that text cells equal the requested texts.
-   * This field is null if there is no request yet.
+   * The requirement, and the positions of the columns that it applies to. This field is null if there is no request yet.
+   * The check needs both values to compare text cells with the texts that the buyer requested.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }
 
-/** The step of the judge's check at which a payload failed. Step 1, which decrypts the header, is not part of this file. */
+/** The step of the judge's check at which a payload failed. Step 1 decrypts the header, and is implemented outside this source file. */
 export type FailedStep = 2 | 3 | 4;
 
 /** The result of checking a payload: either the table, or the failed step with a reason. */
@@ -41,13 +41,13 @@ export type PayloadVerdict =
   | { readonly ok: true; readonly document: TableDocument; readonly commitment: Commitment }
   | { readonly ok: false; readonly step: FailedStep; readonly reason: string };
 
-/** The key and the expected properties of an encrypted file. */
+/** The key of an encrypted file, and the other parameters that are needed to decrypt the file. */
 export interface TableKey {
   readonly key: Uint8Array;
   readonly label: FileLabel;
 }
 
-/** The error codes for a file that the key does not decrypt. */
+/** The error codes that mean that the file cannot be decrypted with the given key. */
 const undecryptable: readonly string[] = [
   'FILE_NOT_ENCRYPTED',
   'FILE_NEWER_VERSION',
@@ -57,7 +57,10 @@ const undecryptable: readonly string[] = [
   'FILE_CHANGED',
 ];
 
-/** Decrypts a payload into a new folder and compares it with the record on the chain. A decryption error counts as a failure of step 2. */
+/**
+ * Decrypts a payload into a new folder, and compares the payload with the dataset's record on the chain.
+ * If the file cannot be decrypted, the result reports a failure of step 2.
+ */
 export async function openTable(
   ciphertext: string,
   folder: string,
@@ -119,7 +122,7 @@ async function receiveTable(
   }
 }
 
-/** Writes the parts of a payload to their files. @throws MalformedTable, UnknownPayloadVersion */
+/** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion */
 async function unpack(
   payload: string,
   folder: string,

@@ -1,13 +1,13 @@
 /**
- * Copies a stored table and the original file that it was imported from. The commitment and the proofs are not copied.
- * They depend on the units of the columns, and the copy may have other units.
+ * Copies a stored table, and the original file from which the table was imported.
+ * The commitment and the proofs are not copied, because they depend on the units of the columns. The copy may have different units.
  */
 import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';
 import { describeFolder, readTableDocument, tablePaths } from './table-folder.ts';
 
-/** `columns` may differ from the stored columns only in their units. After a failure, the folder `target` is deleted. */
+/** `columns` may differ from the stored columns only in their units. If the copy fails, this function deletes the folder `target`. */
 export async function copyTable(source: string, target: string, columns: readonly Column[]): Promise<void> {
   const document = await readTableDocument(source);
   try {

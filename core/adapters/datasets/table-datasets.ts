@@ -1,4 +1,4 @@
-/** Manages the files of the version 2 datasets in a home: tables, commitments, proofs, encrypted payloads and received data. */
+/** Manages the files of a home's datasets of format version 2: tables, commitments, proofs, encrypted payloads and received data. */
 
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
@@ -42,7 +42,7 @@ import {
   writeTableFolder,
 } from './table-folder.ts';
 
-/** The properties of a dataset that the operations on its files need. */
+/** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
   readonly datasetId: Hex;
   readonly seed: Hex;
@@ -51,33 +51,33 @@ export interface TableFacts {
 const commitmentName = 'commitment.json';
 const LARGE_PAYLOAD_BYTES = 10_000_000;
 const proofsFolder = 'readings';
-/** JSON stores a bigint as digits followed by `n`. */
+/** JSON has no bigint, so we store a bigint as a string of digits followed by `n`. */
 const integerText = /^-?\d+n$/;
 
 export interface ImportChoices {
-  /** Units by column name. They override the file's units. */
+  /** The unit of each column, by column name. These units override the units found in the file. */
   readonly units: ReadonlyMap<string, string>;
   /** Names of number columns that the file must have. */
   readonly numeric?: readonly string[];
   /**
-   * The columns or series to record. By default, all are recorded.
-   * Each pair consists of an index into the result of `inspectTable` and a unit.
+   * The columns or series to import. By default, all are imported. In a file with one row per sensor and time, each sensor is a series.
+   * In each pair, `index` is the position of a column or series in the result of `inspectTable`, and `unit` is the unit to give it.
    */
   readonly picked?: readonly (readonly [index: number, unit: string])[];
-  /** The names of the columns or series to record. Ignored if `picked` is set. */
+  /** The names of the columns or series to import. Ignored if `picked` is set. */
   readonly columns?: readonly string[];
-  /** The file name that the buyer sees. Default: the actual name. */
+  /** The file name that the buyer sees. The default is the name of the imported file. */
   readonly fileName?: string;
-  /** The owner's answers about the file's format. */
+  /** The owner's answers to questions about the file's format. */
   readonly answers?: ReadingAnswers;
-  /** Reports how the file is interpreted. */
+  /** Receives the detected format of the file, before the cells are imported. */
   readonly onReading?: (reading: Reading) => void;
 }
 
 /** The interface of {@link TableDatasets}. The object behind the interface may run in another process. */
 export type TableWorkshop = Pick<TableDatasets, keyof TableDatasets>;
 
-/** The tables under one home. */
+/** Manages the files of all tables in one home. */
 export class TableDatasets {
   readonly #home: string;
   readonly #hash: () => Promise<FieldHash>;
@@ -106,7 +106,7 @@ export class TableDatasets {
     { units, numeric, fileName, picked, columns: names, answers, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
-    // The files are read twice: to detect their format, then to import their cells.
+    // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
     const tellHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : done, 2 * total);
     const reading = await inspectTable(
@@ -137,8 +137,8 @@ export class TableDatasets {
   }
 
   /**
-   * Moves an imported dataset to its final folder. First save the dataset's document (its metadata in the home).
-   * After a crash, an import counts as finished only if that document exists.
+   * Moves an imported dataset to its final folder. The caller must first save the dataset's document (its metadata in the home).
+   * After a crash, the cleanup keeps an import only if that document exists.
    */
   finishImport(datasetId: Hex): Promise<void> {
     return finishImport(this.#home, datasetId);
@@ -149,7 +149,7 @@ export class TableDatasets {
     return removeDatasetFiles(this.#home, datasetId);
   }
 
-  /** Returns a file's column names. They are used to look up a preset (saved import settings). */
+  /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */
   header(source: string): Promise<readonly string[]> {
     return readHeader(source);
   }
@@ -174,7 +174,7 @@ export class TableDatasets {
     return withTable(this.receivedFolder(offerId), extentOf);
   }
 
-  /** Recomputes the root and the file hash of received data from disk. */
+  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. */
   async recompute(
     offerId: string,
     datasetId: Hex,
@@ -214,8 +214,8 @@ export class TableDatasets {
   }
 
   /**
-   * Returns each column's facts, which are the statistics that the commitment covers.
-   * This method writes nothing, so it can run during other work on the dataset.
+   * Returns the facts of each column. The facts are the column statistics that are part of the commitment.
+   * This method writes nothing, so it can run while other code works on the dataset.
    */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
     const folder = this.ownFolder(dataset.datasetId);
@@ -256,8 +256,8 @@ export class TableDatasets {
     const folder = `${this.ownFolder(facts.datasetId)}.check`;
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
     await rm(folder, { recursive: true, force: true });
-    // Free the memory now. The next step is proving, which allocates little memory in this process.
-    // V8 would therefore not collect the garbage by itself for a long time.
+    // Collect the garbage now. The next step is proving, which allocates little memory in this process.
+    // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
     if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     throw new AppError('DATASET_NOT_SOUND', {
@@ -267,7 +267,7 @@ export class TableDatasets {
     });
   }
 
-  /** Decrypts purchased data. The folder gets its final name after all checks pass. */
+  /** Decrypts and checks purchased data. The data's folder gets its final name only after all checks pass. */
   async receive(
     offerId: string,
     datasetId: Hex,
@@ -323,7 +323,7 @@ export class TableDatasets {
     return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, key, position, segment))).data;
   }
 
-  /** Stores a proof, because another market may need it too. */
+  /** Stores the proof of a segment, because the owner may need the same proof again for another market. */
   async keepReadings(datasetId: Hex, key: Hex, position: number, segment: number, proved: ProvedStatement): Promise<void> {
     const path = this.#proofPath(datasetId, key, position, segment);
     await writing(path, () => mkdir(join(this.ownFolder(datasetId), proofsFolder), { recursive: true, mode: 0o700 }));
@@ -339,7 +339,7 @@ export class TableDatasets {
     const folder = this.receivedFolder(offerId);
     const source = `Offer ${offerId}, received with Vouchsafe`;
     if (holdsTable(folder)) return withTable(folder, (table) => exportTable(table, target, source, options));
-    // Version 1 stores only the original file.
+    // Data of format version 1 has no stored table, so we build the table from the original file.
     return exportTable(await tableOf(await inspectTable(tablePaths.original(folder), options), {}), target, source, options);
   }
 
@@ -368,7 +368,7 @@ export class TableDatasets {
 }
 
 /**
- * Returns a map with the index of each column in `names` as a key. Every value is undefined, which means "keep the column's unit".
+ * Returns a map whose keys are the indexes of the columns in `names`. Every value is undefined, which means "keep the column's unit".
  * @throws AppError `DATASET_NO_COLUMN`
  */
 function indexesOfColumns(

@@ -1,6 +1,6 @@
 /**
- * Stores a table as a sequence of compressed frames, in the same format as a payload (docs/data-and-proofs.md, "The payload").
- * Blocks of rows are written and read one at a time, which limits memory use.
+ * Stores a table in a file as a sequence of compressed frames. A frame contains one column's cells for one block of rows.
+ * A payload uses the same format (docs/data-and-proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
  */
 import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';
@@ -21,7 +21,7 @@ const LENGTH_BYTES = 4;
 /** The uncompressed size of one number or time. */
 const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
-/** Compression can make random data slightly larger. A compressed frame may exceed the size limit of its content by this factor. */
+/** Compression can make random data slightly larger. The size limit for a compressed frame is therefore higher by this factor. */
 const COMPRESSION_GROWTH = 1.01;
 const FILE_MODE = 0o600;
 
@@ -29,7 +29,7 @@ const FILE_MODE = 0o600;
 export interface TableShape {
   readonly columns: readonly Column[];
   readonly rows: number;
-  /** The file's key, if it is encrypted. */
+  /** The key that decrypts the file. It is absent if the file is not encrypted. */
   readonly key?: Hex;
 }
 
@@ -51,9 +51,9 @@ export class TableFile implements Table {
   readonly columns: readonly Column[];
   readonly rows: number;
   readonly #file: KeyedFile;
-  /** The offset of each frame, in the order of the blocks. One more entry holds the end of the last frame. */
+  /** The file offset of each frame, in file order. One extra entry at the end holds the offset at which the last frame ends. */
   readonly #offsets: Float64Array;
-  /** The uncompressed size of each column, as measured so far. */
+  /** The uncompressed size of each column in bytes. For a text column, this includes only the blocks that we have read so far. */
   readonly #bytes: Float64Array;
 
   private constructor(file: KeyedFile, { columns, rows }: TableShape, offsets: Float64Array) {
@@ -125,7 +125,7 @@ export class TableFile implements Table {
       const bytes = await this.#frame(block, position, TEXT_FRAME_BYTES_MAX);
       read += bytes.length;
       this.#bytes[position] = Math.max(read, this.#bytes[position] as number);
-      // The size of a text column is known only after reading it, so check the total after each block.
+      // We learn the size of a text column only by reading it. So we check the table's total size after each block.
       requireFrames(this.#bytes.reduce((sum, each) => sum + each, 0));
       yield decodeTexts(bytes, blockRows(this.rows, block));
     }
@@ -142,7 +142,7 @@ export class TableFile implements Table {
     try {
       return await decompress(compressed, { maxOutputLength: bytesMax });
     } catch (error) {
-      // A lack of memory does not mean that the table is malformed.
+      // Rethrow errors of this machine, such as a lack of memory. They do not mean that the table is malformed.
       if (!isFrameError(error)) throw error;
       throw new MalformedTable('a frame must be valid zstd and within the size limit of its column kind', { cause: error });
     }
@@ -155,7 +155,7 @@ function isFrameError(error: unknown): boolean {
   return code === 'ERR_BUFFER_TOO_LARGE' || (code.startsWith('ZSTD_error_') && code !== 'ZSTD_error_memory_allocation');
 }
 
-/** Checks that the number and time columns together fit the size limit. Their size is known without reading the file. */
+/** Checks that the total size of the number and time columns is within the limit. This size is known without reading the file. */
 function requireIntegers({ columns, rows }: TableShape): void {
   requireFrames(INTEGER_BYTES * rows * columns.filter(({ kind }) => kind !== 'text').length);
 }

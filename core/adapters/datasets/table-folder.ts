@@ -1,4 +1,7 @@
-/** Stores a table in a folder: its cells, its original file and a description. The folder gets its final name only when it is complete. */
+/**
+ * Stores a table in a folder: the cells, the original file and a description (`table.json`).
+ * The folder gets its final name only when all its files are complete.
+ */
 
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -38,20 +41,21 @@ const documentShape = z.strictObject({
 /** The description of a stored table. */
 export type TableDocument = Omit<z.infer<typeof documentShape>, 'version'>;
 
-/** Whether a folder holds a table of version 2. */
+/** Whether a folder contains a table of format version 2. */
 export function holdsTable(folder: string): boolean {
   return existsSync(join(folder, documentName));
 }
 
-/** The file that a table came from. */
+/** The file from which a table was imported. */
 export interface Original {
   readonly name: string;
   pieces(): AsyncIterable<Uint8Array>;
 }
 
 /**
- * Writes a table and its original file to a new folder, which is deleted on failure. Both files are encrypted, and their keys are in the
- * description. The description is written last, so files left by a crash cannot be decrypted.
+ * Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder.
+ * Both files are encrypted, and the description holds their keys.
+ * The description is written last, so nobody can decrypt the files if a crash interrupts the import.
  */
 export async function writeTableFolder(
   folder: string,
@@ -133,7 +137,7 @@ export const tablePaths = {
   original: (folder: string): string => join(folder, originalName),
 } as const;
 
-/** Opens a folder's table for the duration of a callback. */
+/** Opens a folder's table, calls `work`, and then closes the table. */
 export async function withTable<Result>(
   folder: string,
   work: (table: TableFile, document: TableDocument) => Promise<Result>,
@@ -147,7 +151,9 @@ export async function withTable<Result>(
   }
 }
 
-/** Returns the length of a folder's payload, and a function `source` that reads the payload. `source` can be called repeatedly. */
+/**
+ * Returns the size of a folder's payload in bytes, and a function `source` that reads the payload. You can call `source` more than once.
+ */
 export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
   const { columns, rows, original, key } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
@@ -165,7 +171,7 @@ export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly b
   };
 }
 
-/** Returns the SHA-256 of the original file, which is part of the commitment. Returns null if there is no original. */
+/** Returns the SHA-256 of the original file. This hash is part of the commitment. Returns null if there is no original file. */
 export function committedOriginal({ original }: TableDocument): Uint8Array | null {
   return original === null ? null : fromHex(original.sha256);
 }

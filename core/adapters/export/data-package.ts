@@ -1,4 +1,7 @@
-/** Writes a `datapackage.json` (Data Package 2, datapackage.org) beside exported files. It describes their columns, units and origin. */
+/**
+ * Writes a `datapackage.json` (Data Package 2, datapackage.org) next to exported files.
+ * This description states the columns, the units and the origin of the exported data.
+ */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -15,7 +18,7 @@ export interface ExportedFile {
   readonly bytes: number;
   readonly sha256: Hex;
   readonly columns: readonly Column[];
-  /** The origin of the data, as text for people. */
+  /** A human-readable text that states where the data came from. */
   readonly source: string;
 }
 

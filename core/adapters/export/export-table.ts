@@ -16,7 +16,7 @@ import { workbookOf } from './workbook.ts';
 export interface Exported {
   readonly sha256: Hex;
   readonly bytes: number;
-  /** The path of the file that describes the columns. */
+  /** The path of the file that describes the columns, or null if no such file was written. */
   readonly description: string | null;
 }
 
@@ -35,12 +35,12 @@ export function exportFormatOf(path: string, decimalComma: boolean): ExportForma
 export interface ExportTarget {
   readonly path: string;
   readonly format: ExportFormat;
-  /** Whether to replace an existing file once the new file is complete. */
+  /** Whether to replace an existing file at `path`. The old file is replaced only after the new file is complete. */
   readonly replaces: boolean;
 }
 
 /**
- * Writes the file and its description. `source` states the origin of the data.
+ * Writes the exported file, and a second file that describes its columns. `source` states where the data came from.
  * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `EXPORT_NOT_POSSIBLE`
  */
 export async function exportTable(

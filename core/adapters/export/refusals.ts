@@ -1,4 +1,4 @@
-/** The error for a table that does not fit the chosen export format. */
+/** The error for a table that exceeds a limit of the chosen export format. */
 import { AppError } from '../../base/app-error.ts';
 import type { Said } from '../../base/sentence.ts';
 

@@ -13,10 +13,10 @@ import { notPossible } from './refusals.ts';
 /** Limits of Excel. */
 const ROWS_MAX = 1_048_575;
 const TEXT_LENGTH_MAX = 32_767;
-/** Days from Excel's epoch to 1970. */
+/** The number of days from Excel's day 0 to 1 January 1970. */
 const DAYS_TO_1970 = 25_569;
 const SECONDS_A_DAY = 86_400;
-/** Excel treats 1900 as a leap year, so its dates are correct only from March 1900. */
+/** Excel's day number for 1 March 1900. Excel wrongly treats 1900 as a leap year, so its dates are correct only from that day on. */
 const FIRST_DAY = 61;
 
 const header = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>';
@@ -24,7 +24,10 @@ const main = 'http://schemas.openxmlformats.org/spreadsheetml/2006/main';
 const relations = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships';
 const packaged = 'http://schemas.openxmlformats.org/package/2006';
 const spreadsheet = 'application/vnd.openxmlformats-officedocument.spreadsheetml';
-/** The files that are the same in every workbook. Cell style 1 is for titles, 2 for times, and 3 for times with fractional seconds. */
+/**
+ * The files that are the same in every workbook.
+ * Cell style 1 is for column titles, style 2 is for times, and style 3 is for times with fractional seconds.
+ */
 const parts = {
   '[Content_Types].xml': `<Types xmlns="${packaged}/content-types"><Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/><Default Extension="xml" ContentType="application/xml"/><Override PartName="/xl/workbook.xml" ContentType="${spreadsheet}.sheet.main+xml"/><Override PartName="/xl/worksheets/sheet1.xml" ContentType="${spreadsheet}.worksheet+xml"/><Override PartName="/xl/styles.xml" ContentType="${spreadsheet}.styles+xml"/></Types>`,
   '_rels/.rels': `<Relationships xmlns="${packaged}/relationships"><Relationship Id="rId1" Type="${relations}/officeDocument" Target="xl/workbook.xml"/></Relationships>`,
@@ -85,7 +88,7 @@ function textCell(text: string, style = 0): string {
 
 /**
  * XML forbids control characters, so workbooks write them as escape sequences such as `_x0007_`.
- * If the text itself contains such a sequence, the sequence's first underscore is escaped as `_x005F_`.
+ * If the text already contains something that looks like such a sequence, we write its first underscore as `_x005F_`.
  */
 function escaped(text: string): string {
   return text

@@ -1,5 +1,5 @@
 /**
- * Implements the {@link PassphraseHash} port with native Argon2id. The hash runs in another thread.
+ * Implements the {@link PassphraseHash} port with native Argon2id. The hash is computed in a separate thread.
  * The native code is more than twice as fast as WebAssembly.
  */
 import { hashRaw } from '@node-rs/argon2';
@@ -12,5 +12,5 @@ const nativePassphraseHash: SealingPorts['passphraseHash'] = {
     hashRaw(password, { salt, memoryCost: cost.memoryKibibytes, timeCost: cost.passes, parallelism: cost.lanes, outputLen: 32 }),
 };
 
-/** The system's implementations of the sealing ports. */
+/** The real implementations of the ports that are needed to seal (encrypt and authenticate) documents. */
 export const systemSealing: SealingPorts = { aead: nodeAead, passphraseHash: nativePassphraseHash, random: systemRandom };

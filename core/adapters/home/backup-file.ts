@@ -1,7 +1,8 @@
 /**
- * The backup file (docs/formats-files.md, "Backups") is a tar archive, encrypted by core/crypto/file-stream.ts. The file's header holds the
- * random encryption key, sealed under a passphrase. Only the manifest (the list of files) and one chunk are in memory at a time.
- * Invariant: the reader validates the manifest first. Each entry must then match the manifest in name, position, size and SHA-256.
+ * Writes and reads backup files (docs/formats-files.md, "Backups"). A backup is a tar archive, encrypted by core/crypto/file-stream.ts.
+ * The file starts with its random encryption key, which is sealed with a passphrase.
+ * Only the manifest (the list of files) and one chunk of data are in memory at a time.
+ * Invariant: the reader validates the manifest first. Each tar entry must then have the name, position, size and SHA-256 listed there.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -46,16 +47,16 @@ const manifestBytesMax = 64 << 20;
 export interface BackupOwner {
   readonly kind: HomeKind;
   readonly homeKey: Hex;
-  /** For a network: the key of each home, by folder. */
+  /** Only in a backup of a whole network: maps the folder of each home to that home's key. */
   readonly homes?: Readonly<Record<string, Hex>>;
 }
 
-/** A file to save. Every read must return the same bytes. */
+/** A file to include in the backup. Every call of `bytes` must return the same content. */
 export interface BackupInput extends BackupEntry {
   bytes(): AsyncIterable<Uint8Array>;
 }
 
-/** `onProgress` counts the bytes of the files in the backup. */
+/** `onProgress` reports how many bytes of the backed-up files have been processed, and their total size. */
 export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
@@ -73,7 +74,8 @@ export interface BackupSink {
 }
 
 /**
- * Writes a backup to `path`. An existing file is replaced only when the new file is complete. If cancelled, throws `signal.reason`.
+ * Writes a backup to `path`. An existing file is replaced only when the new file is complete.
+ * If the caller cancels, this function throws `signal.reason`.
  * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function writeBackup(
@@ -115,8 +117,8 @@ export async function writeBackup(
 }
 
 /**
- * Streams a backup to `sink`. On return, every byte is authenticated and every file matches the manifest. Errors from the sink are
- * rethrown. If cancelled, throws `signal.reason`.
+ * Streams a backup to `sink`. If this function returns, every byte was authenticated and every file matched the manifest.
+ * The function rethrows errors from the sink. If the caller cancels, it throws `signal.reason`.
  * @throws AppError `BACKUP_NOT_A_BACKUP`, `BACKUP_NEWER_VERSION`, `BACKUP_WRONG_PASSPHRASE`, `BACKUP_DAMAGED`,
  * `BACKUP_CONTENT_INVALID`, `FILE_NOT_READABLE`
  */
@@ -167,7 +169,7 @@ async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[],
   try {
     yield* tar as AsyncIterable<Uint8Array>;
   } catch (error) {
-    // If `fill` failed and aborted the stream, throw the error of `fill`, because it is the real cause.
+    // If `fill` failed and aborted the stream, the next line throws the error of `fill`. That error is the real cause.
     await filling;
     throw error;
   } finally {
@@ -197,7 +199,10 @@ async function addEntry(
   await ended;
 }
 
-/** Yields the bytes of an entry. Throws `refusal()` as soon as there are too many, or at the end if their size or hash is wrong. */
+/**
+ * Yields the bytes of an entry and checks them. Throws `refusal()` as soon as there are more than `size` bytes.
+ * Also throws `refusal()` at the end if there were too few bytes, or if their SHA-256 is wrong.
+ */
 async function* checkedBytes(
   { size, sha256 }: Pick<BackupEntry, 'size' | 'sha256'>,
   bytes: AsyncIterable<Uint8Array>,
@@ -214,7 +219,7 @@ async function* checkedBytes(
   if (read !== size || toHex(hash.digest()) !== sha256) throw refusal();
 }
 
-/** Yields the sealed chunks. They all use the same buffer, so a chunk is valid only until the caller asks for the next chunk. */
+/** Yields the sealed chunks. All chunks share one buffer, so a chunk is valid only until the caller asks for the next one. */
 async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSealer): AsyncGenerator<Uint8Array> {
   const chunk = new Uint8Array(chunkBytes);
   const room = new Uint8Array(chunkBytes + aeadTagBytes);
@@ -227,7 +232,7 @@ async function* sealChunks(plaintext: AsyncIterable<Uint8Array>, sealer: FileSea
   };
   for await (const piece of plaintext)
     for (let offset = 0; offset < piece.length; ) {
-      // The last chunk is sealed with a special flag. A full chunk may turn out to be the last, so it is held back until more data arrives.
+      // The last chunk is sealed with a special flag. A full chunk may turn out to be the last, so we seal it only when more data arrives.
       if (filled === chunkBytes) yield seal(false);
       const part = piece.subarray(offset, offset + chunkBytes - filled);
       chunk.set(part, filled);
@@ -260,7 +265,7 @@ async function* openChunks(
   } while (offset < end);
 }
 
-/** Reads the tar and checks it against its manifest. */
+/** Reads the tar archive, checks each entry against the manifest, and passes the entries to `sink`. */
 async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, options: BackupOptions): Promise<BackupManifest> {
   let read = 0;
   const counted = async function* (): AsyncGenerator<Uint8Array> {
@@ -312,7 +317,7 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       await sink.file(expected, watched(bytes), manifest);
     }
   } catch (error) {
-    // Prefer the decryption error to the tar error that it caused.
+    // A decryption error also makes the tar parser fail. Throw the decryption error, because it is the real cause.
     if (failure !== undefined) throw failure;
     if (error instanceof Error && !isAppError(error) && isTarRefusal(error)) throw contentInvalid(say`the archive is incomplete`);
     throw error;

@@ -1,6 +1,6 @@
 /**
- * The manifest is the first entry of a backup (docs/formats-files.md, "Backups"). It states the kind of home, and lists every file with its
- * size and SHA-256.
+ * The manifest is the first entry of a backup (docs/formats-files.md, "Backups"). It states which kind of home the backup contains.
+ * It also lists every file with its size and SHA-256.
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../../base/bytes.ts';
@@ -8,17 +8,20 @@ import { plaintextBytesMax } from '../../crypto/file-stream.ts';
 import { documentBytesMax } from '../../crypto/sealed-document.ts';
 
 /**
- * A backup of version 1 holds a person's home that has no tables. Version 2 holds any other single home.
- * Version 3 holds all homes of a network.
+ * The newest manifest version. Version 1 is for a person's home without tables. Version 2 is for any other single home.
+ * Version 3 is for all homes of a network together.
  */
 export const manifestVersionMax = 3;
 const filesMax = 200_000;
-/** The extra 1024 bytes are more than enough for a sealed document's header, digest, check value and tag. */
+/** Sealing adds a header, a digest, a check value and a tag to a document. Together these need far less than the extra 1024 bytes. */
 const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
 
 const documentPath = 'network\\.json|documents/[a-z0-9][a-z0-9-]{0,99}';
-/** The files of a version 1 dataset or of a table. A table's commitment and proofs are left out, because they can be recomputed. */
+/**
+ * Matches the files in the folder of a version 1 dataset or of a table.
+ * A backup omits a table's commitment and proofs, because they can be recomputed.
+ */
 const folderFile = '(?:dataset\\.json|original|column-(?:0|[1-9][0-9]{0,3})|table\\.json|table)';
 const ciphertextPath = 'ciphertexts/[0-9a-f]{64}';
 const artifactPath = 'artifacts/[0-9a-f]{64}';
@@ -28,8 +31,8 @@ const homeName = '(?:operator|pkg|proxy-[1-9][0-9]?|validator-[1-9][0-9]?-[1-9][
 const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|log))';
 
 /**
- * The allowed and required files for each kind of home. The patterns reject absolute paths, `..`, and names that a file system could
- * confuse with each other.
+ * For each kind of home, `paths` matches the files that a backup may contain, and `needed` lists the files that it must contain.
+ * The patterns reject absolute paths and `..`. They also reject names that a file system could treat as equal, such as "a" and "A".
  */
 const homeKinds = {
   person: {
@@ -76,7 +79,7 @@ export const manifestShape = z
   .discriminatedUnion('version', [
     z.strictObject({ version: z.literal(1), ...facts }),
     z.strictObject({ version: z.literal(2), kind: z.enum(['person', 'operator', 'pkg', 'proxy']), ...facts }),
-    /** `homeKey` is the key of the operator's home. `homes` maps each home's folder to its key. */
+    /** `homeKey` is the key of the operator's home. `homes` maps the folder of each home to that home's key. */
     z.strictObject({
       version: z.literal(3),
       kind: z.literal('network'),
@@ -99,7 +102,7 @@ export const manifestShape = z
 
 /** The manifest's entry for one file. */
 export type BackupEntry = z.infer<typeof fileShape>;
-/** Lists the files in the order of the archive. */
+/** The manifest lists the files in the same order as the archive. */
 export type BackupManifest = z.infer<typeof manifestShape>;
 
 export function kindOfBackup(manifest: { readonly version: number; readonly kind?: HomeKind }): HomeKind {
@@ -129,7 +132,9 @@ export function isValidatorHome(folder: string): boolean {
   return folder.startsWith('validator-');
 }
 
-/** Whether the file is a table's description. Older versions of Vouchsafe cannot read tables. */
+/**
+ * Whether the file is a table's description. A backup with a table cannot use manifest version 1, because old programs cannot read tables.
+ */
 export function isTable(path: string): boolean {
   return path.endsWith('/table.json');
 }
@@ -139,7 +144,7 @@ export function isBackupPath(kind: HomeKind, path: string): boolean {
   return homeKinds[kind].paths.test(path);
 }
 
-/** Returns the size of the files in tar format, excluding the manifest. */
+/** Returns the number of bytes that the files need in a tar archive. The result includes the archive's end marker, but not the manifest. */
 export function tarBytes(files: readonly { readonly size: number }[]): number {
   return files.reduce((sum, { size }) => sum + entryBytes(size), 2 * tarBlockBytes);
 }

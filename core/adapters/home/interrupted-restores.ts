@@ -1,10 +1,10 @@
-/** Cleans up after interrupted restores. The app's main process loads this file, so it must not import any service. */
+/** Cleans up after interrupted restores. The app's main process loads this file, so this file must not import the code of any service. */
 import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { partialSuffix } from '../system/atomic-file.ts';
 
-/** Suffix of a home's folder during a restore. */
+/** The suffix that a home's folder name has while the home is being restored. */
 export const restoringSuffix = `.restoring${partialSuffix}`;
 
 /**

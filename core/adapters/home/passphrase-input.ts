@@ -12,7 +12,7 @@ import { type Sentence, say } from '../../base/sentence.ts';
 import { wordsOf } from '../../base/typed-text.ts';
 import { passphraseLengthMax } from '../../crypto/sealed-document.ts';
 
-/** The maximum size of a line read from a file descriptor. A character has up to 4 bytes. */
+/** The maximum size in bytes of a line read from a file descriptor. One character needs up to 4 bytes in UTF-8. */
 const lineBytesMax = 4 * passphraseLengthMax + 2;
 
 export interface PassphraseRequest {
@@ -40,8 +40,8 @@ export async function readPassphrase(request: PassphraseRequest = {}): Promise<s
 }
 
 /**
- * Reads a new passphrase. At a terminal the user must type it twice, because typos in hidden input would go unnoticed. Throws like
- * {@link readPassphrase}.
+ * Reads a new passphrase. At a terminal, the user must type it twice, because a typo in hidden input would go unnoticed.
+ * Throws the same errors as {@link readPassphrase}.
  */
 export async function readNewPassphrase(request: PassphraseRequest = {}): Promise<string> {
   for (;;) {
@@ -51,7 +51,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
   }
 }
 
-/** Reads a recovery phrase, which may span several lines. Throws like {@link readPassphrase}. */
+/** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
 export async function readPhrase(request: PassphraseRequest = {}): Promise<string> {
   let text = await readPassphrase(request);
   while (wordsOf(text).length < phraseWordCount) {
@@ -76,7 +76,7 @@ function readLine(fd: number): string {
   const buffer = new Uint8Array(lineBytesMax);
   let length = 0;
   try {
-    // Read byte by byte, to leave the following lines for the next call.
+    // Read one byte at a time, so that the following lines stay unread for the next call.
     while (readSync(fd, buffer, length, 1, null) === 1 && buffer[length] !== 0x0a) {
       if (++length === buffer.length) throw tooLong();
     }
@@ -91,7 +91,7 @@ function readLine(fd: number): string {
   }
 }
 
-/** Keystrokes that arrived after the end of a line, for example in pasted text. The next prompt uses them. */
+/** Keystrokes that arrived after the end of a line, for example in pasted text. They become the first input of the next prompt. */
 const typedAhead: [text: string | undefined, key: Key][] = [];
 
 function ask(prompt: string, { input, output }: Terminal): Promise<string> {
@@ -163,7 +163,7 @@ class EditedLine {
 
   press(text: string | undefined, { name, ctrl, meta, sequence }: Key): void {
     const edit = this.#edits[`${ctrl ? 'ctrl-' : ''}${name ?? ''}`];
-    // A non-printing key sends a sequence that begins with Escape.
+    // Keys such as F1 send a sequence that begins with Escape. We do not add such a sequence to the text.
     if (edit !== undefined) edit();
     else if (text !== undefined && !ctrl && !meta && text >= ' ' && !sequence?.startsWith('\u001b')) {
       this.#characters.splice(this.#cursor, 0, text);

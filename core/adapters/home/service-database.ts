@@ -1,6 +1,6 @@
 /**
- * A service's SQLite database. Every commit is flushed to disk, so acknowledged data survives `kill -9` and a power cut. `user_version`
- * holds the format version. A newer format is refused, and an older one is migrated.
+ * Opens and copies a service's SQLite database. Every commit is flushed to disk, so committed data survives `kill -9` and a power cut.
+ * The pragma `user_version` stores the format version. We refuse a database with a newer format, and migrate one with an older format.
  */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { AppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 
-/** An SQL statement waits this long for another process to unlock the file. */
+/** An SQL statement waits at most this long for another process to unlock the file. */
 const busyTimeoutMs = 2000;
 
 /** Opens or creates `fileName` in `home`. `migrations[k]` upgrades format k to k + 1, so the current format is `migrations.length`. */
@@ -50,11 +50,14 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
   return database;
 }
 
-/** Writes a snapshot of the database to the new file `target`, even while its service runs. @throws AppError `HOME_UNREADABLE` */
+/**
+ * Writes a snapshot of the database to the new file `target`. This works even while the service runs.
+ * @throws AppError `HOME_UNREADABLE`
+ */
 export async function copyServiceDatabase(path: string, target: string): Promise<void> {
   const url = pathToFileURL(path);
-  // A database without a write-ahead log is not in use, so it can be opened as immutable.
-  // SQLite then creates no extra files, and can read the database even if its disk is full.
+  // If there is no write-ahead log file, no process is using the database. We can then open the database as immutable.
+  // In this mode SQLite creates no extra files, so it can read the database even if the disk is full.
   if (!existsSync(`${path}-wal`)) url.searchParams.set('immutable', '1');
   try {
     const database = new DatabaseSync(url, { readOnly: true });

@@ -1,4 +1,4 @@
-/** Types for the parts of tar-stream that we use. The package has none. */
+/** Type declarations for the parts of tar-stream that we use. The package does not include its own types. */
 declare module 'tar-stream' {
   import type { Readable, Writable } from 'node:stream';
 
@@ -9,12 +9,12 @@ declare module 'tar-stream' {
     readonly mtime?: Date;
     readonly type?: string | null;
     readonly linkname?: string | null;
-    /** Extended fields, which replace those of the header itself. */
+    /** The fields of a PAX extended header. They override the fields of the ordinary header. */
     readonly pax?: object | null;
   }
 
   export interface Pack extends Readable {
-    /** Begins an entry. It ends after the number of bytes given in the header. */
+    /** Begins an entry. The caller must then write exactly `header.size` bytes to the returned stream. */
     entry(header: Header): Writable;
     finalize(): void;
   }

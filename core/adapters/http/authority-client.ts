@@ -1,4 +1,7 @@
-/** A plain connection to any authority, and the client for an operator's own authority (docs/formats-authorities.md). */
+/**
+ * Provides a basic connection to any authority, and a client with which an operator controls their own authority.
+ * docs/formats-authorities.md describes the routes.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -21,8 +24,8 @@ const POLL_MS = 500;
 const ports = { clock: systemClock, random: systemRandom };
 
 /**
- * Connects to a company's authority. The connection trusts the certificate authority (CA) in the field `authority`.
- * If the company has no CA of its own, the network's CA is used.
+ * Connects to one company's authority (its PKG service). The field `authority` means something else: a certificate authority (CA) for TLS.
+ * The connection trusts the company's CA. If the company has no CA of its own, the connection trusts the network's CA.
  */
 export function authorityConnection(
   { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
@@ -48,7 +51,7 @@ export class AuthorityOperatorClient {
 
   /**
    * Approves or refuses a proposal, and returns the proposal's new state.
-   * If the proposal is a contract call that now has enough approvals, waits until the call is final.
+   * If the proposal is a contract call that now has enough approvals, this method waits until the call is final on the chain.
    * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
    */
   async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {

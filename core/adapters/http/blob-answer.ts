@@ -4,7 +4,7 @@ import { AppError } from '../../base/app-error.ts';
 import { type Hex, isHex } from '../../base/bytes.ts';
 import type { BlobStore, ByteRange } from './blob-store.ts';
 
-/** Parses the SHA-256 in a URL: 64 hexadecimal digits without a prefix. @throws AppError `NOT_FOUND` */
+/** Parses a blob's SHA-256 from a URL. The hash must be 64 hexadecimal digits without `0x`. @throws AppError `NOT_FOUND` */
 export function blobNameOf(text: string): Hex {
   const name = `0x${text}`;
   if (!isHex(name) || name.length !== 66) throw blobMissing();

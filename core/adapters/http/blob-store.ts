@@ -1,5 +1,5 @@
 /**
- * Stores blobs (ciphertexts, circuits and proving keys) under their SHA-256. bucket-blob-store.ts is the implementation for S3.
+ * Stores blobs (ciphertexts, circuits and proving keys). The name of each blob is its SHA-256. bucket-blob-store.ts does the same for S3.
  * Invariant: a stored blob is complete, and its hash was checked before it was stored.
  */
 
@@ -19,16 +19,16 @@ export interface ByteRange {
 export interface BlobStore {
   /** Returns the size in bytes, or null if the blob does not exist. */
   size(sha256: Hex): Promise<number | null>;
-  /** The blob must exist. */
+  /** Opens a stream that reads the blob, or the given range of it. The blob must exist. */
   read(sha256: Hex, range?: ByteRange): Promise<Readable>;
-  /** Moves the local file at `path` into the store, durably. The caller must have checked its SHA-256. */
+  /** Moves the local file at `path` into the store, and makes sure that it survives a crash. The caller must have checked its SHA-256. */
   adopt(sha256: Hex, path: string): Promise<void>;
   /** Removes the blob if it is there. */
   remove(sha256: Hex): Promise<void>;
   /**
-   * Lists all blobs, so that orphans can be removed. An orphan is a blob that the service's database does not list.
-   * The S3 store omits this method, because an older database may be restored from a backup.
-   * That database would not list the newer blobs in the bucket, so they would all be removed as orphans.
+   * Lists all blobs, so that the service can remove orphans. An orphan is a blob that is missing from the service's database.
+   * The S3 store omits this method on purpose. An operator may restore an older database from a backup while the bucket stays unchanged.
+   * The service would then treat all newer blobs in the bucket as orphans, and remove them.
    */
   list?(): Promise<Hex[]>;
   close?(): void;

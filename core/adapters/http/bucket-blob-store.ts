@@ -1,6 +1,6 @@
 /**
- * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the SDK is large.
- * Invariant: endpoint, region, credentials and modes are passed explicitly, so the SDK never queries a cloud metadata service.
+ * Stores blobs in an S3-compatible bucket. Import this file only where a bucket is used, because the AWS SDK is large.
+ * Invariant: the SDK never queries a cloud metadata service. To ensure this, we set endpoint, region, credentials and modes explicitly.
  */
 import { createReadStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -19,13 +19,13 @@ export interface Bucket {
   readonly name: string;
   /** Prefix of all object names. */
   readonly prefix: string;
-  /** Whether URLs have the bucket's name in the host name instead of in the path. */
+  /** If true, the bucket's name is part of the URL's host name. If false, it is part of the URL's path. */
   readonly virtualHosted: boolean;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
 }
 
-/** The size of one part of an upload. An upload holds four parts in memory. */
+/** The size of one part of a multipart upload. An upload keeps four parts in memory at a time. */
 const PART_BYTES = 8 * 2 ** 20;
 
 /** On failure, every method calls `onFailure` and throws AppError `PROXY_BUCKET_FAILED`. */
@@ -49,7 +49,7 @@ export class BucketBlobStore implements BlobStore {
       // By default the SDK sends a checksum after the body, and some S3 providers refuse such requests.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
-      // With "Expect: 100-continue" the SDK would ignore our `agent`.
+      // If the SDK sent the header "Expect: 100-continue", it would ignore our `agent`.
       expectContinueHeader: false,
       requestHandler: { httpAgent: agent, httpsAgent: agent, connectionTimeout: 10_000, socketTimeout: 60_000 },
     });
@@ -87,7 +87,10 @@ export class BucketBlobStore implements BlobStore {
     this.#client.destroy();
   }
 
-  /** Converts an SDK error to an AppError, which members may see. The SDK's message is dropped, because it can contain the access key. */
+  /**
+   * Converts an SDK error to an AppError. Members may see that AppError.
+   * We therefore drop the SDK's message, which can contain the bucket's access key.
+   */
   readonly #fail = (error: unknown): never => {
     const { name, code = name } = error as NodeJS.ErrnoException;
     const reason = error instanceof S3ServiceException ? `HTTP ${error.$metadata.httpStatusCode} ${name.slice(0, 60)}` : code;

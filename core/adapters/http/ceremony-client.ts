@@ -1,4 +1,4 @@
-/** The client of an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
+/** The client for an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
 import { createReadStream } from 'node:fs';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { z } from 'zod';
@@ -35,7 +35,7 @@ export class CeremonyClient implements ArtifactSource {
     return this.#connection.requestJson({ method: 'POST', path: `/v3/ceremony/${route}`, signer: this.#signer, value }, schema);
   }
 
-  /** Repeats a request until the authority that hosts the ceremony has completed the step. */
+  /** Starts a step of the ceremony, and repeats the request until the hosting authority reports that the step is complete. */
   async complete(route: string, value: object = {}, { signal, onProgress }: CeremonyWatch = {}): Promise<void> {
     for (;;) {
       signal?.throwIfAborted();

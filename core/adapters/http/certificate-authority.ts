@@ -1,7 +1,7 @@
 /**
- * Creates a network's certificate authority and the certificates of its services (RFC 5280, ECDSA on P-256). The certificates never expire,
- * so a service restored from an old backup needs no renewal. The certificates have a fixed structure that is simple enough to encode
- * without an X.509 library. Parsing and verification are left to Node.
+ * Creates a network's certificate authority, and the certificates of the network's services (RFC 5280, ECDSA on P-256).
+ * The certificates never expire, so a service that is restored from an old backup does not need a new certificate.
+ * We encode the certificates without an X.509 library, because their structure is fixed and simple. Node.js parses and verifies them.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
 import { isIPv4 } from 'node:net';
@@ -34,7 +34,7 @@ export function issueCertificate(authority: CertificatePair, host: string): Cert
   return certify('Vouchsafe service', extensions, authority.key);
 }
 
-/** Without `issuerKey`, the new key signs its own certificate. */
+/** Creates a key and its certificate. If `issuerKey` is absent, the certificate is self-signed. */
 function certify(subject: string, extensions: readonly Uint8Array[], issuerKey?: string): CertificatePair {
   const { publicKey, privateKey } = generateKeyPairSync('ec', {
     namedCurve: 'P-256',
@@ -43,7 +43,7 @@ function certify(subject: string, extensions: readonly Uint8Array[], issuerKey?:
   });
   const version3 = element(0xa0, bytesOf('020102'));
   // The serial number starts with the byte 1. A random first byte could make the number negative or give it a leading zero.
-  // Certificates allow neither.
+  // Both are invalid in a certificate.
   const serial = element(0x02, Uint8Array.of(1), randomBytes(15));
   const extended = element(0xa3, sequence(...extensions));
   const content = sequence(version3, serial, ecdsaWithSha256, named(authorityName), always, named(subject), publicKey, extended);
@@ -55,7 +55,7 @@ function named(commonName: string): Uint8Array {
   return sequence(element(0x31, sequence(bytesOf('0603550403'), element(0x0c, utf8(commonName)))));
 }
 
-/** A critical extension. */
+/** Encodes a certificate extension, and marks it as critical. */
 function extension(id: keyof typeof extensionIds, value: Uint8Array): Uint8Array {
   return sequence(bytesOf(extensionIds[id]), yes, element(0x04, value));
 }

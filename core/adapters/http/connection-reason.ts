@@ -1,4 +1,4 @@
-/** Explains connection failures that come from a web proxy, a certificate or an unknown host name. */
+/** Explains connection failures that are caused by a web proxy, a certificate or an unknown host name. */
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { WebProxyError } from './web-proxy-agent.ts';
 import { skippedProxyScript } from './web-proxy-settings.ts';
@@ -27,7 +27,7 @@ export function connectionFault(error: unknown): { readonly reason: Sentence; re
   return { reason: runtimeReason(error), remedy };
 }
 
-/** Returns Node's error message, but removes any advice to pass a command-line flag to Node.js. Vouchsafe does not accept that flag. */
+/** Returns the error message of Node.js, without its advice to pass a command-line flag. Vouchsafe does not accept that flag. */
 export function runtimeReason(error: Error): Sentence {
   return verbatim(error.message.replace(/; if the root CA .*/, ''));
 }

@@ -1,4 +1,7 @@
-/** Collects signatures for each enrolment from t authorities (a majority), in the form that `EntityRegistry` accepts. */
+/**
+ * Collects signatures for each enrolment from t authorities, where t is a majority.
+ * Joins the signatures into the format that the contract `EntityRegistry` accepts.
+ */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
@@ -9,9 +12,9 @@ import type { PkgClient } from './pkg-client.ts';
 import type { RequestSigner } from './request-signature.ts';
 
 /**
- * How long to wait for slow authorities once a majority has signed.
- * Waiting matters because an authority learns a member's pseudonyms when it signs them.
- * The authority's operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
+ * How long we keep waiting for slow authorities after a majority has signed.
+ * We wait because an authority learns a member's pseudonyms when it signs their enrolments.
+ * That authority's operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
  */
 const GRACE_MS = 5000;
 
@@ -19,8 +22,8 @@ type Wanted = { readonly keys: PseudonymKeys; readonly roles: number };
 type Signed = SignedEnrolment & Pick<PanelMember, 'account'>;
 
 /**
- * Returns the enrolments in the order of `pseudonyms`. Each `signature` consists of t signatures, sorted by account.
- * @param applicationAt Returns the id of the person's application at one authority.
+ * Returns the enrolments in the order of `pseudonyms`. Each `signature` consists of t signatures, sorted by the signer's account.
+ * @param applicationAt Returns the id of the membership application that the person has sent to the given authority.
  */
 export async function collectEnrolments(
   authorities: PanelClient,
@@ -47,7 +50,7 @@ export async function collectEnrolments(
     const signed = signaturesFor(wanted, all);
     let enrolment = joined(signed, panel.threshold);
     // Authorities that sign in different quarters of the year choose different expiry dates.
-    // If no date has a majority, ask all authorities to sign the same date. Try each date that they chose, the latest first.
+    // If no date has a majority of signatures, ask all authorities to sign one specific date. Try each chosen date, the latest first.
     for (const expiry of new Set(signed.map((entry) => entry.enrolment.expiry).sort((left, right) => right - left)))
       enrolment ??= joined(await ask([wanted], expiry), panel.threshold);
     if (enrolment === undefined)
@@ -65,7 +68,10 @@ function signaturesFor({ keys }: Wanted, signed: readonly Signed[]): Signed[] {
   return signed.filter(({ enrolment }) => enrolment.pseudonym === keys.account.address);
 }
 
-/** Joins t signatures that have the same expiry. `PkgClient` has already checked the signatures and all other fields. */
+/**
+ * Joins t signatures whose enrolments have the same expiry date. Returns undefined if no date has t signatures.
+ * `PkgClient` has already checked the signatures and all other fields.
+ */
 function joined(signed: readonly Signed[], threshold: number): SignedEnrolment | undefined {
   const agreeing = largestGroup(signed, ({ enrolment }) => enrolment.expiry).slice(0, threshold);
   const enrolment = agreeing[threshold - 1]?.enrolment;

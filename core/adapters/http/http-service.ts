@@ -1,7 +1,7 @@
 /**
- * The Fastify server that all services use. It refuses requests from browsers, and sends errors as docs/formats-http.md describes.
- * Routes get unparsed bodies, because a request's signature covers the exact bytes.
- * Invariant: no queue is unbounded. Connections, requests in flight, sizes, times and each client's rate all have limits.
+ * The Fastify server that all services use. It refuses requests from browsers, and sends errors in the format of docs/formats-http.md.
+ * Routes receive the request body unparsed, because the client signs the exact bytes of the body.
+ * Invariant: every queue has a limit. We limit connections, requests in flight, request sizes, waiting times and each client's rate.
  */
 import { Server as SecureServer } from 'node:https';
 import type { Socket } from 'node:net';
@@ -18,7 +18,7 @@ import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '
 export interface ListenAddress {
   /** For example `127.0.0.1`. */
   readonly host: string;
-  /** 0 picks a free port. */
+  /** The port to listen on. If it is 0, the system picks a free port. */
   readonly port: number;
   readonly tls?: ServiceCertificate;
   /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
@@ -27,26 +27,26 @@ export interface ListenAddress {
 
 export interface HttpLimits {
   readonly connectionsMax: number;
-  /** The connection limit per client address (see `networkOf`). It keeps one client from locking out the others. */
+  /** The maximum number of connections per client address (see `networkOf`). It prevents one client from using up all connections. */
   readonly addressConnectionsMax: number;
   /**
-   * The limit of requests in flight. A request counts only after its body is read, so slow senders do not use up the limit.
-   * The exception is routes that allow bodies above {@link smallBodyBytesMax}. There a request counts as soon as its headers arrive.
+   * The maximum number of requests in flight. We count a request only after reading its body, so slow senders cannot use up the limit.
+   * Routes that allow a body larger than {@link smallBodyBytesMax} are an exception. There we count a request once its headers arrive.
    */
   readonly requestsInFlightMax: number;
-  /** The limit of requests in flight per client address. */
+  /** The maximum number of requests in flight per client address. */
   readonly addressInFlightMax: number;
   readonly headerBytesMax: number;
-  /** The size limit of a body, unless a route allows more. */
+  /** The maximum size of a request body. A route may set a higher limit for itself. */
   readonly bodyBytesMax: number;
-  /** Time in which a client must have sent its header. */
+  /** A client must finish sending its request headers within this time. */
   readonly headersTimeoutMs: number;
-  /** Time in which a client must have sent its whole request. */
+  /** A client must finish sending its whole request within this time. */
   readonly requestTimeoutMs: number;
   readonly keepAliveTimeoutMs: number;
   /** An idle connection is closed after this time. */
   readonly idleTimeoutMs: number;
-  /** The request rate allowed per client address. It applies before the signature is checked. */
+  /** The request rate allowed per client address. The server enforces this limit before it checks the request's signature. */
   readonly addressRate: RateLimit;
 }
 
@@ -69,7 +69,7 @@ interface ErrorBody {
   readonly error: { readonly code: string } & ErrorText<Said>;
 }
 
-/** A log entry for the operator. It never holds a secret, a real name or a key's bytes. */
+/** A log entry for the operator. It must never contain a secret, a person's real name or the bytes of a key. */
 export interface ServiceEvent {
   readonly event: string;
   readonly data: Readonly<Record<string, string | number | boolean>>;
@@ -79,7 +79,7 @@ export interface ServiceEvent {
 export type ServiceLog = (event: ServiceEvent) => void;
 
 interface HttpServiceOptions {
-  /** The name in messages, such as "PKG" or "storage node". */
+  /** The service's name in error messages, such as "PKG" or "storage node". */
   readonly name: Sentence;
   /** The value of `service` in log events, if it differs from `name`. */
   readonly logName?: string;
@@ -92,13 +92,16 @@ interface HttpServiceOptions {
 }
 
 export interface RunningService {
-  /** Base address, without a slash at the end. */
+  /** The service's base URL, without a trailing slash. */
   readonly url: string;
   /** Waits for the requests in flight, then stops the service. Safe to call twice. */
   stop(): Promise<void>;
 }
 
-/** Every connection may buffer a body of this size. A route that accepts larger bodies must authenticate the client before reading. */
+/**
+ * The server may buffer a body of up to this size for any connection.
+ * A route that accepts larger bodies must authenticate the client before it reads the body.
+ */
 const smallBodyBytesMax = 256 * 1024;
 
 /** The server reads and discards the body of a refused request, up to this size. The client can then finish sending and read the error. */
@@ -201,7 +204,10 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   return app;
 }
 
-/** Limits TLS handshakes per client address, across all services of the process. Each costs a few milliseconds of CPU time. */
+/**
+ * Limits the rate of TLS handshakes per client address. All services in this process share the limit.
+ * Each handshake costs a few milliseconds of CPU time.
+ */
 const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
 
 /** Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often. */
@@ -281,7 +287,9 @@ function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
   return [...own, ...(listen.publicHosts ?? [])];
 }
 
-/** Keeps web pages out. Refuses cross-origin requests, and refuses unknown host names to prevent DNS rebinding. */
+/**
+ * Blocks requests from web pages. This function refuses cross-origin requests, and it refuses unknown host names to prevent DNS rebinding.
+ */
 function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
   if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
     throw new AppError('REQUEST_HOST_REFUSED', {
@@ -359,7 +367,7 @@ function errorAnswer(error: unknown, options: HttpServiceOptions): { status: num
 function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, options: HttpServiceOptions): FastifyReply {
   const { status, body, retryAfterSeconds } = errorAnswer(error, options);
   if (retryAfterSeconds !== null) reply.header('retry-after', String(retryAfterSeconds));
-  // Drain the rest of the body so the client can read the response. If the body is too large, close the connection instead.
+  // Node.js discards the rest of the request body, so the client can read the response. If that body is too large, close the connection.
   const length = Number(request.headers['content-length'] ?? Number.POSITIVE_INFINITY);
   if (!request.raw.complete && length > droppedBodyBytesMax) reply.header('connection', 'close');
   return reply.code(status).type('application/json; charset=utf-8').send(body);
@@ -403,7 +411,7 @@ export async function startHttpService(
   };
 }
 
-/** Parses and validates a JSON body. @throws AppError `REQUEST_MALFORMED`, naming the field */
+/** Parses and validates a JSON body. @throws AppError `REQUEST_MALFORMED`, whose message states which field is invalid */
 export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>): Value {
   let parsed: unknown;
   try {

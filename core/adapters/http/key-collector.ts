@@ -1,7 +1,7 @@
 /**
  * Collects the parts of an identity's key from the authorities, and combines them (docs/authorities.md).
- * Invariant: every returned key matches the public parameters. If the parts give a wrong key, the collector finds the false parts.
- * It does so by checking each part against the public commitment of the authority that sent the part.
+ * Invariant: every returned key is valid under the public parameters. If the combined key is invalid, the collector finds the false parts.
+ * To find them, it checks each part against the public commitment of the authority that sent that part.
  */
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
@@ -20,13 +20,13 @@ import type { PanelClient } from './panel-client.ts';
 import { decodedKey, keyInvalid, type PkgClient } from './pkg-client.ts';
 import { pseudonymSigner } from './request-signature.ts';
 
-/** Receives the name of a company whose key part was false or missing. Also receives a warning for the user. */
+/** Called when a company's key part was false or missing. The arguments are the company's name and a warning for the user. */
 export type OnFaultyAuthority = (name: string, warning: Sentence) => void;
 
 interface WantedKey extends KeyPurpose {
   readonly keys: Pick<PseudonymKeys, 'account' | 'requestKey' | 'messageKey'>;
   readonly identity: string;
-  /** Makes the requester's own part, if the requester is an authority. */
+  /** Set only if the requester is itself an authority. This function computes the requester's own key part without a request. */
   readonly ownPart?: () => Promise<IdentityKey>;
 }
 
@@ -36,7 +36,7 @@ export class KeyCollector {
   readonly #engine: PairingEngine;
   readonly #parameters: PublicParameters;
   readonly #onFaulty: OnFaultyAuthority;
-  /** The last warning about each authority. A lasting fault is reported once. */
+  /** The last warning about each authority. We store it so that a lasting fault is reported only once. */
   readonly #warned = new Map<Hex, string | undefined>();
 
   constructor(engine: PairingEngine, parameters: PublicParameters, onFaulty: OnFaultyAuthority) {
@@ -45,7 +45,7 @@ export class KeyCollector {
     this.#onFaulty = onFaulty;
   }
 
-  /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer, or the error with which the authorities refused */
+  /** @throws AppError `SERVICE_UNREACHABLE` if too few authorities answer. If the authorities refuse the request, throws their error. */
   async collect(authorities: PanelClient, wanted: WantedKey): Promise<IdentityKey> {
     const [{ panel }, { identity }] = [authorities, wanted];
     let answers = await this.#ask(authorities, wanted);
@@ -56,7 +56,8 @@ export class KeyCollector {
       const isGood: PartCheck = ({ index }, part) =>
         checkKeyPart(this.#engine, this.#parameters, commitments[index - 1] as GtElement, identity, part);
       const liars = [...answers.values].flatMap(([member, part]) => (isGood(member, part) ? [] : [member]));
-      // The first request counted false parts towards the majority, so it may not have waited for slow, honest authorities. Ask again.
+      // The first round counted the false parts towards the majority, so it may not have waited for slow but honest authorities.
+      // If too few good parts are left, ask all authorities again.
       if (answers.values.size - liars.length < panel.threshold)
         answers = await this.#ask(authorities, wanted, (member, part) => !liars.includes(member) && isGood(member, part));
       answers = {
@@ -77,8 +78,8 @@ export class KeyCollector {
   ): Promise<PanelAnswers<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
-      // `changes` counts how often the list of authorities has changed. A count that differs from ours is no sign of lying.
-      // The authority may see a change slightly earlier or later than the requester does.
+      // `changes` is the number of times that the list of authorities has changed. If the authority's number differs from ours,
+      // the authority need not be lying. It may have seen a change slightly earlier or later than we did.
       if (changes !== (authorities.panel.state?.changes ?? 0)) throw shareMissing();
       const plaintext = await openBox(keys.messageKey, keyPartLabel(wanted.identity), fromHex(box));
       return plaintext === null ? null : decodedKey(this.#engine, plaintext);
@@ -90,7 +91,10 @@ export class KeyCollector {
     });
   }
 
-  /** Combines all parts, even if fewer would do, so that a false part is noticed. Returns null if there are fewer than `threshold`. */
+  /**
+   * Combines the parts into a key. Returns null if there are fewer than `threshold` parts.
+   * We use all parts, even if a subset would be enough. Any false part then makes the key invalid, so we notice it.
+   */
   #combine({ threshold }: Panel, { values }: PanelAnswers<IdentityKey>): IdentityKey | null {
     const parts = [...values].map(([{ index }, part]) => ({ index, part }));
     return parts.length < threshold ? null : combineKeyParts(this.#engine, parts);
@@ -103,7 +107,7 @@ export class KeyCollector {
 
   /**
    * Returns the authorities' commitments Z_1..Z_n, after checking them against the public parameters.
-   * That check guarantees that the parts of any majority give a valid key, if each part matches its commitment.
+   * After this check, any majority of parts gives a valid key, provided that each part matches its authority's commitment.
    */
   #commitmentsOf({ state, size }: Panel): readonly GtElement[] {
     const [engine, { zc }] = [this.#engine, this.#parameters];

@@ -1,6 +1,6 @@
 /**
- * Opens all outgoing HTTP connections: to services, for uploads and for JSON-RPC.
- * Invariant: a network's own certificate authority is trusted only for that network's host, never process-wide.
+ * Opens all outgoing HTTP connections, including those for service requests, uploads and JSON-RPC.
+ * Invariant: we trust a network's own certificate authority (CA) only for that network's host, and never for the whole process.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
@@ -9,7 +9,7 @@ import { createSecureContext, getCACertificates, type SecureContext, setDefaultC
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
 import { WebProxyAgent } from './web-proxy-agent.ts';
 
-/** A URL, and the certificate authority of its network. */
+/** A URL, and the certificate authority of the network that the URL belongs to. */
 export interface Destination {
   readonly url: string;
   readonly authority?: NetworkAuthority | undefined;
@@ -25,10 +25,10 @@ interface OutgoingRequest {
   readonly signal: AbortSignal;
 }
 
-/** The settings of Node's default agent. */
+/** The same settings that the default agent of Node.js uses. */
 const pooling = { keepAlive: true, timeout: 5_000 };
 const sharedAgents = new Map<string, HttpAgent>();
-/** TLS contexts by CA certificate. They are cached, because creating a context parses every trusted certificate. */
+/** Caches one TLS context per CA certificate. Creating a context is slow, because it parses every trusted certificate. */
 const contexts = new Map<string, SecureContext>();
 let trustsSystem = false;
 
@@ -45,7 +45,7 @@ export function newAgent({ url, authority, acceptsAnyCertificate }: Destination)
   return new WebProxyAgent({ ...pooling, secureContext });
 }
 
-/** Sends a request over a shared pool, and resolves when the response headers arrive. Redirects are not followed. */
+/** Sends a request through a shared connection pool. Resolves when the response headers arrive. Does not follow redirects. */
 export function send(destination: Destination, { method, headers, body, signal }: OutgoingRequest): Promise<IncomingMessage> {
   const url = new URL(destination.url);
   const pool = JSON.stringify([url.origin, destination.authority, destination.acceptsAnyCertificate]);
@@ -62,13 +62,13 @@ export function send(destination: Destination, { method, headers, body, signal }
 }
 
 /**
- * Trusts the operating system's certificate authorities, such as a company's CA.
- * Reading their certificates is slow, so this function is not called until the first HTTPS connection.
+ * Makes this process trust the certificate authorities that are installed in the operating system, such as a company's CA.
+ * Reading their certificates is slow, so we call this function only when the first HTTPS connection is needed.
  */
 function trustSystem(): void {
   if (trustsSystem) return;
   trustsSystem = true;
-  // Read SSL_CERT_FILE ourselves, because Node honours it only on Linux. A missing file is ignored, as in OpenSSL.
+  // Read SSL_CERT_FILE ourselves, because Node.js uses this variable only on Linux. Like OpenSSL, we ignore a missing file.
   const file = process.env.SSL_CERT_FILE ?? '';
   const named = existsSync(file) ? readFileSync(file, 'utf8').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) : null;
   setDefaultCACertificates([...new Set([...getCACertificates('default'), ...getCACertificates('system'), ...(named ?? [])])]);

@@ -1,4 +1,4 @@
-/** Sends one request to all authorities in parallel. */
+/** Sends the same request to all authorities in parallel. */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import type { Panel, PanelAnswers, PanelMember } from '../../sharing/authorities/panel.ts';
 import type { Network } from '../../sharing/network-file.ts';
@@ -7,8 +7,8 @@ import { systemRandom } from '../system/system-random.ts';
 import { PkgClient } from './pkg-client.ts';
 
 /**
- * How long to wait for the remaining authorities once enough have answered.
- * Without this wait, a slow authority's answers would never be checked, and false ones would go unnoticed.
+ * How long we keep waiting for the remaining authorities after enough have answered.
+ * Without this wait, we would never check a slow authority's answers, and would not notice if they were false.
  */
 const GRACE_MS = 500;
 
@@ -29,8 +29,8 @@ export class PanelClient {
   }
 
   /**
-   * Returns when all authorities have answered, or `graceMs` milliseconds after `isEnough` becomes true.
-   * By default, `isEnough` is true once a majority has answered successfully.
+   * Sends a request to every authority. Returns when all have answered, or at the latest `graceMs` after `isEnough` first returns true.
+   * By default, `isEnough` returns true once a majority has answered successfully.
    */
   async ask<Value>(
     request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,

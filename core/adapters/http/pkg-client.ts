@@ -46,12 +46,12 @@ import { pseudonymSigner, type RequestSigner } from './request-signature.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface PkgClientOptions extends Destination {
-  /** Values that the network file pins. */
+  /** The trusted values from the network file. */
   readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly enrolmentAddress: Hex };
   readonly clock: Clock;
   readonly random: Random;
   readonly timeoutMs?: number;
-  /** The company's name for messages, if the network has several authorities. */
+  /** The company's name, for use in error messages. Set it only if the network has several authorities. */
   readonly company?: string | undefined;
 }
 
@@ -76,7 +76,7 @@ export class PkgClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
   }
 
-  /** Submits an application. Safe to repeat. `applicant` signs with the application's own key. */
+  /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */
   async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
     return this.#connection.requestJson(
       { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...application }, signer: applicant, signal },
@@ -91,7 +91,7 @@ export class PkgClient {
     );
   }
 
-  /** Returns the details with which the signer applied. */
+  /** Returns the details that the signer gave in their application for membership. */
   async applicant(signer: RequestSigner): Promise<Applicant> {
     return this.#connection.requestJson({ method: 'GET', path: '/v3/applicant', signer }, applicantSchema);
   }
@@ -115,26 +115,29 @@ export class PkgClient {
     );
   }
 
-  /** Lists each member's pseudonyms by application id. Only the operator may call this. */
+  /** Returns a map from each member's application id to that member's pseudonyms. Only the operator may call this. */
   async pseudonyms(operator: RequestSigner): Promise<PseudonymList['pseudonyms']> {
     const request = { method: 'GET', path: '/v2/pseudonyms', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, pseudonymListSchema)).pseudonyms;
   }
 
-  /** Returns signed revocations for all pseudonyms of revoked members, ready to submit to the chain. Only the operator may call this. */
+  /**
+   * Returns a signed revocation for each pseudonym of each revoked member. The caller can send these revocations to the chain.
+   * Only the operator may call this.
+   */
   async revocations(operator: RequestSigner): Promise<RevocationList['revocations']> {
     const request = { method: 'GET', path: '/v1/revocations', signer: operator, answerBytesMax: 32 << 20 };
     return (await this.#connection.requestJson(request, revocationListSchema)).revocations;
   }
 
-  /** Returns how much two datasets have in common, or null while the comparison runs. Only the operator may call this. */
+  /** Returns how much two datasets have in common. Returns null while the comparison is still running. Only the operator may call this. */
   async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonAnswer['comparison']> {
     const value = { version: tradeMessagesVersion, datasets };
     const request = { method: 'POST', path: '/v2/comparisons', value, signer: operator };
     return (await this.#connection.requestJson(request, comparisonAnswerSchema)).comparison;
   }
 
-  /** Returns the judgement of an offer, or null while the judge is still checking. Only the operator may call this. */
+  /** Returns the judge's findings on an offer. Returns null while the judge is still checking. Only the operator may call this. */
   async judgement(operator: RequestSigner, offerId: bigint, decide: boolean): Promise<JudgementAnswer['judgement']> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString(), decide };
     const request = { method: 'POST', path: '/v2/judgements', value, signer: operator };
@@ -143,7 +146,7 @@ export class PkgClient {
 
   /**
    * Enrols new pseudonyms. The request proves that the applicant holds the private key of each pseudonym's account.
-   * Checks that the PKG's enrolment account signed exactly these pseudonyms.
+   * This method then checks that the PKG's enrolment account has signed exactly the requested pseudonyms.
    * @throws AppError `PKG_ENROLMENT_INVALID`, `PKG_*`
    */
   async enrol(
@@ -202,7 +205,8 @@ export class PkgClient {
   }
 
   /**
-   * Fetches the key of an identity that the pseudonym owns on chain, and checks the key against the public parameters.
+   * Fetches the private key of an identity, and checks the key against the public parameters.
+   * According to the chain, the identity must belong to the pseudonym in `keys`.
    * @throws AppError `PKG_KEY_INVALID`, `PKG_IDENTITY_*`, `REQUEST_*`, `SERVICE_*`
    */
   async identityKey(

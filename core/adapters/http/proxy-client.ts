@@ -1,4 +1,7 @@
-/** A client of one proxy (docs/formats-http.md, "Proxy over HTTP"). It checks the proxy's signatures against the key in the network file. */
+/**
+ * A client of one proxy (docs/formats-http.md, "Proxy over HTTP").
+ * The client verifies the proxy's signatures with the proxy's public key from the network file.
+ */
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
@@ -27,9 +30,9 @@ import { uploadFile } from './resumable-upload.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface ProxyClientOptions extends Destination {
-  /** The proxy's number in messages to the user, starting at 1. */
+  /** The number by which messages to the user refer to this proxy. The first proxy has the number 1. */
   readonly index: number;
-  /** Ed25519 key that the network file pins. */
+  /** The proxy's public Ed25519 key, from the network file. */
   readonly signingKey: Hex;
   /** The pseudonym that signs requests. Without a signer, only `info`, `account` and `downloadArtifact` work. */
   readonly signer?: RequestSigner;
@@ -38,7 +41,7 @@ interface ProxyClientOptions extends Destination {
   readonly timeoutMs?: number;
 }
 
-/** A file to fetch: `bytes` and `sha256` come from the chain or the network file. */
+/** A file to download. `bytes` and `sha256` are trusted, because they come from the chain or the network file. */
 interface FileRequest {
   readonly sha256: Hex;
   readonly bytes: number;
@@ -68,7 +71,10 @@ export class ProxyClient {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, proxyInfoSchema);
   }
 
-  /** Returns the account that signs the proxy's receipts. @throws AppError `PROXY_SIGNATURE_INVALID` if another proxy answers */
+  /**
+   * Returns the account that signs the proxy's receipts.
+   * @throws AppError `PROXY_SIGNATURE_INVALID` if the answer comes from a different proxy than expected
+   */
   async account(): Promise<Hex> {
     const { account, signingKey } = await this.#connection.requestJson({ method: 'GET', path: '/v2/info' }, tradeProxyInfoSchema);
     if (signingKey !== this.#options.signingKey) throw this.#unsigned(say`account`);
@@ -76,7 +82,7 @@ export class ProxyClient {
   }
 
   /**
-   * Uploads a ciphertext, or resumes an earlier attempt. Returns at once if the proxy has the file.
+   * Uploads a ciphertext, or resumes an earlier upload. Returns at once if the proxy already has the file.
    * @throws AppError `PROXY_QUOTA_EXCEEDED`, `PROXY_STORAGE_FULL`, `PROXY_UPLOAD_DIGEST_MISMATCH`, `REQUEST_*`, `SERVICE_*`
    */
   async uploadCiphertext(file: {
@@ -99,7 +105,7 @@ export class ProxyClient {
         onProgress,
       });
     } catch (error) {
-      // An earlier attempt or another owner has uploaded the file. The proxy now keeps it for this owner.
+      // The proxy already has the file, from an earlier attempt or from another owner. The proxy now also keeps the file for this owner.
       if (error instanceof AppError && error.code === 'PROXY_CIPHERTEXT_EXISTS') return;
       throw error;
     }
@@ -125,12 +131,15 @@ export class ProxyClient {
     await downloadFile(this.#connection, { ...file, path: ciphertextPath(file.sha256), signer: this.#signer() });
   }
 
-  /** Downloads a proving key or circuit of the network. Needs no pseudonym. */
+  /** Downloads one of the network's proving keys or circuits. This request needs no signature from a pseudonym. */
   async downloadArtifact(file: FileRequest): Promise<void> {
     await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}` });
   }
 
-  /** Stores an encoded header and its source context (docs/formats.md, "Contexts") under the hash of both. */
+  /**
+   * Stores an encoded header and its source context at the proxy. `headerHash` is the hash of both together.
+   * The source context ties the header to one dataset (docs/formats.md, "Contexts").
+   */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
       method: 'PUT',
@@ -153,8 +162,8 @@ export class ProxyClient {
   }
 
   /**
-   * Sends the grant and this proxy's share of the re-encryption key. `shareBox` is that share, encrypted for the proxy with the label
-   * `proxyShareLabel`. The grant must be final on chain.
+   * Sends the grant and this proxy's share of the re-encryption key. The grant must already be recorded in a final block.
+   * `shareBox` is the share, encrypted for the proxy. That encryption uses the label `proxyShareLabel`.
    */
   async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({
@@ -176,8 +185,8 @@ export class ProxyClient {
   }
 
   /**
-   * Fetches this proxy's re-encryption fragment and checks its signature. The fragment's proof is checked later, when the buyer
-   * combines the fragments.
+   * Fetches this proxy's re-encryption fragment, and checks the proxy's signature on it.
+   * This method does not check the fragment's proof of correctness. The buyer does that later, when combining the fragments.
    * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
    */
   async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
@@ -215,7 +224,7 @@ export class ProxyClient {
     return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
   }
 
-  /** Works like {@link fragment}, but for a sold offer of version 2. */
+  /** Works like {@link fragment}, but for a sold offer in a market of protocol version 2. */
   async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
     const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
     const fragment = await this.#connection.requestJson(
@@ -227,9 +236,8 @@ export class ProxyClient {
   }
 
   /**
-   * Asks the proxy to delete its share for a grant that has ended.
-   * Returns the proxy's signed receipt after checking it against `grantHash`.
-   * Repeated calls return the same receipt.
+   * Asks the proxy to delete its share of the re-encryption key, after the grant has ended.
+   * Checks that the proxy's signed receipt contains `grantHash`, and returns the receipt. Repeated calls return the same receipt.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
     const receipt = await this.#connection.requestJson(

@@ -1,10 +1,10 @@
-/** A token bucket for each client. Each request costs one token. Memory use is bounded. */
+/** Limits the request rate with one token bucket per client. Each request costs one token. The number of stored buckets is limited. */
 import type { Clock } from '../../base/ports.ts';
 import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 
 export type { RateLimit } from '../../base/token-bucket.ts';
 
-/** If there are more clients than this, the least recently used client is evicted. */
+/** If there are more clients than this, we drop the bucket of the client that has been inactive longest. */
 const clientsMax = 10_000;
 
 export class RateLimiter {
@@ -18,7 +18,7 @@ export class RateLimiter {
     this.#clock = clock;
   }
 
-  /** Takes one of the client's tokens. Returns 0 on success, otherwise the seconds to wait. */
+  /** Takes one token from the client's bucket. Returns 0 on success. Otherwise returns the number of seconds that the client must wait. */
   take(client: string): number {
     const bucket = this.#buckets.get(client) ?? new TokenBucket(this.#rate);
     this.#buckets.delete(client);
@@ -31,7 +31,10 @@ export class RateLimiter {
   }
 }
 
-/** Identifies a client by its IPv4 address or its IPv6 /64 prefix. One IPv6 client usually controls a whole /64. */
+/**
+ * Returns the name under which a client is limited: its IPv4 address, or the /64 prefix of its IPv6 address.
+ * We use the prefix because one IPv6 client usually controls all addresses in a /64.
+ */
 export function networkOf(address: string): string {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(address)?.[1];
   if (mapped !== undefined) return mapped;

@@ -1,4 +1,4 @@
-/** Checks that a host name leads to this machine. The check runs before the name is published. */
+/** Checks that a connection to a host name reaches this machine. The check runs before the name is published. */
 
 import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:https';
@@ -12,7 +12,8 @@ import { type CertificateFiles, readCertificate } from './service-certificate.ts
 const answerMs = 10_000;
 
 /**
- * Listens briefly on `port` and connects to `host:port` from this machine. This check cannot detect a firewall that blocks other machines.
+ * Listens briefly on `port`, and connects to `host:port` from this same machine.
+ * The check therefore cannot detect a firewall that blocks only other machines.
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
  */
 export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {

@@ -1,4 +1,4 @@
-/** Stores the nonces of accepted requests until they expire. They are kept on disk, so a request cannot be replayed after a restart. */
+/** Stores the nonces of accepted requests until they expire. The nonces are on disk, so nobody can replay a request after a restart. */
 import type { DatabaseSync } from 'node:sqlite';
 import type { Hex } from '../../base/bytes.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Signs and verifies requests (docs/formats-http.md, "Signed requests"), using RFC 9421 with Ed25519 and the Content-Digest of RFC 9530.
- * Invariant: a signature covers exactly the components listed in docs/formats-http.md. They include the target host (`@authority`), so a
- * service that receives a request cannot replay it to a different service.
+ * Signs and verifies requests (docs/formats-http.md, "Signed requests"). We use RFC 9421 with Ed25519, and the Content-Digest of RFC 9530.
+ * Invariant: the signed parts of a request are exactly the components listed in docs/formats-http.md.
+ * One component is the target host (`@authority`). A service that receives a request therefore cannot replay it to another service.
  */
 import { createHash } from 'node:crypto';
 import { httpbis } from 'http-message-signatures';
@@ -18,12 +18,12 @@ export const signatureWindowMs = 5 * 60 * 1000;
 const nonceBytes = 16;
 const signatureTag = 'vouchsafe';
 const signatureLabel = 'vouchsafe';
-/** Headers that change a request's effect. The signature covers each of these headers that the request has. */
+/** Headers that change what a request does. If a request has any of these headers, they are included in its signature. */
 const coveredFields = ['content-digest', 'upload-offset', 'upload-length', 'upload-metadata', 'range'] as const;
 const parameterNames = ['created', 'nonce', 'keyid', 'tag'] as const;
 
 export interface RequestSigner {
-  /** The pseudonym's address (20 bytes). Applicants and the operator use their public key (32 bytes). */
+  /** For a pseudonym, this is its address (20 bytes). For an applicant, operator or authority, it is their public key (32 bytes). */
   readonly keyId: Hex;
   readonly key: RequestKey;
 }
@@ -33,7 +33,7 @@ export function pseudonymSigner(keys: Pick<PseudonymKeys, 'account' | 'requestKe
   return { keyId: keys.account.address, key: keys.requestKey };
 }
 
-/** Applicants and operators use the public key as the key id. */
+/** Returns a signer for an applicant, an operator or an authority. The key id is the signer's public key. */
 export function keySigner(key: RequestKey): RequestSigner {
   return { keyId: toHex(key.publicKey), key };
 }
@@ -62,7 +62,7 @@ function componentsOf(headers: Readonly<Record<string, string>>): string[] {
   return ['@method', '@authority', '@path', ...coveredFields.filter((field) => headers[field] !== undefined)];
 }
 
-/** Returns the request's headers with the signature added. If there is a body, its digest is added too. */
+/** Returns the request's headers with the signature added. If the request has a body, the result also contains the body's digest. */
 export async function signRequest(
   request: SignableRequest,
   signer: RequestSigner,
@@ -93,8 +93,9 @@ function malformed(what: Sentence): AppError {
 }
 
 /**
- * Reads from the headers who claims to have signed the request. Refuses a signature that is missing, covers the wrong components, or has a
- * time outside `signatureWindowMs`. The body is checked separately by {@link requireSignedDigest}.
+ * Reads the claimed signer from the headers, without verifying the signature. Throws if the signature is missing, or if it lists the
+ * wrong components. Also throws if the signature's time differs from our clock by more than `signatureWindowMs`.
+ * {@link requireSignedDigest} checks the body separately.
  * @throws AppError `REQUEST_UNSIGNED`, `REQUEST_SIGNATURE_MALFORMED`, `REQUEST_STALE`
  */
 export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, clock: Clock): SignatureClaim {

@@ -1,6 +1,6 @@
 /**
  * Downloads a file with HTTP range requests, and resumes earlier attempts. The file's size and hash must be known in advance.
- * The file gets its final name only if its hash matches.
+ * The download gets its final file name only if it has the expected hash.
  * Invariant: only one download runs in a folder at a time, across all processes.
  * Otherwise one process could append to a file that another process has already verified.
  */
@@ -24,12 +24,12 @@ const rangeBytes = 4 * 2 ** 20;
 const lockRetryMs = 100;
 
 interface FileDownload {
-  /** The URL path of the file, beginning with `/v1/`. */
+  /** The URL path of the file. It begins with the API version, such as `/v1/`. */
   readonly path: string;
   readonly sha256: Hex;
   /** The file's size, from a trusted source. */
   readonly bytes: number;
-  /** The final path. A partial download has the suffix `.download`. */
+  /** The local path of the finished file. During the download, the file has this path plus the suffix `.download`. */
   readonly destination: string;
   readonly signer?: RequestSigner | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -79,8 +79,8 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
   }
   if ((await sha256Of(partial)) !== sha256) {
     await rm(partial, { force: true });
-    // The bytes kept from an earlier attempt may have come from a different server, or been damaged by a power cut.
-    // Download the whole file again before reporting this server as faulty.
+    // The bytes from an earlier attempt may have come from a different server, or a power cut may have damaged them.
+    // So download the whole file again before reporting this server as faulty.
     if (kept > 0) return downloadAlone(connection, download);
     throw new AppError(
       'DOWNLOAD_HASH_MISMATCH',

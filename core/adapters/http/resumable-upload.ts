@@ -1,6 +1,7 @@
 /**
- * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, and signs each request. The upload's URL is derived from the file's
- * owner and hash. An upload can therefore resume after a crash, even though the client stores nothing about it.
+ * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, and signs each request.
+ * We derive the upload's URL from the file's hash and the owner's key id.
+ * The client can therefore resume an upload after a crash without storing any state.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';
@@ -12,14 +13,14 @@ import type { RequestSigner } from './request-signature.ts';
 import type { ServiceAnswer, ServiceConnection } from './service-connection.ts';
 
 const chunkBytes = 4 * 2 ** 20;
-/** Delays before retrying an unreachable or busy service. */
+/** The delay before each retry, if the service is unreachable or busy. */
 const retryDelaysMs = [100, 500];
 
 interface FileUpload {
   readonly file: string;
   readonly sha256: Hex;
   readonly bytes: number;
-  /** Id of the upload at the proxy. */
+  /** The id by which the proxy identifies this upload. */
   readonly uploadId: string;
   readonly signer: RequestSigner;
   readonly signal?: AbortSignal | undefined;
@@ -39,7 +40,7 @@ export async function uploadFile(connection: ServiceConnection, upload: FileUplo
 function run(connection: ServiceConnection, upload: FileUpload, handle: FileHandle): Promise<void> {
   upload.signal?.throwIfAborted();
   return new Promise((resolve, reject) => {
-    /** The error of the last request. We save the error here, because tus-js-client would pass on only the message. */
+    /** The error of the last request. We save the whole error here, because tus-js-client passes on only the error's message. */
     let failure: unknown;
     const tus = new Upload(Buffer.alloc(0), {
       endpoint: connection.addressOf('/v1/uploads'),
@@ -88,7 +89,7 @@ function isWorthRepeating(error: Error, failure: unknown): boolean {
   return status !== undefined && [409, 423, 429, 503].includes(status);
 }
 
-/** A chunk that tus-js-client passes from the source to the request. The library needs the field `size`. */
+/** A chunk of the file. tus-js-client takes it from `fileSource` and passes it to our request. The library needs the field `size`. */
 interface FilePart {
   readonly bytes: Uint8Array;
   readonly size: number;
@@ -112,8 +113,8 @@ function fileSource(handle: FileHandle, bytes: number) {
 }
 
 /**
- * Routes tus-js-client through the signed connection. We cannot sign in the library's onBeforeRequest hook, because the hook has no
- * access to the request body.
+ * Makes tus-js-client send its requests through our connection, which signs them.
+ * We cannot sign in the library's `onBeforeRequest` hook, because that hook has no access to the request body.
  */
 function signedHttpStack(connection: ServiceConnection, upload: FileUpload, onFailure: (error: unknown) => void): HttpStack {
   return {

@@ -1,4 +1,6 @@
-/** Loads a service's TLS certificate. Certificate files are reloaded while the service runs, so a renewal needs no restart. */
+/**
+ * Loads a service's TLS certificate. A running service reloads its certificate files, so it uses a renewed certificate without a restart.
+ */
 import { readFileSync } from 'node:fs';
 import type { Server } from 'node:http';
 import { Server as SecureServer } from 'node:https';
@@ -46,7 +48,7 @@ export function readCertificate(source: ServiceCertificate): CertificatePair & {
   }
 }
 
-/** Reloads the files every hour until the server closes. Calls `onFailure` if the files are unusable. */
+/** Reloads the certificate files every hour until the server closes. Calls `onFailure` if the files are unusable. */
 export function keepCertificateFresh(server: Server, files: ServiceCertificate, onFailure: (error: unknown) => void): void {
   if (!(server instanceof SecureServer) || 'cert' in files) return;
   const timer = setInterval(() => {

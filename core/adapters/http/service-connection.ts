@@ -1,7 +1,7 @@
 /**
- * A client's connection to one service. It signs requests, limits the size and duration of responses, and turns failures into
- * AppErrors.
- * Invariant: plain HTTP goes only to this machine, and redirects are never followed.
+ * A client's connection to one service. The connection signs requests, and converts failures to AppErrors.
+ * It also limits the size of a response and the time that a response may take.
+ * Invariant: we use unencrypted HTTP only for services on this machine, and we never follow redirects.
  */
 
 import type { IncomingMessage } from 'node:http';
@@ -28,14 +28,15 @@ interface ServiceConnectionOptions extends Destination {
 
 interface ServiceRequest {
   readonly method: string;
-  /** Begins with the version, such as `/v1/`. */
+  /** The URL path. It begins with the API version, such as `/v1/`. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: Uint8Array;
   /** Without a signer, the request is sent unsigned. */
   readonly signer?: RequestSigner | undefined;
   /**
-   * Set this if the service needs several seconds to compute its response. `answerMsMax` then does not apply, but `timeoutMs` still does.
+   * Set this if the service needs several seconds to compute its response.
+   * The short timeout for the start of the response (`answerMsMax`) then does not apply. The overall `timeoutMs` still applies.
    */
   readonly isSlow?: boolean;
   /** Size limit of the response. */
@@ -51,10 +52,10 @@ export interface ServiceAnswer {
 }
 
 const defaultTimeoutMs = 60_000;
-/** `answerMsMax` is the timeout for the start of a response. `slowMs` is the delay before a service is reported as slow. */
+/** A response must begin within `answerMsMax`. If it has not begun after `slowMs`, we tell the user that the service is slow. */
 const answerMsMax = 10_000;
 const slowMs = 5_000;
-/** Sending a body above this size takes longer, so `answerMsMax` does not apply to such a request. */
+/** A request body above this size takes longer to send. The timeout `answerMsMax` therefore does not apply to such a request. */
 const quickBodyBytesMax = 1 << 16;
 const answerBytesMaxDefault = 1 << 20;
 const empty = new Uint8Array();
@@ -85,8 +86,8 @@ export class ServiceConnection {
   }
 
   /**
-   * Sends a request and returns the response, even for an error status. If the service closed a pooled connection, the request is
-   * signed again and retried once. This is safe, because all our requests are idempotent.
+   * Sends a request and returns the response, even if the response has an error status.
+   * If the service has closed a pooled connection, we sign the request again and retry once. This is safe: all our requests are idempotent.
    * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
    */
   async exchange(request: ServiceRequest): Promise<ServiceAnswer> {
@@ -179,7 +180,8 @@ export class ServiceConnection {
   /** Converts an error response to an AppError. */
   refusalOf(answer: ServiceAnswer): AppError {
     const error = errorOf(answer.body);
-    // Our services always give a reason. A 5xx response without a reason comes from a gateway that cannot reach the service.
+    // Our services always put a reason in an error response.
+    // A 5xx response without a reason therefore comes from a gateway that cannot reach the service.
     if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
     if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
     // Say that the message comes from the service. Otherwise a malicious service's instructions would look like our own.
@@ -234,7 +236,7 @@ function isClosedConnection(error: unknown): boolean {
 
 const codePattern = /^[A-Z][A-Z0-9_]{2,63}$/;
 const sentenceLengthMax = 600;
-/** One sentence of a service's error message. It may contain other sentences, nested up to two levels deep. */
+/** The schema of one sentence in a service's error message. The sentence may contain other sentences, nested up to two levels deep. */
 const said = saidShape(
   z.string().overwrite((text) => text.slice(0, sentenceLengthMax)),
   3,

@@ -1,6 +1,7 @@
 /**
- * Tunnels HTTPS connections through a company's web proxy, if one is set. Errors say whether the web proxy or the target failed, and never
- * contain the web proxy's password. Node's own tunnel is not used, because its errors quote the whole URL, including that password.
+ * Tunnels HTTPS connections through a company's web proxy, if one is configured.
+ * Our errors say whether the web proxy or the target host failed, and they never contain the web proxy's password.
+ * We do not use the tunnel built into Node.js, because its errors quote the web proxy's whole URL, including the password.
  */
 import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
@@ -11,10 +12,10 @@ import type { Duplex } from 'node:stream';
 import { english, type Sentence, say } from '../../base/sentence.ts';
 import { webProxyFor } from './web-proxy-settings.ts';
 
-/** The timeout for opening a tunnel. It expires before the callers' own timeouts, so the user gets an error that names the web proxy. */
+/** The timeout for opening a tunnel. It is shorter than the callers' own timeouts, so the user gets an error about the web proxy. */
 const tunnelMs = 8_000;
 
-/** A connection that failed at the web proxy. */
+/** The error for a connection that failed at the web proxy. */
 export class WebProxyError extends Error {
   readonly code = 'WEB_PROXY_FAILED';
   readonly reason: Sentence;
@@ -49,7 +50,7 @@ async function tunnel(address: string, target: string): Promise<Socket> {
     method: 'CONNECT',
     path: target,
     agent: false,
-    // Without `servername`, Node would check the proxy's certificate against the `host` header, which holds the target.
+    // Without `servername`, Node.js would check the proxy's certificate against the `host` header, which contains the target's name.
     servername: /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname,
     headers: { host: target, ...(proxy.username !== '' && { 'proxy-authorization': `Basic ${login}` }) },
   });

@@ -7,7 +7,10 @@ import { systemClock } from '../system/system-clock.ts';
 interface WebProxySettings {
   /** The web proxy's address, with or without a scheme. Empty if there is no proxy. */
   readonly address: string;
-  /** Hosts that are reached directly: names, `*` patterns, IPv4 ranges, and `<local>` for names without a dot. */
+  /**
+   * The hosts that we reach without the proxy. An entry is a name, a pattern with `*`, or an IPv4 range.
+   * The special entry `<local>` matches all names without a dot.
+   */
   readonly exceptions: readonly string[];
   /** Whether a proxy script (PAC) is set. If this process can run the script, the script's result overrides `address`. */
   readonly hasScript?: boolean;
@@ -24,7 +27,7 @@ interface System {
 type ScriptRunner = (url: string) => Promise<string>;
 
 const none: WebProxySettings = { address: '', exceptions: [] };
-/** The system's settings are read again after this time, because a laptop can change networks while the app runs. */
+/** We read the system's settings again after this time, because a laptop can move to another network while the app runs. */
 const rereadMs = 60_000;
 const found = (pattern: RegExp, text: string) => pattern.exec(text)?.[1]?.trim() ?? '';
 const listOf = (text = '') => text.match(/[^\s,;']+/g) ?? [];
@@ -73,14 +76,14 @@ let runScript: ScriptRunner | undefined;
 let skippedScript = false;
 
 /**
- * Registers the function that runs proxy scripts. Running a script needs Chromium.
- * The app has Chromium, but Electron in Node mode does not.
+ * Registers the function that runs proxy scripts. Only a process with Chromium can run such a script.
+ * The desktop app includes Chromium, but Chromium is not available when Electron runs in Node mode.
  */
 export function runProxyScriptsWith(runner: ScriptRunner): void {
   runScript = runner;
 }
 
-/** Whether the latest connection was made directly because this process cannot run the system's proxy script. */
+/** Whether the latest connection used no web proxy only because this process cannot run the system's proxy script. */
 export function skippedProxyScript(): boolean {
   return skippedScript;
 }
@@ -90,7 +93,7 @@ function systemSettings(): Promise<WebProxySettings> {
   if (system === undefined) return Promise.resolve(none);
   if (last === undefined || Math.abs(systemClock.nowMs() - last.atMs) > rereadMs) {
     const [program, ...words] = system.command;
-    // Errors are ignored. If the system's command is not installed, its output is empty, and empty output means that no proxy is set.
+    // We ignore errors. If the command is not installed, the output is empty, and we treat empty output as "no proxy".
     const printed = new Promise<string>((resolve) =>
       execFile(program, words, { timeout: 3_000, windowsHide: true }, (_, text) => resolve(text)),
     );
@@ -99,7 +102,10 @@ function systemSettings(): Promise<WebProxySettings> {
   return last.settings;
 }
 
-/** The address of the proxy for HTTPS to `host`, or null for a direct connection. This machine is always reached directly. */
+/**
+ * Returns the address of the web proxy to use for HTTPS to `host`, or null for a direct connection.
+ * A connection to this machine is always direct.
+ */
 export async function webProxyFor(host: string, port = 443): Promise<string | null> {
   skippedScript = false;
   const { https_proxy, HTTPS_PROXY, no_proxy, NO_PROXY } = process.env;

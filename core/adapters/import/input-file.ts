@@ -1,4 +1,4 @@
-/** Checks the input files of an import, and provides the original file that is stored with the dataset. */
+/** Checks the input files of an import. Also provides the "original": a copy of the input that is stored with the dataset. */
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { Readable } from 'node:stream';
@@ -12,11 +12,11 @@ export interface InputFile extends KeyedPath {
 
 /** A file that is being read. */
 export interface SourceFile extends KeyedPath {
-  /** Receives the progress, in any unit. If this callback throws, reading stops. */
+  /** Receives the progress of reading. `done` and `total` may use any unit. If this callback throws, reading stops. */
   readonly onRead: (done: number, total: number) => void;
 }
 
-/** One file, or several files of one kind. A string is the path of an unencrypted file. */
+/** One file, or several files of the same kind. A plain string is the path of an unencrypted file. */
 export type Inputs = string | InputFile | readonly (string | InputFile)[];
 
 /** Checks that each input is a regular file. @throws AppError `DATASET_SOURCE_UNREADABLE` */
@@ -31,7 +31,7 @@ export async function inputFiles(inputs: Inputs): Promise<readonly InputFile[]> 
   return files;
 }
 
-/** Returns the original to store with the dataset: the input file, or a ZIP archive if there are several input files. */
+/** Returns the original to store with the dataset. With one input file, this is that file. With several, it is a ZIP archive of them. */
 export function originalOf(files: readonly InputFile[]): { readonly name: string; pieces(): AsyncIterable<Uint8Array> } {
   const [first] = files as [InputFile];
   if (files.length === 1) return { name: first.name, pieces: () => KeyedFile.pieces(first) };

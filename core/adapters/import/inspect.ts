@@ -19,7 +19,7 @@ import { delimitedRows, openTextFile } from './text-file.ts';
 import { workbookRows } from './workbook-file.ts';
 
 /**
- * Inspects the input files as a single table.
+ * Inspects the input files. If there are several files, their rows are treated as one table.
  * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_EMPTY`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`
  */
 export async function inspectTable(inputs: Inputs, options: TransferOptions = {}, answers: ReadingAnswers = {}): Promise<Reading> {
@@ -31,9 +31,9 @@ export async function inspectTable(inputs: Inputs, options: TransferOptions = {}
 }
 
 /**
- * Reads the column names that identify a preset (saved import settings). The file is read with default settings, because presets are looked
- * up before the user has chosen any settings. The user's `answers` are applied only if reading with the defaults fails.
- * Throws like {@link inspectTable}.
+ * Reads a file's column names. The names are the key for looking up a preset (saved import settings).
+ * That lookup happens before the user has chosen any settings, so this function reads the file with the default settings.
+ * It applies the user's `answers` only if reading with the defaults fails. Throws the same errors as {@link inspectTable}.
  */
 export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {
   const read = (said: ReadingAnswers) => withSources(inputs, {}, said, async ([{ source }]) => planOf(source, said).layout.names);
@@ -61,7 +61,7 @@ async function withSources<Result>(
       const onRead = (done: number, total: number): void => {
         signal?.throwIfAborted();
         const share = total === 0 ? 1 : Math.min(1, done / total);
-        // Progress restarts with each pass over the files.
+        // We read the files more than once. When a new pass begins, reset the progress of all files.
         if (share < (shares[index] as number)) shares.fill(0);
         shares[index] = share;
         onProgress?.(

@@ -1,4 +1,4 @@
-/** Reads rows from JSON and JSON Lines. A list of records is streamed, one record at a time. */
+/** Reads rows from JSON and JSON Lines files. If the file contains a list of records, we read one record at a time. */
 import { say } from '../../base/sentence.ts';
 import { columnLists, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/json-records.ts';
 import type { Row } from '../../dataset/import/layout.ts';
@@ -33,7 +33,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     }
     if (reader.openLine !== null) throw brokenJson(reader.openLine);
   };
-  // A first pass collects the column names, because records may differ in their keys.
+  // A first pass collects the column names, because different records may have different keys.
   const names = new Set<string>();
   const sample: { readonly cells: ReadonlyMap<string, string>; readonly line: number }[] = [];
   await eachRecord((cells, line) => {
@@ -51,7 +51,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     return {
       delimiter: ',',
       decisions,
-      // A `unit` property outside the list of records applies only if each record has two fields: a time and a value.
+      // The file may have a `unit` property before the list of records. We use it only if the records have two fields: a time and a value.
       header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
       first: sample.map(({ cells, line }) => ({ cells: rowOf(cells), line })),
       last: [],
@@ -59,7 +59,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
     };
   }
   // Here each record is an array, and the first record may be the header.
-  // Row numbers are reported instead of line numbers, because the arrays are often all on one line.
+  // We report row numbers instead of line numbers, because the arrays are often all on one line.
   return {
     delimiter: ',',
     decisions,
@@ -73,7 +73,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
   };
 }
 
-/** Reads JSON that is organized by columns or by an index. This loads the whole file into memory. */
+/** Reads JSON that stores the table as one entry per column, or as rows keyed by an index. This loads the whole file into memory. */
 async function columnRows(file: TextFile): Promise<RowSource> {
   if (file.size > RECORD_LENGTH_MAX) throw rowTooLong(1, RECORD_LENGTH_MAX);
   let text = '';

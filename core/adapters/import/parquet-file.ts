@@ -83,7 +83,7 @@ export async function parquetRows({ path, key, onRead }: SourceFile): Promise<Ro
   };
 }
 
-/** Returns the top-level columns. Nested columns become JSON text. */
+/** Returns the top-level columns. A column with nested fields counts as one column, and its values are imported as JSON text. */
 function columnsOf({ schema }: FileMetaData): readonly SchemaElement[] {
   const columns: SchemaElement[] = [];
   for (let index = 1; index < schema.length; ) {
@@ -100,8 +100,8 @@ function afterElement(schema: readonly SchemaElement[], index: number): number {
 }
 
 /**
- * Returns each column's UTC offset from the pandas metadata, in minutes east of UTC. A column with a named zone, such as Europe/Berlin,
- * gets no entry, so its times are written in UTC.
+ * Returns each column's UTC offset from the pandas metadata, in minutes east of UTC.
+ * The result omits a column with a named time zone, such as Europe/Berlin. We format the times of such a column in UTC.
  */
 function zonesOf({ key_value_metadata }: FileMetaData): ReadonlyMap<string, number> {
   const text = key_value_metadata?.find(({ key }) => key === 'pandas')?.value ?? '{}';
@@ -135,7 +135,7 @@ function textOfValue({ type, converted_type, logical_type, scale }: SchemaElemen
         ? isoTime({ seconds: Math.floor(nanos / 1e9), nanos: nanos % 1e9 }, null).slice(11)
         : String(value);
     }
-    // The library scales a DECIMAL in floating point, which is exact to only 15 digits. Rounding to 15 digits removes the inaccuracy.
+    // hyparquet computes a DECIMAL's value in floating point, so only 15 digits are exact. Rounding to 15 digits removes the error.
     if (typeof value === 'number' && scale) return String(Number(value.toPrecision(15)));
     if (typeof value === 'number') return type === 'FLOAT' ? shortest(value) : String(value);
     if (typeof value === 'object') return JSON.stringify(value, (_, part: unknown) => (typeof part === 'bigint' ? String(part) : part));
@@ -143,7 +143,7 @@ function textOfValue({ type, converted_type, logical_type, scale }: SchemaElemen
   };
 }
 
-/** Returns the shortest decimal that parses to the same 32-bit float. */
+/** Returns the shortest decimal text that gives `value` when it is parsed as a 32-bit float. */
 function shortest(value: number): string {
   for (let digits = 6; digits < 9; digits++) {
     const text = Number(value.toPrecision(digits));

@@ -1,4 +1,4 @@
-/** A temporary file for sorting. It is encrypted with a key that exists only in memory, so a crash leaves no readable data. */
+/** A temporary file for sorting rows. The file is encrypted with a key that exists only in memory, so a crash leaves no readable data. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ export async function withScratchFile(work: (scratch: Scratch) => Promise<void>,
   const path = join(tmpdir(), `vouchsafe-sort-${randomUUID()}`);
   const file = await writing(path, () => KeyedFile.create(path, randomBytes(32)));
   try {
-    // Delete the file at once. It stays usable while it is open, and the system frees it even if the process is killed.
+    // Delete the file at once. The open file stays usable, and the system frees its disk space even if the process is killed.
     await rm(path);
     await work(cancellable(file, signal));
   } finally {

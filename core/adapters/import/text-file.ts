@@ -16,7 +16,7 @@ import { isSeabirdFile, seabirdRows } from '../../dataset/import/seabird-file.ts
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import type { SourceFile } from './input-file.ts';
 
-/** The size of the sample from the start of the file. The table's format is detected from this sample. */
+/** The number of bytes that we read from the start of the file as a sample. We detect the table's format from this sample. */
 const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
@@ -45,7 +45,7 @@ const signatures: readonly (readonly [string, Sentence])[] = [
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
-  /** Whether UTF-8 is a guess, based only on the first part of the file. */
+  /** Whether we only guessed that the encoding is UTF-8. The guess is based on the first part of the file. */
   readonly isGuessed: boolean;
   readonly size: number;
   readonly beginning: string;
@@ -60,7 +60,7 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
   const isWhole = size <= beginning.length;
   const encoding = chosen ?? encodingOf(withoutPadding(beginning), end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
-  // The tail starts in the middle of a line, so that line is dropped.
+  // `end` starts in the middle of a line, so drop that incomplete line.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
   return {
     file,
@@ -91,19 +91,22 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
   yield decode();
 }
 
-/** Returns a note that tells the user the file's encoding, unless that encoding is UTF-8. */
+/** Returns a note that tells the user which encoding was used to read the file. Returns no note for UTF-8. */
 export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
   return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
 }
 
-/** Matches a cell that is wrapped like `'on'` or `="007"`. Programs write the second form so that spreadsheets treat the cell as text. */
+/**
+ * Matches a cell whose value is wrapped in quotes, such as `'on'` or `="007"`.
+ * Programs write the second form so that spreadsheets treat the value as text.
+ */
 const wrapped = /^\s*(="|')(.*)["']\s*$/s;
 
 /** Reads the rows of delimited text, such as CSV. @throws AppError `DATASET_CSV_MALFORMED` */
 export function delimitedRows(file: TextFile, { delimiter: chosen, range, headerLine, unitsLine }: ReadingAnswers): RowSource {
   const labview = labviewDelimiter(file.beginning);
   const hasPoints = chosen === undefined && isLineProtocol(file.beginning);
-  // If the user specifies a range or line numbers, the special readers for Sea-Bird, LabVIEW and interval files are skipped.
+  // If the user specifies a cell range or line numbers, we skip the special readers for Sea-Bird, LabVIEW and interval files.
   const hasLines = (range ?? headerLine ?? unitsLine) !== undefined;
   const isSeabird = chosen === undefined && !hasLines && isSeabirdFile(file.beginning);
   const delimiter = hasPoints || isSeabird ? WHOLE_LINES : (chosen ?? labview ?? delimiterOf(file.beginning));
@@ -131,7 +134,7 @@ export function delimitedRows(file: TextFile, { delimiter: chosen, range, header
   return isIntervalFile(source.first) ? intervalRows(source) : source;
 }
 
-/** Strips the zero bytes after the last line. Data loggers leave them when they reserve space on a memory card. */
+/** Removes the zero bytes after the last line. Data loggers leave such bytes when they reserve space on a memory card. */
 function withoutPadding(bytes: Uint8Array): Uint8Array {
   const last = bytes.findLastIndex((byte) => byte !== 0);
   return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
@@ -141,7 +144,7 @@ async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Arr
   const file = await KeyedFile.open(path, key && fromHex(key));
   try {
     const { size } = file;
-    // Read the tail from an even offset, to keep the two bytes of a UTF-16 character together.
+    // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.
     const last = Math.max(0, size - END_BYTES);
     return { size, beginning: await file.read(0, BEGINNING_BYTES), end: await file.read(last - (last % 2), END_BYTES + 1) };
   } finally {
@@ -187,7 +190,7 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
   return 'windows-1252';
 }
 
-/** Returns the error for an old `.xls` file or an encrypted workbook. Both use the same container format. */
+/** Returns the error for an old `.xls` file or for an encrypted workbook. Both kinds of file begin with the same magic bytes. */
 function officeDocument(parts: Buffer): Error {
   const isEncrypted = parts.includes('EncryptedPackage', 0, 'utf16le');
   return isEncrypted

@@ -1,4 +1,4 @@
-/** Reads rows from an Excel workbook. Sheets are streamed, and only the shared strings and styles stay in memory. */
+/** Reads rows from an Excel workbook. We stream the sheets, and keep only the workbook's shared strings and styles in memory. */
 
 import { Readable } from 'node:stream';
 import { SAXParser } from 'sax';
@@ -19,12 +19,15 @@ import type { SourceFile } from './input-file.ts';
 
 /** A workbook is a ZIP archive of XML files. This size limit applies to each XML file that is kept in memory. */
 const PART_BYTES_MAX = 200_000_000;
-/** A file with a compression ratio above this limit is refused as a zip bomb. */
+/** We refuse an XML file as a zip bomb if its compression ratio is above `RATIO_MAX` and it unpacks to more than `RATIO_FREE_BYTES`. */
 const RATIO_MAX = 300;
 const RATIO_FREE_BYTES = 20_000_000;
 const COLUMNS_MAX = 16_384;
 const DAY_MS = 86_400_000;
-/** The number of days from Excel's epoch, 1899-12-30, to 1970 and to 1904. Workbooks from old Macs count their dates from 1904. */
+/**
+ * The number of days from Excel's day 0 (1899-12-30) to the start of 1970, and to the start of 1904.
+ * Workbooks from old Macs count their dates from 1904.
+ */
 const DAYS_TO_1970 = 25_569;
 const DAYS_TO_1904 = 1462;
 /** Excel's precision, in significant digits. */
@@ -46,7 +49,7 @@ interface Workbook {
   readonly zip: ZipFile;
   readonly sheets: readonly Sheet[];
   readonly texts: readonly string[];
-  /** Indexed by style number. */
+  /** The date or time format of each cell style, indexed by style number. The entry is null for any other format. */
   readonly formats: readonly (TimeFormat | null)[];
   readonly firstDay: number;
 }
@@ -60,7 +63,7 @@ export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise
       await readSheet(workbook, sheet, mark, (cells, line) => rows.push({ cells: cells.map((cell) => cell.trim()), line }), SAMPLE_ROWS);
       return rows;
     };
-    // The decimal mark is detected from text cells only. Numeric cells are then formatted with the same mark.
+    // We detect the decimal mark from the text cells only. We then convert the numeric cells to text with that same mark.
     const decimals = decimalMarkOf(
       (await sample(null)).map(({ cells }) => cells),
       ';',
@@ -187,7 +190,10 @@ async function readFormats(zip: ZipFile, styles: Entry | undefined): Promise<rea
   return formats;
 }
 
-/** Classifies a number format such as `dd/mm/yyyy hh:mm`. Durations such as `[h]:mm` remain numbers of days. */
+/**
+ * Returns whether a number format, such as `dd/mm/yyyy hh:mm`, shows a date or a time of day. Returns null if it shows neither.
+ * A duration format such as `[h]:mm` gives null, so a duration is imported as a number of days.
+ */
 function formatOf(code: string): TimeFormat | null {
   const letters = code.replaceAll(/"[^"]*"|\\.|\[(?!h|m|s)[^\]]*\]/gi, '').toLowerCase();
   if (/[dy]/.test(letters)) return 'date';
@@ -198,7 +204,7 @@ type Attributes = Readonly<Record<string, string | undefined>>;
 type OnTag = (tag: string, attributes: Attributes, parents: readonly string[]) => unknown;
 type OnText = (text: string, parents: readonly string[]) => unknown;
 
-/** Parses one XML file of the workbook. Tags are reported without namespace prefixes. */
+/** Parses one XML file of the workbook. The callbacks receive tag names without namespace prefixes. */
 async function readPart(zip: ZipFile, entry: Entry | undefined, onTag: OnTag, onText?: OnText): Promise<void> {
   if (entry === undefined) return;
   if (entry.uncompressedSize > PART_BYTES_MAX) throw tooLarge(entry);
@@ -260,7 +266,7 @@ function tooLarge({ fileName, uncompressedSize }: Entry): Error {
   );
 }
 
-/** Passes up to `most` rows to `sink`. If the decimal mark `mark` is null, numeric cells are left empty. */
+/** Passes the sheet's rows to `sink`, and stops after `most` rows. If the decimal mark `mark` is null, numeric cells are left empty. */
 async function readSheet(
   workbook: Workbook,
   { entry }: Sheet,

@@ -1,7 +1,7 @@
 /**
  * Adds checksums to the ledger's store, because classic-level does not verify LevelDB's own checksums.
- * Each value ends in the CRC-32 of its key and content. Each batch of writes also updates the stored sum of all checksums.
- * If an entry is missing or outdated, the entries do not add up to that sum.
+ * We append to each value a CRC-32 of the entry's key and value. Each batch of writes also updates a stored sum of all checksums.
+ * If an entry is missing or outdated, the checksums of the entries do not add up to the stored sum.
  */
 import { crc32 } from 'node:zlib';
 import { concatBytes, equalBytes } from '../../base/bytes.ts';
@@ -11,17 +11,17 @@ import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-sto
 const checksumBytes = 4;
 const firstKey = Uint8Array.of(0);
 /**
- * Tracks the upgrade that adds checksums to an older store. This key sorts after all ledger keys. During the upgrade, its value is the
- * first key that still lacks a checksum. Afterwards, its value is `progressKey` itself.
+ * The entry with this key records the progress of the upgrade that adds checksums to an older store. The key sorts after all ledger keys.
+ * During the upgrade, the entry's value is the key at which the upgrade must continue. Afterwards, the value is `progressKey` itself.
  */
 const progressKey = Uint8Array.of(255);
-/** Stores the sum of the checksums of all ledger entries, modulo 2^32. */
+/** The entry with this key stores the sum of the checksums of all ledger entries, modulo 2^32. */
 const totalKey = Uint8Array.of(255, 0);
 const batch = { limit: 10_000, bytesMax: 4_194_304 };
 
 const encodeUint32 = (value: number) => Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value);
 
-/** An absent value counts as 0. */
+/** Returns the checksum of an entry. Returns 0 if the entry has no value. */
 function checksumOf(key: Uint8Array, value: Uint8Array | null | undefined): number {
   if (!value) return 0;
   return value.length === 0 ? crc32(key) : crc32(value, crc32(key));
@@ -40,8 +40,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error): Pr
   const view = checkedView(plain, damaged);
   const put = (writes: readonly StoreWrite[]) => plain.write(writes.map(withChecksum));
   const [progress] = await view.scan({ from: progressKey, to: totalKey, limit: 1 });
-  // A missing progress key normally means format 1, which has no checksums. If the first entry does have a checksum, the progress key
-  // was lost through damage.
+  // If the progress key is missing, the store normally has format 1, which has no checksums.
+  // But if the first entry has a checksum, the store is damaged and has lost its progress key.
   const [first] = await plain.scan({ from: firstKey, to: progressKey, limit: 1 });
   if (progress === undefined && first !== undefined && hasChecksum(...first)) throw damaged();
   const unchecked = progress?.[1] ?? firstKey;
@@ -56,8 +56,8 @@ export async function checkedStore(plain: LedgerStore, damaged: () => Error): Pr
       { key: totalKey, value: encodeUint32(total) },
     ]);
   else if (storedTotal === undefined || !equalBytes(storedTotal, encodeUint32(total))) throw damaged();
-  // Batches run one at a time. To update the sum, each batch subtracts the checksums of the values that it replaces, so no other batch may
-  // change those values meanwhile.
+  // Batches run one at a time. To update the sum, a batch subtracts the checksums of the values that it replaces.
+  // The sum would be wrong if another batch changed those values at the same time.
   const inTurn = takeTurns();
   const write = async (writes: readonly StoreWrite[]): Promise<void> => {
     const lastByKey = new Map(writes.map((entry) => [Buffer.from(entry.key).toString('latin1'), entry]));
@@ -98,7 +98,7 @@ async function totalOf(view: StoreView): Promise<number> {
   return total;
 }
 
-/** Passes all entries of a ledger to `take`, in order. `next` is the key at which the following batch begins. */
+/** Passes all entries of a ledger to `take`, in batches and in key order. `next` is the key at which the following batch begins. */
 export async function inBatches(
   store: StoreView,
   take: (entries: StoreWrite[], next: Uint8Array) => Promise<void>,

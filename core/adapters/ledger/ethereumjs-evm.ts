@@ -1,7 +1,7 @@
 /**
  * Implements the `Evm` port with @ethereumjs/vm and the Cancun rules. Gas is metered and limited, but all fees are zero.
  * We replace four parts of the library: the state manager, signature recovery, Keccak and the BN254 precompiles.
- * The state roots must be the same as with the unmodified library.
+ * With these replacements, the EVM must still compute the same state roots as the unmodified library.
  */
 import { setImmediate as nextEvents } from 'node:timers/promises';
 import type { Common } from '@ethereumjs/common';
@@ -21,7 +21,7 @@ import { FlatState, StateOverlay } from './flat-state.ts';
 
 const zeroHash = new Uint8Array(32);
 
-/** Creates an EVM over the state in `store`, whose root is `stateRoot`. `common` comes from `ledgerCommon`. */
+/** Creates an EVM that works on the state in `store`. `stateRoot` is the root of that state. `common` comes from `ledgerCommon`. */
 export async function createEthereumjsEvm(options: {
   common: Common;
   store: LedgerStore;
@@ -57,7 +57,7 @@ export async function createEthereumjsEvm(options: {
       return { run: (transaction) => runIn(vm, overlay, blockOf(blockContext), transaction), seal: () => overlay.seal() };
     },
     async call(request, blockContext) {
-      // A call can block for seconds. Yield between calls, so the process can handle I/O and signals.
+      // A call can block the event loop for seconds. Yield between calls, so that the process can handle I/O and signals.
       await nextEvents();
       state.trim();
       overlay.reset();
@@ -111,7 +111,7 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
   } catch (error) {
     if (isAppError(error) || error instanceof AssertionError) throw error;
     // A transaction that the EVM cannot run must not stop the chain.
-    // Such a transaction is left out when a block is built, and a block that contains it is invalid.
+    // The proposer leaves such a transaction out of its block, and validators reject a block that contains one.
     overlay.undoTransaction();
     return { kind: 'invalid', reason: `the EVM cannot run it: ${error instanceof Error ? error.message : String(error)}` };
   }
@@ -135,7 +135,10 @@ async function refusal(vm: VM, transaction: SignedTransaction): Promise<string |
   return null;
 }
 
-/** Converts a transaction for the EVM. The result has zero fees and a fixed sender, so the EVM need not recover the sender again. */
+/**
+ * Converts a transaction to the EVM's format, with all fees set to zero.
+ * We set the sender directly, so the EVM does not need to recover it from the signature again.
+ */
 function executable(transaction: Omit<CallRequest, 'from'> & { nonce?: number }, sender: Hex, common: Common): TypedTransaction {
   const fields = {
     nonce: transaction.nonce ?? 0,

@@ -1,7 +1,7 @@
 /**
- * The EVM state: flat maps of accounts, slots and code, plus a Merkle-Patricia trie that is hashed once per block. `FlatState` is the
- * committed state, and `StateOverlay` holds the changes of one block or call. An overlay never modifies the committed state.
- * To commit a change, first make its writes durable, then call `FlatState.adopt`.
+ * Stores the EVM state as flat maps of accounts, storage slots and code. A Merkle-Patricia trie gives the state root, once per block.
+ * `FlatState` is the committed state. `StateOverlay` holds the changes of one block or call, and never modifies the committed state.
+ * To commit a change, first save the change's `writes` durably in the store, then call `FlatState.adopt`.
  */
 import type { AccountFields, StateManagerInterface } from '@ethereumjs/common';
 import { RLP } from '@ethereumjs/rlp';
@@ -15,7 +15,7 @@ import { type Keccak256, MerklePatriciaTrie, type NodeReader } from '../../ledge
 
 const noBytes = new Uint8Array(0);
 
-/** One account's storage by hexadecimal key. Values have no leading zero bytes, so the value zero is an empty array. */
+/** One account's storage slots, by hexadecimal key. Values are stored without leading zero bytes, so zero is an empty array. */
 type Slots = Map<string, Uint8Array>;
 
 /** A state change, with the data needed to update the caches. */
@@ -40,14 +40,14 @@ export class FlatState {
   #cachedCount = 0;
   #cachedCodeBytes = 0;
 
-  /** Opens the state in `store`, whose root is `stateRoot`. */
+  /** Opens the state in `store`. `stateRoot` is the root of that state. */
   constructor(store: LedgerStore, keccak256: Keccak256, stateRoot: Uint8Array) {
     this.#store = store;
     this.keccak256 = keccak256;
     this.#accountTrie = this.#openAccountTrie(stateRoot);
   }
 
-  /** Returns the account at a lower-case address, or null. The caller must not modify it. */
+  /** Returns the account at a lower-case address, or null if there is none. The caller must not modify the returned account. */
   account(address: string): Account | null {
     const cached = this.#accounts.get(address);
     if (cached !== undefined) return cached;
@@ -90,9 +90,10 @@ export class FlatState {
   }
 
   /**
-   * Applies a change whose writes are durable. The change is not modified, because other validators in the process may adopt it too.
-   * The tries in the change may read from another validator's store, which can be at a different height.
-   * This method therefore makes copies of the tries that read from this validator's store.
+   * Applies a change to the caches and tries. The caller must already have saved the change's `writes` durably in the store.
+   * This method does not modify the change, because other validators in the same process may adopt it too.
+   * The tries in the change may read their nodes from another validator's store, which can be at a different block height.
+   * This method therefore copies the tries, and makes the copies read from this validator's store.
    */
   adopt(change: StateChange): void {
     const { accounts, slots, codes, accountTrie, storageTries } = change as FlatChange;
@@ -111,8 +112,8 @@ export class FlatState {
   }
 
   /**
-   * Clears the caches if they are too large. Call this before read-only contract calls too, because such calls fill the caches even when no
-   * blocks arrive.
+   * Clears the caches if they are too large. `adopt` calls this method after each block.
+   * Also call it before each read-only contract call, because such calls fill the caches even when no blocks arrive.
    */
   trim(): void {
     if (this.#cachedCount <= cachedEntriesMax && this.#cachedCodeBytes <= cachedCodeBytesMax) return;
@@ -190,7 +191,7 @@ export class StateOverlay implements StateManagerInterface {
     this.#undo.length = 0;
   }
 
-  /** Undoes the current transaction, at any checkpoint depth. */
+  /** Undoes all changes of the current transaction, even if checkpoints are still open. */
   undoTransaction(): void {
     while (this.#undo.length > 0) this.#undo.pop()?.();
     this.#checkpoints.length = 0;
@@ -273,7 +274,7 @@ export class StateOverlay implements StateManagerInterface {
     while (this.#undo.length > start) this.#undo.pop()?.();
   }
 
-  /** Hashes the changes. Returns the new state root and the writes that make the changes durable. */
+  /** Hashes the changes. Returns the new state root, and the writes that will save the changes in the store. */
   seal(): StateChange {
     const writes: StoreWrite[] = [];
     const storageTries = new Map<string, MerklePatriciaTrie>();
@@ -369,8 +370,8 @@ export class StateOverlay implements StateManagerInterface {
   }
 
   /**
-   * Clears the slots of a created or destroyed account. Such an account has no committed storage (EIP-6780, EIP-7610), so clearing the
-   * overlay is enough.
+   * Clears the storage slots of an account that is being created or destroyed.
+   * Such an account has no committed storage (EIP-6780, EIP-7610), so it is enough to clear its slots in the overlay.
    */
   #forgetSlots(address: string): void {
     const committed = this.#state.account(address);

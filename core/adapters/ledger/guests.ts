@@ -1,14 +1,16 @@
 /**
- * Limits the processor time of guests, that is, JSON-RPC clients on other machines. Requests from one IP network run one at a time and use
- * one common time budget. An IP network that exceeds its budget has to wait, but other IP networks are not delayed.
+ * Limits the processor time that guests may use. A guest is a JSON-RPC client on another machine.
+ * Guests are grouped by IP network (an IPv4 address or an IPv6 /64).
+ * Requests from one IP network run one at a time and share a time budget.
+ * An IP network that exceeds its budget has to wait, but other IP networks are not delayed.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { TokenBucket } from '../../base/token-bucket.ts';
 import type { RpcGuest } from '../../ledger/json-rpc.ts';
 
-/** The processor time that one IP network may use, in milliseconds. */
+/** The processor time that one IP network may use, in milliseconds: `burst` at once, and `perSecond` in each second on average. */
 const rate = { burst: 2_000, perSecond: 200 };
-/** The limits on queued requests per IP network, and on the number of IP networks tracked. */
+/** `waitingMax` limits the queued requests of one IP network. `networksMax` limits the number of IP networks that we track. */
 const waitingMax = 128;
 const networksMax = 10_000;
 

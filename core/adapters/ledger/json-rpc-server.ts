@@ -1,7 +1,8 @@
 /**
- * Serves JSON-RPC over HTTP POST and WebSocket on one port. To keep websites out, any Origin header must contain a loopback host.
+ * Serves JSON-RPC over HTTP POST and WebSocket on one port. To block websites, an Origin header is allowed only if it has a loopback host.
  * To prevent DNS rebinding, the Host header must be a loopback host or a configured public name.
- * With a certificate, the server's clients may be on other machines ("guests"). It then accepts only POST requests, at a limited rate.
+ * If the server has a TLS certificate, its clients may be on other machines ("guests").
+ * The server then accepts only POST requests, and limits their rate.
  */
 import { once } from 'node:events';
 import websocket from '@fastify/websocket';
@@ -27,12 +28,12 @@ const loopbackNames = new Set(['127.0.0.1', 'localhost', '[::1]']);
 /** Connection and request limits per remote IP network. They are generous, because several users may share one IP address. */
 const connectionsPerNetwork = 128;
 const requestsPerNetwork = { burst: 2_000, perSecond: 400 };
-/** Maximum size of a remote request. It is large enough for the largest transaction in hexadecimal. */
+/** The maximum size of a request from another machine. The largest transaction, encoded in hexadecimal, is within this limit. */
 const guestRequestBytesMax = 524_288;
-/** After a response that is longer than this limit, the server serves that client again only once the client has read the response. */
+/** If a response to a guest is longer than this limit, the guest's next request waits until the guest has read that response. */
 const answerAheadMax = 65_536;
 
-/** These limits apply to all servers in the process together, because the servers use the same processor time. */
+/** All servers in this process share these limits, because they all compete for the same processor time. */
 const guests = new Guests();
 const limiter = new RateLimiter(requestsPerNetwork, systemClock);
 
@@ -98,7 +99,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       const answer = await answerRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (answer === null) reply.code(204).send();
       else reply.type('application/json').send(answer);
-      // Wait until the response is sent, so that a slow client ties up memory for only one long response.
+      // Wait until the response is sent. A slow client can then make us keep only one long response in memory.
       if (guest !== null && (answer?.length ?? 0) > answerAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
     if (tls === undefined) await answerFor(null);

@@ -1,6 +1,6 @@
 /**
- * Loads native libsecp256k1 for signature recovery, and Keccak-256 in WebAssembly. Both give the same results as the defaults of
- * ethereumjs, about ten times faster.
+ * Loads native libsecp256k1 for signature recovery, and a WebAssembly implementation of Keccak-256.
+ * Both give the same results as the default implementations of ethereumjs, and are about ten times faster.
  */
 import { createKeccak } from 'hash-wasm';
 import secp256k1 from 'secp256k1';

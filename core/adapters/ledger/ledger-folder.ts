@@ -1,5 +1,5 @@
 /**
- * Manages the ledger's folder and a second folder beside it, which receives a copy (snapshot) of another validator's ledger.
+ * Manages the ledger's folder, and a second folder next to it for a copy (snapshot) of another validator's ledger.
  * One atomic rename marks a copy as complete. At the next start, a complete copy replaces the ledger, and an incomplete copy is deleted.
  * A crash at any point is therefore safe.
  */
@@ -15,7 +15,9 @@ import { flushFolder, renameDurably, writing } from '../system/atomic-file.ts';
 import { inBatches } from './checked-store.ts';
 import { openLevelLedgerStore } from './level-ledger-store.ts';
 
-/** Disk space that a copy must leave free. The validator stops if it cannot write its ledger or vote log. */
+/**
+ * A copy must leave this many bytes free on the disk. On a full disk, the validator could not write its ledger or vote log, and would stop.
+ */
 const freeBytesMin = 536_870_912;
 
 const unfinished = (folder: string): string => `${folder}-copy`;
@@ -35,8 +37,9 @@ export async function openLedgerFolder(folder: string): Promise<LedgerStore> {
 }
 
 /**
- * Runs `start`. If the ledger is damaged, renames its folder and retries with an empty ledger. If a renamed folder from earlier damage
- * still exists, this function throws instead. Repeated damage suggests a failing disk, which the operator must check.
+ * Runs `start`. If the ledger is damaged, this function renames its folder to `<folder>-damaged` and retries with an empty ledger.
+ * If `<folder>-damaged` already exists, the function throws instead.
+ * Repeated damage suggests a failing disk, which the operator must check.
  */
 export async function replacingDamaged<Started>(
   folder: string,
@@ -54,7 +57,7 @@ export async function replacingDamaged<Started>(
   }
 }
 
-/** Copies a ledger to a new folder. Throws the errors of the store. */
+/** Copies a ledger to a new folder. Errors from the source or the target store are passed on to the caller. */
 export async function copyLedger(ledger: StoreView, folder: string): Promise<void> {
   const copy = await openLevelLedgerStore(folder);
   try {
@@ -69,7 +72,7 @@ interface CopyFolderOptions extends Omit<LedgerCopyOptions, 'store'> {
   readonly freeBytesMin?: number;
 }
 
-/** Builds a snapshot copy in a folder next to the ledger's folder. */
+/** Builds a copy of another validator's ledger in a folder next to our own ledger's folder. */
 export class CopyFolder {
   readonly #folder: string;
   readonly #options: CopyFolderOptions;
@@ -82,7 +85,10 @@ export class CopyFolder {
     this.#freeBytesMin = options.freeBytesMin ?? freeBytesMin;
   }
 
-  /** Starts a copy, reusing the blocks of the current ledger. Returns null if cancelled. This call and later writes can throw DISK_FULL. */
+  /**
+   * Starts a copy, and reuses the blocks that our current ledger already has. Returns null if the caller cancels through `isWanted`.
+   * This method can throw `DISK_FULL`, and so can later writes to the copy.
+   */
   async begin(present: LedgerStore, isWanted: () => boolean): Promise<LedgerCopy | null> {
     await this.discard();
     const opened = await openLevelLedgerStore(unfinished(this.#folder));
@@ -108,11 +114,11 @@ export class CopyFolder {
     await rm(unfinished(this.#folder), { recursive: true, force: true });
   }
 
-  /** Adds the pending transactions and marks the copy as complete. The copy replaces the ledger at the next start. */
+  /** Adds our pending transactions to the copy, and marks the copy as complete. The copy replaces the ledger at the next start. */
   async finish(present: LedgerStore): Promise<void> {
     if (this.#begun === null || this.#begun.copy === null) return;
     const { store, copy } = this.#begun;
-    // Skip the check for free space, because the last write is small and the old ledger is deleted next.
+    // Skip the check for free space. The last write is small, and the old ledger will soon be deleted.
     this.#freeBytesMin = 0;
     const waiting = await present.scan({ ...pendingRange, limit: mempoolTransactionsMax + 1 });
     await copy.finish(waiting.map(([key, value]) => ({ key, value })));

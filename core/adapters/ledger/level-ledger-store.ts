@@ -1,4 +1,4 @@
-/** The ledger's store on LevelDB. Each write is one atomic batch, synced to disk before it resolves. */
+/** Implements the ledger's store with LevelDB. Each write is one atomic batch, and resolves only after it is synced to disk. */
 
 import { ClassicLevel } from 'classic-level';
 import { AppError } from '../../base/app-error.ts';
@@ -92,7 +92,7 @@ function operation({ key, value }: StoreWrite): { type: 'put'; key: Uint8Array; 
   return value === null ? { type: 'del', key } : { type: 'put', key, value };
 }
 
-/** LevelDB reads most files lazily, so any read can reveal damage. */
+/** Converts a read error that indicates damaged files. LevelDB opens most files only when it needs them, so any read can reveal damage. */
 function readingError(folder: string, error: unknown): unknown {
   return causeOf(error).code === 'LEVEL_CORRUPTION' ? damaged(folder) : error;
 }

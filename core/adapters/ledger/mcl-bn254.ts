@@ -1,6 +1,6 @@
 /**
- * Implements the BN254 precompiles (EIP-196, EIP-197) with mcl-wasm, which is ten times faster than the default of ethereumjs.
- * mcl keeps the selected curve in global state. This file loads a private copy of the module, so that other code can select another curve.
+ * Implements the BN254 precompiles (EIP-196, EIP-197) with mcl-wasm. It is ten times faster than the default implementation of ethereumjs.
+ * mcl keeps the selected curve in global state. We load a private copy of the module, so that other code can select a different curve.
  */
 import { createRequire } from 'node:module';
 import { dirname, sep } from 'node:path';
@@ -28,7 +28,7 @@ export function loadMclBn254(): Promise<EVMBN254Interface> {
 async function load(): Promise<EVMBN254Interface> {
   const mcl = requireOwnCopy();
   await mcl.init(mcl.BN_SNARK1);
-  // Makes isValid check the subgroup too. The pairing is undefined for points outside the subgroup.
+  // With this setting, `isValid` also checks that a G2 point is in the subgroup. The pairing is undefined for other points.
   mcl.verifyOrderG2(true);
   return new MclBn254(mcl);
 }
@@ -83,7 +83,7 @@ class MclBn254 implements EVMBN254Interface {
     return result;
   }
 
-  /** Parses a coordinate. Throws unless it is below the field's modulus. */
+  /** Parses a coordinate. Throws if the coordinate is greater than or equal to the field's modulus. */
   #fp(bytes: Uint8Array): Fp {
     const element = new this.#mcl.Fp();
     element.deserialize(bytes.slice().reverse());

@@ -1,6 +1,6 @@
 /**
- * Caches circuits and proving keys by SHA-256, in one folder for all of a user's profiles. Missing files are downloaded from the
- * network's services and kept only if their hash matches.
+ * Caches circuits and proving keys, each named by its SHA-256. All profiles of one user share the same cache folder.
+ * The store downloads a missing file from the network's services, and keeps the file only if it has the expected hash.
  */
 
 import { createHash } from 'node:crypto';
@@ -25,7 +25,7 @@ export function defaultArtifactFolder(): string {
   return join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'vouchsafe', 'artifacts');
 }
 
-/** Computes the SHA-256 of a file in constant memory. */
+/** Computes the SHA-256 of a file without loading the whole file into memory. */
 export async function sha256OfFile(path: string): Promise<Hex> {
   const hash = createHash('sha256');
   await pipeline(createReadStream(path, { highWaterMark: 1 << 20 }), hash);
@@ -37,7 +37,7 @@ export interface ArtifactOptions extends TransferOptions, Pick<ProofOptions, 'ke
   readonly compare?: boolean;
 }
 
-/** A proxy or an authority. */
+/** A service from which files can be downloaded: a proxy or an authority. */
 export interface ArtifactSource extends Pick<ProxyClient, 'downloadArtifact'> {
   info(signal?: AbortSignal): Promise<unknown>;
 }
@@ -82,14 +82,14 @@ export class ArtifactStore {
   ): Promise<ArtifactFile> {
     const path = join(this.#folder, sha256.slice(2));
     const file = { path, sha256, bytes };
-    // A cached file's hash was checked after the download. Check only the file's size here, to detect later truncation.
+    // We checked the cached file's hash after its download. Here we check only its size, to detect whether it was truncated since then.
     if (!compare && existsSync(path) && (await stat(path)).size === bytes) return file;
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true }));
     let failure: unknown;
     for await (const answer of answersOf(this.#sources, (source, _, signal) => source.info(signal))) {
       try {
         if ('failure' in answer) throw answer.failure;
-        // The download is skipped if the cached file is intact.
+        // `downloadArtifact` skips the download if the cached file has the expected hash.
         await this.#sources[answer.position]?.downloadArtifact({ ...transfer, sha256, bytes, destination: path });
         return file;
       } catch (error) {

@@ -1,10 +1,13 @@
-/** Keeps proofs zero-knowledge even if the proving key is hostile (docs/proving.md, "Hostile keys"). */
+/** Keeps proofs zero-knowledge even if someone crafted the proving key to leak data (docs/proving.md, "Hostile keys"). */
 import { randomBytes } from 'node:crypto';
 import type { Coordinates, Curve, Group } from 'ffjavascript';
 import type { Groth16Proof } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
 
-/** Returns (A / r, r * (B + s * delta), C + s * A) for random r and s, like finish() in circuits/groth16/prover.h. */
+/**
+ * Re-randomises the Groth16 proof (A, B, C). Returns (A / r, r * (B + s * delta), C + s * A) for random r and s.
+ * `finish()` in circuits/groth16/prover.h does the same.
+ */
 export function rerandomised({ G1, G2, Fr, r: order }: Curve, key: VerifyingKey, proof: Groth16Proof): Groth16Proof {
   const random = () => Fr.e(BigInt(`0x${randomBytes(64).toString('hex')}`) % order);
   const [r, s, a] = [random(), random(), pointOf(G1, proof.pi_a)];
@@ -17,7 +20,10 @@ export function rerandomised({ G1, G2, Fr, r: order }: Curve, key: VerifyingKey,
   } as Groth16Proof;
 }
 
-/** Whether A, B and delta are non-zero points of their prime-order groups. Otherwise re-randomisation may not hide the witness. */
+/**
+ * Whether the proof's points A and B and the key's point delta are non-zero elements of their prime-order groups.
+ * If they are not, re-randomisation may not hide the witness.
+ */
 export function hidesWitness({ G1, G2, r: order }: Curve, key: VerifyingKey, proof: Groth16Proof): boolean {
   const generates = (group: Group, json: Coordinates<string>): boolean => {
     const point = pointOf(group, json);
