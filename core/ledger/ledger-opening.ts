@@ -1,4 +1,4 @@
-/** Opens the chain in a store and checks its consistency. An empty store gets the genesis block. */
+/** Opens the chain that a store holds, and checks that the chain is consistent. If the store is empty, writes the genesis block to it. */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { encodeAs } from '../base/binary-format.ts';
@@ -19,7 +19,7 @@ export interface ChainOptions {
   readonly genesis: GenesisDocument;
   readonly store: LedgerStore;
   readonly keccak256: Keccak256;
-  /** Creates an EVM for the stored state with this root. */
+  /** Creates an EVM that works on the stored state. `stateRoot` is the root hash of that state. */
   createEvm(stateRoot: Uint8Array): Promise<Evm>;
 }
 

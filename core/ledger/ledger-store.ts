@@ -1,6 +1,6 @@
 /**
- * The port to durable storage, and the layout of its keys. The ledger writes each block as one atomic, synced batch, so a crash never
- * leaves a partial block.
+ * Defines the interface of the ledger's durable key-value store, and the layout of the store's keys.
+ * The ledger writes each block as one atomic batch and syncs it to disk, so a crash never leaves a partial block.
  */
 import { concatBytes, fromHex, type Hex, toBigEndian, utf8 } from '../base/bytes.ts';
 
@@ -10,7 +10,7 @@ export interface StoreWrite {
   readonly value: Uint8Array | null;
 }
 
-/** Includes `from` and excludes `to`. */
+/** A range of keys that includes `from` and excludes `to`. */
 export interface KeyRange {
   readonly from: Uint8Array;
   readonly to: Uint8Array;
@@ -26,9 +26,11 @@ export interface StoreView {
 
 /** An ordered key-value store. */
 export interface LedgerStore extends StoreView {
-  /** Writes a batch atomically, and resolves once it is durable. A rejection means that the disk failed, and the caller must stop. */
+  /**
+   * Writes a batch atomically, and resolves once the batch is durable. If the promise rejects, the disk failed and the caller must stop.
+   */
   write(writes: readonly StoreWrite[]): Promise<void>;
-  /** Returns a snapshot that ignores later writes. Close it before closing the store. */
+  /** Returns a snapshot that does not show later writes. Close the snapshot before closing the store. */
   freeze(): StoreView;
 }
 
@@ -64,24 +66,24 @@ export const headKey = key('head');
 export const blockKey = (height: number): Uint8Array => key('block', toBigEndian(BigInt(height), 8));
 export const receiptsKey = (height: number): Uint8Array => key('receipts', toBigEndian(BigInt(height), 8));
 export const certificateKey = (height: number): Uint8Array => key('certificate', toBigEndian(BigInt(height), 8));
-/** Maps a block's hash to its height (8 bytes). */
+/** The key under which a block's height (8 bytes) is stored. */
 export const heightKey = (hash: Hex): Uint8Array => key('height', fromHex(hash));
-/** Maps a transaction's hash to its block height (8 bytes) and index (2 bytes). */
+/** The key under which a transaction's location is stored: the block's height (8 bytes) and the index within that block (2 bytes). */
 export const transactionKey = (hash: Hex): Uint8Array => key('transaction', fromHex(hash));
-/** Marks that a contract emitted a log in a block. Keys sort by address, then height. */
+/** This key exists if the contract at `address` emitted a log in the block at `height`. These keys sort by address, then by height. */
 export const logKey = (address: Hex, height: number): Uint8Array => key('log', fromHex(address), toBigEndian(BigInt(height), 8));
 export const epochKey = (number: number): Uint8Array => key('epoch', toBigEndian(BigInt(number), 8));
-/** Maps a pending transaction's hash to its signed encoding. */
+/** The key under which a pending transaction is stored, as its signed bytes. */
 export const pendingKey = (hash: Hex): Uint8Array => key('pending', fromHex(hash));
 export const pendingRange = range('pending');
 export const accountKey = (address: Uint8Array): Uint8Array => key('account', address);
-/** Maps an address and a storage slot to the slot's value. */
+/** The key under which the value of a contract's storage slot is stored. */
 export const slotKey = (address: Uint8Array, slot: Uint8Array): Uint8Array => key('slot', address, slot);
-/** Maps the hash of a contract's code to the code. */
+/** The key under which a contract's code is stored. `hash` is the hash of that code. */
 export const codeKey = (hash: Uint8Array): Uint8Array => key('code', hash);
-/** Maps a path in the account trie to its node. */
+/** The key under which a node of the account trie is stored. */
 export const nodeKey = (path: Uint8Array): Uint8Array => key('node', path);
-/** Maps a path in an account's storage trie to its node. */
+/** The key under which a node of an account's storage trie is stored. */
 export const storageNodeKey = (address: Uint8Array, path: Uint8Array): Uint8Array => key('storageNode', address, path);
 export const accountRange = range('account');
 /** The key ranges that hold the state, in key order. */

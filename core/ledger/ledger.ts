@@ -1,7 +1,7 @@
 /**
- * The ledger: final blocks, the latest state and pending transactions. Every change is durable before it is acknowledged.
- * The store always holds exactly the state after the last final block, which is called the *head*. An acknowledged transaction stays in the
- * store's journal of pending transactions until it is final or dropped.
+ * The ledger holds the final blocks, the latest state and the pending transactions. It writes every change to disk before acknowledging it.
+ * The last final block is called the *head*. The store always holds exactly the state after the head.
+ * An acknowledged transaction stays in the store's journal of pending transactions until it is final or dropped.
  */
 import { assert } from '../base/assert.ts';
 import { equalBytes, type Hex } from '../base/bytes.ts';
@@ -50,7 +50,7 @@ export class Ledger implements OrderedLedger {
   readonly #waiting: WaitingTransactions;
   readonly #leftOutListeners: (() => void)[] = [];
   readonly #blockListeners = new Set<(block: FinalBlock) => void>();
-  /** Recent block hashes. They are kept in memory, because the 20 gas of a BLOCKHASH instruction would not pay for a disk read. */
+  /** Recent block hashes. They stay in memory because the BLOCKHASH instruction costs only 20 gas, which is too little for a disk read. */
   readonly #blockHashes: Map<number, Hex>;
   readonly #work = new WorkQueue();
   #head: { readonly header: BlockHeader; readonly hash: Hex };
@@ -167,7 +167,7 @@ export class Ledger implements OrderedLedger {
       const addition = await builder.add(transaction);
       if (addition.kind !== 'executed') {
         skipped.add(sender);
-        if (addition.kind === 'repeated') continue; // this duplicate proof of misbehaviour is dropped once this block is final
+        if (addition.kind === 'repeated') continue; // a duplicate proof of misbehaviour; the pool drops it once this block is final
         this.#waiting.drop(hash, addition.reason);
         dropped.push(hash);
         continue;
@@ -189,14 +189,15 @@ export class Ledger implements OrderedLedger {
     });
   }
 
-  /** Returns why a header cannot follow the head, or null if it can. */
+  /** Checks that `header` is valid for the next block. Returns the reason if it is invalid, and null otherwise. */
   #headerFault(header: BlockHeader, checkClock: boolean): string | null {
     const parent = this.#head;
     if (header.height !== parent.header.height + 1 || header.parentHash !== parent.hash) return 'block does not follow the head';
     if (header.epoch !== this.epoch.number) return 'block belongs to another epoch';
     if (header.timestampSeconds < parent.header.timestampSeconds) return 'timestamp is before that of the parent';
     const aheadSeconds = secondsAhead(header, this.#options.clock);
-    // A block may reuse its parent's timestamp, even if that time is in the future. This keeps the chain running when clocks are set back.
+    // A block may reuse its parent's timestamp, even if that time is in the future.
+    // This exception keeps the chain running when the validators' clocks are set back.
     // A leader cannot use this exception to advance the chain's time, because the timestamp stays the same.
     return checkClock && aheadSeconds > clockDriftSecondsMax && header.timestampSeconds > parent.header.timestampSeconds
       ? `timestamp is in the future: ${aheadSeconds} seconds ahead of this validator's clock`
@@ -260,7 +261,7 @@ export class Ledger implements OrderedLedger {
     return this.#waiting.get(hash);
   }
 
-  /** Returns the account's next nonce, counting pending transactions. */
+  /** Returns the nonce for the account's next transaction. Nonces of pending transactions count as used. */
   nextNonce(address: Hex): number {
     return this.#waiting.nextNonce(address);
   }

@@ -6,7 +6,7 @@
 export const blockTransactionsMax = 200;
 /** Maximum gas that the transactions of one block may use together. */
 export const blockGasMax = 30_000_000n;
-/** Gas limit of one transaction (EIP-7825). The limit ensures that no single transaction delays a block for long. */
+/** Maximum gas of one transaction (EIP-7825). The limit ensures that no single transaction delays a block for long. */
 export const transactionGasMax = 16_777_216n;
 /** Maximum size of one encoded transaction. */
 export const transactionBytesMax = 131_072;
@@ -15,7 +15,7 @@ export const blockBytesMax = 4_194_304;
 /** How far a proposal's timestamp may be ahead of the local clock. A proposal may always reuse the parent block's timestamp. */
 export const clockDriftSecondsMax = 5;
 
-/** A proposer stops adding transactions to a block after this time. */
+/** A proposer spends about this long filling a block, and then adds no more transactions. */
 export const proposalMsMax = 250;
 
 /** Maximum number of pending transactions across all accounts. */
@@ -27,22 +27,23 @@ export const readTransactionsMax = 8_192;
 export const readTransactionBytesMax = 16_777_216;
 /** Maximum number of pending transactions per account. */
 export const accountTransactionsMax = 1_024;
-/** Limits the pending transactions of one funded account (see {@link fundedWeiMin}). Their gas limits may add up to at most this value. */
+/** Maximum sum of the gas limits of one funded account's pending transactions. {@link fundedWeiMin} defines "funded". */
 export const accountWaitingGasMax = 200_000_000n;
 /**
  * An account counts as *funded* if it has at least this balance (0.01 coin).
- * Anyone can create any number of empty accounts, so accounts with a lower balance get much smaller quotas.
+ * All other accounts are *unfunded*. They get much smaller quotas, because anyone can create any number of empty accounts.
  */
 export const fundedWeiMin = 10n ** 16n;
 /**
- * Maximum gas of a transaction from an unfunded account. This is several times the gas that an enrolment needs.
- * A transaction that uses all of it takes under a second to execute.
+ * Maximum gas of a transaction from an unfunded account. The limit is several times the gas that a member needs to enrol.
+ * A transaction that reaches the limit takes under a second to execute.
  */
 export const unfundedTransactionGasMax = 2_000_000n;
 /** Maximum gas per block for all unfunded accounts together. Only proposers apply this limit. */
 export const unfundedBlockGasMax = unfundedTransactionGasMax;
 /**
- * The gas that one funded account may use in a block at first. The account may use more only after all other accounts have had a turn.
+ * While a proposer fills a block, each funded account first gets at most this much gas.
+ * An account may use more gas in the block only after all other accounts have had a turn.
  * Only proposers apply this limit.
  */
 export const accountBlockGasMax = transactionGasMax;
@@ -60,8 +61,8 @@ export const answerLengthMax = 33_554_432;
 /** Maximum gas of one eth_call from a local client. */
 export const callGasMax = blockGasMax;
 /**
- * Maximum gas of one eth_call from a remote client. It is enough for every protocol step. A call that uses all this gas
- * blocks the process for about a third of a second.
+ * Maximum gas of one eth_call from a remote client. The limit is high enough for every step of the protocol.
+ * A call that reaches the limit blocks the process for about a third of a second.
  */
 export const guestCallGasMax = 6_000_000n;
 /** Maximum number of calls that wait for the EVM, across all clients. */
@@ -72,7 +73,7 @@ export const logQueryBlocksMax = 10_000;
 export const logResultsMax = 10_000;
 /** Maximum total size of the log data that one query returns. */
 export const logResultBytesMax = 8_388_608;
-/** Maximum number of addresses in a log query, and of alternatives per topic. */
+/** Maximum number of addresses in a log query. The same limit applies to the values that the query lists for one topic. */
 export const logAlternativesMax = 256;
 /** Maximum number of filters across all clients. */
 export const filtersMax = 1_024;
@@ -89,9 +90,12 @@ export const feeHistoryBlocksMax = 1_024;
 
 /** The number of recent blocks whose hashes the BLOCKHASH instruction can read (EVM rule). */
 export const blockHashesMax = 256;
-/** Maximum number of trie nodes, accounts and storage slots that are kept in memory before the caches are dropped. */
+/**
+ * The ledger has one cache for trie nodes, and one for accounts and storage slots.
+ * A cache is cleared when it has more than this number of entries.
+ */
 export const cachedEntriesMax = 400_000;
-/** Maximum number of bytes of contract code that are kept in memory before the caches are dropped. */
+/** Maximum total size of the cached contract code. Above this size, the caches are cleared. */
 export const cachedCodeBytesMax = 67_108_864;
 /** The number of recent blocks whose parent hashes are checked when a store is opened. */
 export const checkedBlocksMax = 1_024;
@@ -99,5 +103,5 @@ export const checkedBlocksMax = 1_024;
 export const paceBlocksMax = 2_048;
 /** An upper bound for the size of one stored account: its key, nonce, balance and two hashes. */
 export const accountBytesMax = 256;
-/** The minimum gas cost of one byte of state. */
+/** A transaction needs at least this much gas for each byte that it adds to the state. */
 export const stateByteGasMin = 100n;

@@ -4,8 +4,9 @@ import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { type Log, logsBloom } from './receipt.ts';
 
 /**
- * A log matches if its address is one of `addresses`, and each of its topics is one of those listed for that position.
- * An empty address list matches every address. Null in `topics` matches every topic.
+ * A log matches the filter if it meets two conditions:
+ * - The log's address is in `addresses`. An empty list allows every address.
+ * - For each entry `topics[i]`, the log's topic at position i is in that entry. A null entry allows every topic.
  */
 export interface LogFilter {
   readonly addresses: readonly Hex[];
@@ -20,7 +21,7 @@ export function matchesLog(filter: LogFilter, log: Log): boolean {
 
 /**
  * Returns a function that tests a block's Bloom filter. The function returns true if the block may have a matching log.
- * It never misses a match.
+ * If the function returns false, the block certainly has no matching log.
  */
 export function bloomMatcher(filter: LogFilter, keccak256: Keccak256): (bloom: Uint8Array) => boolean {
   // A Bloom filter hashes topics and addresses in the same way, so a topic can be passed as an address here.

@@ -1,7 +1,7 @@
 /**
  * The pool of pending transactions. The chain has no fees, so it uses quotas to prevent spam (docs/consensus.md, "Quotas instead of fees").
- * Unfunded accounts, which have less than 0.01 coin, get little room and low priority.
- * A full pool evicts a transaction only if its account is unfunded or an earlier nonce is missing (a nonce gap).
+ * Accounts with less than 0.01 coin are *unfunded*. They get small quotas and a low priority.
+ * A full pool evicts only two kinds of transaction: those of unfunded accounts, and those that wait for a missing nonce (a *nonce gap*).
  */
 import type { Hex } from '../base/bytes.ts';
 import type { AccountState } from './evm.ts';
@@ -24,8 +24,8 @@ interface Eviction {
 }
 
 /**
- * The result of adding a transaction. If `quota` is true, a quota caused the refusal.
- * The transaction may then be accepted later, or once its account is funded.
+ * The result of adding a transaction. In a refusal, `quota` is true if the account's quota or the pool's capacity was exceeded.
+ * The pool may accept such a transaction later, when there is room or when the account is funded.
  */
 type MempoolVerdict =
   | { readonly kind: 'added'; readonly evicted: readonly Eviction[] }
@@ -89,7 +89,7 @@ export class Mempool {
 
   /**
    * Restores a transaction that was acknowledged before a restart. Quotas do not apply here.
-   * Otherwise the transaction could be lost if its account has become unfunded in the meantime.
+   * The account may have become unfunded in the meantime, and its smaller quota could then make the pool lose the transaction.
    */
   restore(transaction: SignedTransaction): MempoolVerdict {
     return this.#add(transaction, () => null);
@@ -148,9 +148,10 @@ export class Mempool {
   }
 
   /**
-   * Returns the executable transactions that a final block skipped. Only funded accounts with no transaction in the block are considered.
-   * A transaction counts as skipped if the block includes a newer transaction.
-   * A transaction's age is the number of blocks since it arrived in the pool.
+   * Returns the pending transactions that a final block skipped. A transaction counts as skipped if all of the following are true:
+   * - The transaction is executable, and its account is funded.
+   * - The block has no transaction from that account.
+   * - The block includes a transaction that arrived in the pool later. Arrival times are measured in final blocks.
    * Call this method before removing the block's transactions from the pool.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {
@@ -167,7 +168,10 @@ export class Mempool {
     return passed;
   }
 
-  /** Updates the pool after a block with transactions from `senders`. Removes and returns the transactions whose nonces are now used. */
+  /**
+   * Updates the pool after a final block. `senders` are the accounts that have a transaction in that block.
+   * Removes the pending transactions whose nonces are now used, and returns their hashes.
+   */
   advance(senders: ReadonlySet<Hex>): Hex[] {
     const stale: Hex[] = [];
     for (const sender of senders) {
@@ -183,10 +187,10 @@ export class Mempool {
   }
 
   /**
-   * Yields executable transactions in the order in which a block should include them. Reads `shares` again before each transaction.
-   * There are four passes, and each pass serves its accounts round-robin:
-   * 1. Funded accounts, each up to `accountBlockGasMax`.
-   * 2. Unfunded accounts, together up to `unfundedBlockGasMax`.
+   * Yields executable transactions in the order in which a block should include them.
+   * The caller may update `shares` between two transactions. The method makes four passes, and each pass visits its accounts round-robin:
+   * 1. Transactions of funded accounts. Each account may use up to `accountBlockGasMax` gas.
+   * 2. Transactions of unfunded accounts. All these accounts together may use up to `unfundedBlockGasMax` gas.
    * 3. The remaining transactions of funded accounts.
    * 4. Large transactions from accounts that became unfunded after submitting them.
    */
@@ -205,7 +209,7 @@ export class Mempool {
       [funded, ({ sender, gasLimit }) => gasOf(sender) + gasLimit <= accountBlockGasMax],
       [unfunded, ({ gasLimit }) => gasOfUnfunded() + gasLimit <= unfundedBlockGasMax],
       [funded, () => true],
-      // These transactions were sent while the account was funded. They are too large for the second pass, so they need their own.
+      // These transactions were sent while the account was funded. Their gas limit is too high for the second pass.
       [unfunded, ({ gasLimit }) => gasLimit > unfundedBlockGasMax],
     ];
     for (const [senders, fits] of passes) {
@@ -252,9 +256,10 @@ export class Mempool {
   }
 
   /**
-   * Yields eviction candidates in the order below. If the new transaction's account is unfunded, yields only the first kind.
+   * Yields the transactions that may be evicted to make room for a new transaction, in the order below.
+   * If the new transaction's account is unfunded, yields only the first kind.
    * 1. Transactions of unfunded accounts that wait behind a nonce gap.
-   * 2. Executable transactions of unfunded accounts, newest first. Within an account, the highest nonce goes first, so that no gap opens.
+   * 2. Executable transactions of unfunded accounts, newest first. Within an account, the highest nonce goes first, to avoid a gap.
    * 3. Transactions of funded accounts that wait behind a nonce gap, oldest first.
    */
   *#evictable(forFunded: boolean): Generator<{ victim: SignedTransaction; reason: string }> {

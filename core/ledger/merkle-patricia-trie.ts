@@ -1,6 +1,6 @@
 /**
  * A Merkle-Patricia trie that computes hashes only on `commit` (Ethereum yellow paper, appendix D).
- * An update copies the nodes that it changes, so tries made by `fork` can use the same objects for all other nodes.
+ * An update copies each node before changing it. A trie and its forks can therefore share all unchanged nodes.
  * Nodes are stored by path instead of by hash, so the store holds only the latest trie. A node's hash is checked when the node is read.
  * No key may be a prefix of another key, because branch nodes carry no values.
  */
@@ -15,7 +15,7 @@ export type Keccak256 = (bytes: Uint8Array) => Uint8Array;
 /** Root of the empty trie. */
 export const emptyTrieRoot = fromHex('0x56e81f171bcc55a6ff8345e692c0f86e5b48e01b996cadc001622fb5e363b421');
 
-/** A parent refers to a node by the node's hash. A node whose encoding is shorter than a hash is embedded instead. */
+/** A parent refers to a node by the node's hash. If the node's encoding is shorter than a hash, the parent contains the node itself. */
 type Reference = Uint8Array | Raw[];
 type Raw = Uint8Array | Raw[];
 
@@ -44,7 +44,7 @@ interface Stored {
 type Loaded = Leaf | Extension | Branch;
 type Node = Loaded | Stored;
 
-/** Stores or deletes the node at a path. The path has one byte per nibble. */
+/** A change to the store: the new node at a path, or null to delete the node there. The path has one byte per nibble. */
 interface NodeWrite {
   readonly path: Uint8Array;
   readonly node: Uint8Array | null;
@@ -90,7 +90,7 @@ export class MerklePatriciaTrie {
     this.#root = this.#remove(this.#root, nibbles(key), 0);
   }
 
-  /** Hashes the changes since the last call. Returns the root and the store updates. */
+  /** Hashes the nodes that changed since the last call. Returns the root hash, and the writes that bring the store up to date. */
   commit(): { root: Uint8Array; writes: NodeWrite[] } {
     const writes: NodeWrite[] = [];
     const root = this.#commitRoot(writes);
@@ -253,7 +253,9 @@ export class MerklePatriciaTrie {
     return this.#prefix(Uint8Array.of(only), this.#load(children[only] as Node, onlyPath), onlyPath);
   }
 
-  /** Prepends `path` to the node that was at `nodePath`. */
+  /**
+   * Returns a node that has the content of `node`, with `path` added in front of its own path. `nodePath` is the old position of `node`.
+   */
   #prefix(path: Uint8Array, node: Loaded, nodePath: Uint8Array): Loaded {
     if (node.kind === 'branch') return this.#created({ kind: 'extension', path, child: node, reference: null });
     this.#supersede(node, nodePath);

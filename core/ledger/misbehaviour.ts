@@ -1,6 +1,6 @@
 /**
  * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats-ledger.md, "Proofs of misbehaviour").
- * A call carries a proof, and arguments derived from the proof, such as the accused validator's key.
+ * A call carries a proof that a validator misbehaved. The other arguments, such as that validator's key, are derived from the proof.
  * The contract cannot verify Ed25519 signatures, so validators check the proof and the arguments before they execute the call.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
@@ -46,12 +46,18 @@ export function encodeRecordCall(committee: Committee, misbehaviour: Misbehaviou
   return concatBytes(selector, ...words, proof, padding);
 }
 
-/** Returns the id under which the contract records a proof. Proofs with the same key, kind, epoch, height and view have the same id. */
+/**
+ * Returns the id under which the contract records a proof.
+ * Two proofs have the same id if they accuse the same validator of the same kind of misbehaviour, in the same epoch, height and view.
+ */
 export function recordIdOf(committee: Committee, misbehaviour: Misbehaviour): Hex {
   return toHex(keccak_256(concatBytes(...recordFields(committee, misbehaviour))));
 }
 
-/** Returns the storage slot that is nonzero once a proof is recorded. The slot belongs to the contract's mapping at slot 0. */
+/**
+ * Returns the storage slot that becomes nonzero when the contract records the proof with this id.
+ * The contract keeps its records in a Solidity mapping, which is declared at slot 0.
+ */
 export function recordSlotOf(id: Hex): Uint8Array {
   return keccak_256(concatBytes(fromHex(id), word(0n)));
 }

@@ -1,7 +1,7 @@
 /**
  * The interface between the ledger and the consensus. The consensus picks the next block. The ledger builds, executes and stores blocks.
- * The ledger's last final block is called the *head*. Executing a block commits nothing, so several proposals for one height may be
- * executed.
+ * The ledger's last final block is called the *head*.
+ * Executing a block does not change the stored state, so the ledger may execute several proposals for the same height.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Sentence } from '../base/sentence.ts';
@@ -25,8 +25,8 @@ export interface ExecutedBlock {
 export type BlockVerdict = { readonly ok: true; readonly executed: ExecutedBlock } | { readonly ok: false; readonly reason: string };
 
 /**
- * The result of submitting a transaction. `quota` means that the transaction is valid, but exceeds its account's quota or the pool's
- * capacity.
+ * The result of submitting a transaction.
+ * In a refusal, `quota` is true if the transaction is valid but exceeds its account's quota or the mempool's capacity.
  */
 export type SubmitVerdict =
   | { readonly ok: true; readonly hash: Hex }
@@ -47,13 +47,13 @@ export interface OrderedLedger {
   epochAt(number: number): LedgerEpoch | undefined;
   /** Returns whether the mempool has an executable transaction. */
   hasExecutable(): boolean;
-  /** Calls `listener` whenever {@link hasExecutable} may have changed. */
+  /** Calls `listener` whenever the result of {@link hasExecutable} may have changed. */
   onExecutable(listener: () => void): void;
   /** Builds and executes the next block from the mempool. The block may be empty. */
   propose(place: ProposalPlace): Promise<ExecutedBlock>;
   /**
    * Executes a proposed block on top of the head, and compares the resulting roots with the block's header.
-   * Set `checkClock` to false for a block that is proposed again or is already final.
+   * `checkClock` refuses a block whose timestamp is too far in the future. Turn it off if the block is proposed again or is already final.
    * If another ledger in this process has executed the block, pass its result as `known` to skip the execution.
    */
   verify(block: Block, options: { checkClock: boolean; known?: ExecutedBlock | undefined }): Promise<BlockVerdict>;
@@ -63,15 +63,15 @@ export interface OrderedLedger {
   certifiedAt(height: number): { readonly block: Block; readonly certificate: BlockCertificate } | undefined;
   /** Calls `listener` with each transaction that a client submits, once the transaction is durable. */
   onSubmitted(listener: (raw: Uint8Array) => void): void;
-  /** Calls `listener` when `blocksLeftOutMax` final blocks have skipped an executable transaction. */
+  /** Calls `listener` when `blocksLeftOutMax` final blocks have all skipped the same executable transaction. */
   onLeftOut(listener: () => void): void;
-  /** Returns the pending transactions, in their signed encoding. */
+  /** Returns the signed bytes of each pending transaction. */
   waitingTransactions(): Iterable<Uint8Array>;
   /** Returns the executable transactions, in the order in which a block should include them. */
   executableTransactions(): Iterable<Uint8Array>;
   readonly chainId: number;
   account(address: Hex): AccountState;
-  /** Submits a transaction that this node made itself. It is handled like a transaction from a client. */
+  /** Submits a transaction that this node made itself. The ledger handles it like a transaction from a client. */
   submit(raw: Uint8Array): Promise<SubmitVerdict>;
   /** Returns the call data that records a proof of misbehaviour. Returns null if the proof is invalid or already recorded. */
   recordCall(misbehaviour: Misbehaviour): Uint8Array | null;
@@ -84,10 +84,10 @@ export interface OrderedLedger {
   isWaiting(raw: Uint8Array): boolean;
 }
 
-/** A running consensus for one ledger. */
+/** A running instance of the consensus protocol, which orders the blocks of one ledger. */
 export interface Ordering {
   /**
-   * Whether the ledger is fetching blocks that are missing from its store after damage or loss. The node must not serve clients meanwhile.
+   * True while the node fetches missing blocks, after its store was damaged or lost. The node must not serve clients during that time.
    */
   readonly isRefilling?: boolean;
   /** Returns a JSON status for operators. */

@@ -4,7 +4,7 @@ import type { Clock } from '../base/ports.ts';
 import type { FinalBlock } from './final-blocks.ts';
 import { mempoolTransactionsMax, paceBlocksMax } from './limits.ts';
 
-/** Transaction latencies, from submission to finality. */
+/** A summary of transaction latencies. A latency is the time from submitting a transaction until it is final. */
 interface Waits {
   readonly count: number;
   readonly totalMs: number;
@@ -41,7 +41,10 @@ export class PaceHistory {
   readonly #clock: Clock;
   #sinceMs: number;
   #blocks: BlockPace[] = [];
-  /** The submission time of each transaction, oldest first. The entries of transactions that never become final are eventually evicted. */
+  /**
+   * The submission time of each transaction, oldest first.
+   * Some transactions never become final, so the oldest entry is evicted when the map is full.
+   */
   readonly #submittedAtMs = new Map<Hex, number>();
 
   constructor(ledger: FollowedLedger, clock: Clock, hashOf: (raw: Uint8Array) => Hex) {
@@ -78,7 +81,10 @@ export class PaceHistory {
   }
 }
 
-/** Merges the histories of several validators. For each block, keeps the earliest time of finality and combines all latencies. */
+/**
+ * Merges the histories of several validators.
+ * For each block, keeps the earliest time at which a validator saw it become final, and combines the latencies from all validators.
+ */
 export function joinedPace(paces: readonly Pace[]): Pace | null {
   if (paces.length === 0) return null;
   const blocks = new Map<number, BlockPace>();
@@ -101,7 +107,7 @@ interface PaceSeries {
   readonly at: readonly number[];
   /** Final transactions per second, or null for an interval before the start of the history. */
   readonly perSecond: readonly (number | null)[];
-  /** Minimum and maximum latency in milliseconds, or null without a measurement. */
+  /** The minimum and maximum latency in milliseconds, or null for an interval in which no latency was measured. */
   readonly leastMs: readonly (number | null)[];
   readonly greatestMs: readonly (number | null)[];
   /** Totals for the whole period. */
@@ -111,7 +117,7 @@ interface PaceSeries {
   readonly waits: Waits | null;
 }
 
-/** Splits a period into `parts` equal intervals. */
+/** Splits a period into `parts` equal intervals, and returns the statistics of each interval. */
 export function paceSeries({ sinceMs, blocks }: Pace, time: { fromMs: number; toMs: number; parts: number }): PaceSeries {
   const { fromMs, toMs, parts } = time;
   const partMs = (toMs - fromMs) / parts;

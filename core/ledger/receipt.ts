@@ -1,6 +1,6 @@
 /**
  * Transaction receipts: status, gas and logs.
- * A block's receipts root is computed from the receipts in Ethereum's encoding (EIP-2718, EIP-658).
+ * To compute a block's receipts root, the ledger encodes the receipts in Ethereum's format (EIP-2718, EIP-658).
  */
 import { RLP } from '@ethereumjs/rlp';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -52,7 +52,7 @@ export function uniteBlooms(blooms: readonly Uint8Array[]): Uint8Array {
   return united;
 }
 
-/** Encodes a receipt in Ethereum's format, from which the receipts root is computed. */
+/** Encodes a receipt in Ethereum's format. The ledger computes the receipts root from this encoding. */
 export function ethereumReceipt(receipt: Receipt, bloom: Uint8Array): Uint8Array {
   const fields = RLP.encode([
     receipt.succeeded ? 1 : 0,

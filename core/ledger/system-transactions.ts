@@ -1,7 +1,7 @@
 /**
- * System transactions go to two reserved addresses. One is for membership changes, which change the validators.
- * The other is for proofs of misbehaviour. The ledger checks these transactions when it builds or verifies a block.
- * Calls from contracts never count as system transactions.
+ * A *system transaction* is a transaction to one of two reserved addresses. Calls that contracts make to these addresses do not count.
+ * One address receives proofs of misbehaviour. The other receives *membership changes*, which change the list of validators.
+ * The ledger checks system transactions when it builds or verifies a block.
  * A membership change carries the complete new validator list and ends the epoch (docs/formats-ledger.md, "Changes of the members").
  */
 
@@ -35,7 +35,7 @@ export interface LedgerEpoch {
   readonly authorities?: Hex;
 }
 
-/** Appends an optional address to a format. A value without the address is encoded exactly as in the original format. */
+/** Extends `format` with an optional last field, `authorities`. A value without this field has exactly the same encoding as in `format`. */
 function withAuthorities<T extends object>(format: Format<T>): Format<T & { readonly authorities?: Hex }> {
   return {
     write: (encoder, value) => {
@@ -53,13 +53,13 @@ export const ledgerEpochFormat: Format<LedgerEpoch> = withAuthorities(
   fields<Omit<LedgerEpoch, 'authorities'>>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat }),
 );
 
-/** A membership change. Identifiers call it an *order*, in the sense of a command. */
+/** A membership change. Names in the code call it an *order*, in the sense of a command. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
   /** The epoch that the change ends. The change is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
-  /** The contract that approves all later membership changes. The first change that sets this field is the hand-over. */
+  /** The contract that approves all later membership changes. The hand-over is the first change that sets this field. */
   readonly authorities?: Hex;
 }
 
@@ -115,7 +115,7 @@ export function endsEpoch({ to }: SignedTransaction): boolean {
   return to === membershipAddress;
 }
 
-/** The ledger state that system transactions are checked against. */
+/** The parts of the ledger's state that are needed to check a system transaction. */
 export interface SystemState {
   readonly genesisHash: Hex;
   /** The account that may change the validators until the hand-over. Null if the validators cannot be changed. */
@@ -137,7 +137,7 @@ export type SystemVerdict =
   /** `membershipFault` explains a refused membership change to the operator. */
   | { readonly ok: false; readonly reason: string; readonly membershipFault?: Sentence };
 
-/** Checks the rules for system transactions in the next block. */
+/** Checks whether the rules for system transactions allow `transaction` in the next block. An ordinary transaction always passes. */
 export function checkSystem(transaction: SignedTransaction, state: SystemState): SystemVerdict {
   if (transaction.to === membershipAddress) {
     const fault = membershipFaultOf(transaction, state);
@@ -173,7 +173,10 @@ function membershipFaultOf(
   return orderFault(order, genesisHash, epoch);
 }
 
-/** Returns why a membership change cannot end `epoch`, or null if it can. The caller checks who approved the change. */
+/**
+ * Checks that a membership change is valid in `epoch`. Returns the reason if it is invalid, and null otherwise.
+ * The caller must check who approved the change.
+ */
 export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: LedgerEpoch): Sentence | null {
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
   if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;
@@ -200,7 +203,7 @@ function callOf(raw: Uint8Array): { readonly to: Uint8Array; readonly data: Uint
   try {
     decoded = RLP.decode(isTyped ? raw.subarray(1) : raw);
   } catch {
-    return null; // execution refuses undecodable transactions later
+    return null; // the ledger refuses an undecodable transaction later, when it executes the block
   }
   if (!Array.isArray(decoded)) return null;
   const toAt = kind === 2 ? 5 : kind === 1 ? 4 : 3;

@@ -1,6 +1,6 @@
 /**
- * Signed Ethereum transactions of type 0 (EIP-155), 1 (EIP-2930) and 2 (EIP-1559). Types 3 and 4 are refused. Fee fields are accepted
- * but never charged, so standard clients work unchanged.
+ * Signed Ethereum transactions of type 0 (EIP-155), 1 (EIP-2930) and 2 (EIP-1559). Types 3 and 4 are refused.
+ * The ledger never charges fees. It still accepts the fee fields, so standard clients work unchanged.
  */
 import { type Common, createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';
 import { createTxFromRLP, paramsTx, type TypedTransaction } from '@ethereumjs/tx';
@@ -47,13 +47,13 @@ export interface SignedTransaction {
 export type TransactionVerdict =
   { readonly ok: true; readonly transaction: SignedTransaction } | { readonly ok: false; readonly reason: string };
 
-/** Reads transactions of one chain. */
+/** Decodes a transaction and checks its signature. Refuses a transaction that was signed for another chain. */
 export type TransactionDecoder = (raw: Uint8Array) => TransactionVerdict;
 
 /**
  * Returns the ledger's EVM rules.
  * These are the rules of the Cancun fork, plus the Osaka fork's limits and prices for modular exponentiation.
- * Without these limits, one transaction could delay a block by 15 seconds.
+ * Without the Osaka limits, one transaction could delay a block by 15 seconds.
  */
 export function ledgerCommon(chainId: number, crypto: TransactionCrypto): Common {
   return createCustomCommon({ chainId, name: 'vouchsafe' }, Mainnet, {
@@ -94,8 +94,8 @@ function refuseBlob(): never {
 }
 
 /**
- * Loads the transaction parameters into `common` once, and disables further updates.
- * Otherwise the library would reload the parameters for each transaction. Reloading takes longer than all other work for a coin transfer.
+ * Loads the ethereumjs library's constants for transactions, such as gas costs, into `common` once. Then disables further updates.
+ * Otherwise the library would reload the constants for each transaction. Reloading takes longer than all other work for a coin transfer.
  */
 export function fixParameters(common: Common): void {
   common.updateParams(paramsTx);
@@ -162,7 +162,8 @@ export function rememberingDecoder(decode: TransactionDecoder, keccak256: Keccak
     const hash = toHex(keccak256(raw));
     const known = read.get(hash);
     // Return the caller's `raw` array instead of the cached array.
-    // TransactionSpread compares arrays by object identity, so it would ignore a resubmitted transaction that came with the cached array.
+    // TransactionSpread, which forwards transactions to peers, recognises a transaction by the object identity of its array.
+    // With the cached array, TransactionSpread would treat a resubmitted transaction as already handled, and ignore it.
     if (known !== undefined) return { ok: true, transaction: { ...known.transaction, raw } };
     const verdict = decode(raw);
     if (!verdict.ok) return verdict;

@@ -1,5 +1,5 @@
 /**
- * The list of validators by group, with their keys and addresses. The genesis document has the first list.
+ * The list of validators, with their keys and addresses, arranged in consensus groups. The genesis document contains the first list.
  * Each membership change replaces the whole list (system-transactions.ts).
  */
 import { z } from 'zod';
@@ -52,7 +52,7 @@ export const validatorListFormat: Format<ValidatorList> = list(
   groupsMax,
 );
 
-/** Returns the consensus keys, by group. */
+/** Returns the validators' public consensus keys, with one list for each group. */
 export function membersOf(validators: ValidatorList): Members {
   return validators.map((group) => group.map(({ key }) => fromHex(key)));
 }
@@ -66,9 +66,9 @@ export function validatorListFault(validators: ValidatorList): Sentence | null {
 }
 
 /**
- * Returns why a change is invalid, or null if it is valid. The two lists must differ in exactly one validator.
- * An operator makes a change by editing a copy of the list, and that copy could be forged.
- * Without this rule, the operator would approve the forged entries along with the intended change.
+ * Returns why the change from `present` to `next` is invalid, or null if it is valid. The two lists must differ in exactly one validator.
+ * This rule protects operators, who make a change by editing a copy of the current list. An attacker could forge entries in that copy.
+ * If several validators could change at once, the operator would approve the forged entries along with the intended change.
  */
 export function validatorChangeFault(present: ValidatorList, next: ValidatorList): Sentence | null {
   const fault = validatorListFault(next) ?? transitionFault(membersOf(present), membersOf(next));

@@ -1,5 +1,5 @@
 /**
- * Makes the mempool durable. The store has a journal of pending transactions.
+ * Makes the mempool durable by keeping a journal of the pending transactions in the store.
  * An acknowledged transaction stays in that journal until it is final or dropped, so the transaction survives a restart.
  */
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -134,7 +134,7 @@ export class WaitingTransactions {
     return this.#journaling;
   }
 
-  /** Updates the pool after a final block. Returns whether a transaction has now been skipped `blocksLeftOutMax` times. */
+  /** Updates the pool after a final block. Returns true if `blocksLeftOutMax` blocks have now skipped the same pending transaction. */
   async settle(included: readonly SignedTransaction[]): Promise<boolean> {
     const isLeftOut = this.#countPassedOver(included);
     for (const { hash } of included) this.#mempool.remove(hash);
@@ -201,7 +201,7 @@ export class WaitingTransactions {
     return gone;
   }
 
-  /** Runs the checks that do not depend on the sender's account. */
+  /** Decodes a transaction, and runs the checks that do not depend on the sender's nonce or balance. */
   #admissible(raw: Uint8Array): TransactionVerdict | Extract<SystemVerdict, { ok: false }> {
     const decoded = this.#options.decodeTransaction(raw);
     if (!decoded.ok) return decoded;
@@ -217,7 +217,7 @@ export class WaitingTransactions {
     return toHex(this.#options.keccak256(raw));
   }
 
-  /** Writes to the journal. Writes that arrive during a running write are combined into the next batch. */
+  /** Writes to the journal. While the store is writing one batch, this method collects all new writes into the next batch. */
   #write(writes: readonly StoreWrite[]): Promise<void> {
     if (this.#journal !== null) {
       this.#journal.writes.push(...writes);

@@ -1,6 +1,6 @@
 /**
  * Lets one task at a time use the EVM and the ledger's state.
- * Work on a block has priority over read-only calls, so a block waits for at most one call.
+ * A task is either work on a block or a read-only contract call. Work on a block has priority, so it waits for at most one call.
  */
 
 export class WorkQueue {
@@ -13,12 +13,12 @@ export class WorkQueue {
     return this.#calls.length;
   }
 
-  /** Queues work on a block ahead of all waiting calls. */
+  /** Queues a task that builds, verifies or commits a block. The task runs before all waiting calls. */
   block<Result>(work: () => Promise<Result>): Promise<Result> {
     return this.#take(this.#blocks, work);
   }
 
-  /** Queues a call behind all waiting work. */
+  /** Queues a read-only call. The call runs after all waiting tasks. */
   call<Result>(work: () => Promise<Result>): Promise<Result> {
     return this.#take(this.#calls, work);
   }

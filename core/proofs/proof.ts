@@ -1,6 +1,6 @@
 /**
  * Groth16 proofs on BN254, in the formats of snarkjs and of the contracts.
- * Never identify a proof by its bytes, because proofs are malleable.
+ * Never use a proof's bytes as its id, because anyone can change the bytes and keep the proof valid.
  * For example, anyone can turn (A, B, C) into the valid proof (-A, -B, C).
  */
 
@@ -15,7 +15,7 @@ export interface WitnessInputs {
 /** A field element, or a list of inputs. */
 export type WitnessInput = bigint | readonly WitnessInput[];
 
-/** A statement ready to be proved. */
+/** Everything that the prover needs to make one proof with a circuit. */
 export interface Statement {
   readonly inputs: WitnessInputs;
   /** The public signals, in the order that the circuit declares them. */
@@ -97,7 +97,7 @@ function affineG2([x, y]: Groth16Proof['pi_b']): ContractProof['b'] {
 
 export interface ProofOptions {
   readonly signal?: AbortSignal | undefined;
-  /** The SHA-256 of the proving key. Defaults to the key of the newest market. */
+  /** Selects the proving key by its SHA-256 hash. The default is the key of the newest market contract. */
   readonly key?: Hex | undefined;
 }
 
@@ -111,8 +111,8 @@ export interface Prover {
   prove(circuit: string, statement: Statement, options?: ProofOptions): Promise<Groth16Proof>;
   /** Returns whether a proof is valid for these public signals. Returns false for a malformed proof. */
   verify(key: VerifyingKey, publicSignals: readonly bigint[], proof: Groth16Proof): Promise<boolean>;
-  /** Returns the prover that made the last proof. Before the first proof, returns the prover that will be used. */
+  /** Returns the name of the prover that made the last proof. Before the first proof, returns the name of the prover that will be used. */
   engine(): Promise<ProofEngineName>;
-  /** Stops the prover process. The next proof starts a new one. */
+  /** Stops the prover process. The next call to `prove` starts a new process. */
   close(): Promise<void>;
 }

@@ -1,7 +1,7 @@
 /**
  * A Groth16 verifying key in the JSON format of snarkjs: projective points with decimal coordinates and z = 1.
  * An Fp2 coordinate c0 + c1 * u is written [c0, c1], whereas EIP-197 expects [c1, c0].
- * Invariant: a parsed key has delta != gamma, because anyone could forge proofs if the two were equal.
+ * Parsing refuses a key whose points delta and gamma are equal, because anyone could forge proofs for such a key.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';

@@ -32,13 +32,13 @@ import { JUDGE_WEI } from './network-deployment.ts';
 import { openOperatorKeys } from './network-operator.ts';
 import { renewedNetwork } from './network-renewal.ts';
 
-/** How long to wait until the joining authorities answer requests. */
+/** The longest time to wait, after a change, until all authorities answer requests. */
 const JOIN_MS = 30_000;
 const POLL_MS = 500;
 
 /**
  * The name of the document that stores the operator's last proposal.
- * If the operator repeats a command, this document shows whether the command's `remove` or `renew` has already taken effect.
+ * An operator may repeat a command after an interruption. The document then shows whether the removal or renewal has already happened.
  */
 const lastDocument = 'authorities-change';
 const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
@@ -56,7 +56,7 @@ export interface AuthoritiesChange {
 
 export interface ChangedAuthorities {
   readonly network: Network;
-  /** False if the change was final before this call. */
+  /** False if there was nothing to change, for example because an earlier call already made the change. */
   readonly isNew: boolean;
   /** The companies that sent an invalid answer while the authorities carried out the change. */
   readonly faulty: readonly string[];
@@ -64,7 +64,10 @@ export interface ChangedAuthorities {
   readonly unfunded: readonly AuthorityCard[];
 }
 
-/** Returns once the change is final. Safe to repeat. @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*` */
+/**
+ * Changes the list of authorities, and returns once the change is final. Safe to repeat.
+ * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
+ */
 export async function changeAuthorities(
   home: string,
   lock: DocumentLock,
@@ -81,7 +84,10 @@ export async function changeAuthorities(
   }
 }
 
-/** Completes the hand-over if a change of the authorities became final while no command was running. Safe to repeat. */
+/**
+ * A change of the authorities can become final after the operator's command has ended.
+ * This function runs the remaining steps: it sends coins to the authorities and completes the hand-over. Safe to repeat.
+ */
 export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
   const { network } = await renewedNetwork(home);
   if (network.authorities === undefined) return;
@@ -110,8 +116,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   const { home, operator, provider, signal } = operating;
   const { contract } = authoritiesOf(operating.network);
   const state = await createAuthoritiesReader(provider, contract, operating.network.chain.confirmations).state();
-  // The operator's authority may complete the change at any moment.
-  // So fetch the network file again, to get a file that is at least as new as `state`.
+  // The operator's authority may complete a pending change at any moment, so the network file that was read earlier can be out of date.
+  // Fetch the file again, to get one that is at least as new as `state`.
   const known = await renewedNetwork(home);
   const { members } = authoritiesOf(known.network);
   const [keys, documents, removed] = [await openOperatorKeys(operator), homeDocuments(operator), [...(change.remove ?? [])]];
@@ -131,7 +137,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
     // Store a copy of the proposed file for the operator.
-    // The change may remove every authority that the current file lists, and the operator could then not fetch the new file.
+    // The change may remove every authority that the current file lists. The operator would then know no service that has the new file.
     await storeNetworkFile(home, file);
     ({ faulty } = await runChange({ home, keys, proposal: { kind: 'change', number, file }, signal }));
   }

@@ -23,7 +23,7 @@ export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
 
 export interface AuthoritiesSurvey {
   readonly threshold: number;
-  /** How many more authorities can fail while a majority still works. Negative if no majority works now. */
+  /** The number of further authority failures that the network tolerates. Negative if fewer than a majority of the authorities work now. */
   readonly mayFail: number;
   /**
    * Whether the first operator still has to hand over control of the treasury or of the validators to the authorities.
@@ -33,7 +33,10 @@ export interface AuthoritiesSurvey {
   readonly members: readonly SurveyedAuthority[];
 }
 
-/** Updates the network file in `home` and asks each authority for its status. A PKG of version 1 counts as one authority. */
+/**
+ * Updates the network file in `home`, and asks each authority for its status.
+ * If the network file lists no authorities, as in version 1, the survey treats the PKG as the only authority.
+ */
 export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey> {
   const { network } = await renewedNetwork(home);
   const { name, pkg, authorities } = network;

@@ -54,7 +54,7 @@ interface Content {
 }
 
 export const networkFile = 'network.json';
-/** Files of a network that its operator needs. */
+/** The files that an operator needs from the network's folder. */
 export const networkFiles = [networkFile, 'genesis.json'];
 const serviceFile = 'service.json';
 /** The fields of `service.json` that a backup needs. */
@@ -83,7 +83,7 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
     const kind = await kindOfHome(home.folder, documents);
     const inputs: BackupInput[] = [];
     for (const [name, sealed] of documents) {
-      // Decrypt each document as a test, so that a damaged home never overwrites a good backup.
+      // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
       await openDocument(systemSealing, name, { key }, sealed);
       inputs.push({
         path: `documents/${name}`,
@@ -101,7 +101,10 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
   }
 }
 
-/** Each home gets its own folder in the backup. The network's files, the proving keys and the ledger are saved only once. */
+/**
+ * Lists the files to save for a whole network. Each home gets its own folder in the backup.
+ * The operator's copy of the network's files, the proving keys and the ledger go to the top level, and are saved only once.
+ */
 async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
   const keys: Record<string, Hex> = {};
   const documents: BackupInput[] = [];
@@ -144,7 +147,7 @@ async function copyStopped(network: string, validators: readonly string[], targe
       if (isAppError(error, 'LEDGER_STORE_CORRUPT')) return null;
       throw error;
     });
-    // Skip a damaged ledger, because one intact ledger is enough. If all are damaged, the copy below fails.
+    // Skip a damaged ledger, because one intact ledger is enough. If all ledgers are damaged, the copying below fails.
     if (head === null) continue;
     const height = head === undefined ? 0 : decodeHeadRecord(head).height;
     if (height > highest.height) highest = { validator, height };
@@ -195,7 +198,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
       // An interrupted import counts as complete if the dataset's document was saved.
-      // The dataset's folder then gets its final name the next time that the home is used.
+      // Such a folder would be renamed at the next use of the home, so save it under its final name.
       const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
       if (name !== folder && !documents.has(`dataset-${name}`)) continue;
       for (const file of await namesIn(join(home, kind, folder)))
@@ -209,7 +212,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
  * Files that can change are first copied to the new folder `staging`.
  */
 async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
-  // The operator's home has only documents. The network's files are in the folder that contains the home.
+  // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
   if (kind === 'operator')
     return networkFiles.flatMap((path) => {
       const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
@@ -232,7 +235,7 @@ async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 
       ...(await filesIn(dirname(folder), basename(folder))).map(({ path, place }) => ({ path: `artifacts/${basename(path)}`, place })),
     );
   }
-  // A restored proxy keeps the proving keys inside its own home, so adjust the path.
+  // A restored proxy keeps the proving keys inside its own home, so the saved `service.json` must point to that folder.
   const restored = artifactsFolder === undefined ? description : { ...description, artifactsFolder: 'artifacts' };
   await writing(staging, () => writeFile(join(staging, serviceFile), `${JSON.stringify(restored, null, 2)}\n`));
   return [...found, { path: serviceFile, place: join(staging, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];

@@ -1,8 +1,8 @@
 /**
  * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups.
- * A validator's log of its votes is never saved, because a validator with an outdated log could vote twice.
+ * A backup never includes a validator's vote log. With an outdated log, a restored validator could cast two conflicting votes.
  * A restored validator fetches its earlier votes from its peers.
- * Invariant: a restored home appears under its final name only after all of its content is verified.
+ * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 
 import { createHash, randomUUID } from 'node:crypto';
@@ -74,11 +74,11 @@ export interface BackupSummary {
   readonly ciphertexts: number;
 }
 
-/** Allowance for file system overhead. */
+/** A restore needs this much free disk space beyond the size of the files, for the file system's overhead. */
 const spareBytes = 64 << 20;
 
 /**
- * Opens a home, or all homes in a network's folder. Other processes may be using them.
+ * Opens a home, or all homes in a network's folder. This works even while other processes use the homes.
  * @throws the errors of {@link HomeStore.openForBackup}
  */
 export async function openForBackup(
@@ -95,7 +95,8 @@ export async function openForBackup(
 }
 
 /**
- * Saves a home or a network to `path`. Ciphertexts and proving keys can be left out, because the proxies also hold them.
+ * Saves a home or a network to `path`. Set `ciphertexts` to false to leave out the encrypted data files and the proving keys.
+ * The proxies also have copies of these files.
  * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`,
  * `FILE_NOT_READABLE`, and the errors of {@link writeBackup}
  */
@@ -200,7 +201,7 @@ export async function rehearseBackup(file: string, passphrase: string, options: 
 }
 
 /**
- * Restores a backup into the folder `targetHome`, which must be empty or absent. `lock` protects the restored home.
+ * Restores a backup into the folder `targetHome`, which must be empty or absent. `lock` is the passphrase or key for the restored home.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link readBackup}
  */
 export async function restoreBackup(
@@ -263,7 +264,8 @@ async function beginVotes(home: string, key: Uint8Array): Promise<void> {
 }
 
 /**
- * Copies the network's files to the parent folder of the home, where the operator's commands expect them.
+ * Copies the network file and the genesis document from a restored operator's home to its parent folder.
+ * The operator's commands look for both files there.
  * Does not overwrite existing files.
  */
 async function placeNetworkFiles(home: string): Promise<void> {
@@ -281,7 +283,7 @@ function summaryOf(
   kind: HomeKind,
   { createdAtMs, files }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[] },
 ): BackupSummary {
-  /** Count each name once, because all proxies of a network hold the same ciphertexts. */
+  /** Counts the different names in all folders called `folder`. Copies count once, because all proxies store the same ciphertexts. */
   const distinct = (folder: string): number =>
     new Set(files.flatMap(({ path }) => new RegExp(`(?:^|/)${folder}/([^/]+)`).exec(path)?.[1] ?? [])).size;
   return {
@@ -309,7 +311,7 @@ async function digestOf(path: string, onRead: (bytes: number) => void): Promise<
 
 /**
  * Yields the bytes of a file. If the file is a sealed document or the network file, also validates its content after the last byte.
- * A backup with unusable content is therefore refused.
+ * If the content is invalid, the generator throws, and the backup is refused.
  */
 async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): AsyncGenerator<Uint8Array> {
   const document = documentAt(path);

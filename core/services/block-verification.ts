@@ -1,5 +1,5 @@
 /**
- * Verifies that a block is final, trusting only the network's genesis document.
+ * Verifies that a block is final. The verification trusts only the network's genesis document.
  * The block and its certificate (the validators' signatures) may come from any source. docs/formats-ledger.md describes the layout of both.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
@@ -28,7 +28,7 @@ export interface VerifiedBlock {
 
 /**
  * Derives the committee (the validators) of each epoch, starting from the genesis document.
- * The last block of an epoch defines the committee of the next epoch. `lastBlocks` must be sorted by epoch.
+ * The last block of an epoch lists the validators of the next epoch. `lastBlocks` must have the last block of each epoch, in order.
  * @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function committeesOf(document: GenesisDocument, lastBlocks: readonly CertifiedBytes[]): Committee[] {
@@ -57,7 +57,8 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
   let reached = 0;
   for (let epoch = 1; ; epoch++) {
     const start = await source.epochStart(epoch);
-    // Stop if an epoch does not start higher than the epoch before it. Otherwise a dishonest source could keep this loop running forever.
+    // Each epoch must start at a greater height than the epoch before it.
+    // Without this check, a dishonest source could keep the loop running forever.
     if (start === null || start <= reached || start >= height) return blocks;
     const last = await source.certifiedBlock(start);
     if (last === null) return blocks;
@@ -67,7 +68,8 @@ export async function lastBlocksBefore(source: BlockSource, height: number): Pro
 }
 
 /**
- * Verifies a block against the committee of its epoch. For blocks after epoch 0, pass the result of {@link committeesOf}.
+ * Verifies that the validators of a block's epoch have certified the block.
+ * For a block after epoch 0, pass the result of {@link committeesOf} as `committees`.
  * @throws AppError `BLOCK_NOT_VERIFIED`
  */
 export function verifyBlock(

@@ -54,7 +54,7 @@ export async function requirementProblem({ random }: Pick<Participant, 'random'>
   }
 }
 
-/** Drafts a request; nothing is sent yet. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
 export async function askFor(
   participant: Participant,
   requirement: Requirement,
@@ -69,7 +69,7 @@ export async function askFor(
   return work;
 }
 
-/** Proves and publishes a drafted request. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
   const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
   if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
@@ -93,7 +93,10 @@ function marketOfRequest({ network: { markets, chain } }: Participant, { request
   return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
 }
 
-/** Whether the request is on a market from before the split. A request on such a market gets no more offers. Works offline. */
+/**
+ * Whether the request is on a market that was deployed before the PKG was split into authorities.
+ * A request on such a market gets no more offers. This function works offline.
+ */
 export function isMarketClosed(participant: Participant, work: RequestWork): boolean {
   const market = marketOfRequest(participant, work);
   return market !== undefined && isEarlierMarket(participant.network, market);
@@ -131,7 +134,7 @@ export async function offersFor(participant: Participant, requestId: Hex): Promi
   );
 }
 
-/** Starts the purchase of an offer, or returns the existing purchase. The offer must answer one of this home's requests. */
+/** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
 async function beginBuying(participant: Participant, offerId: bigint): Promise<BoughtWork> {
   const { documents, trade, pseudonyms } = participant;
   const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
@@ -206,7 +209,8 @@ export async function advanceBuying(
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
       const folder = tables.receivedFolder(id);
-      // The folder gets this name only after the data is unpacked and checked. So if the folder exists, nothing is left to do.
+      // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
+      // So if the folder exists, nothing is left to do.
       if (existsSync(folder)) return null;
       const stated = statedIn((await participant.trade.offerWords(offerId)).words);
       await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
@@ -222,7 +226,10 @@ export async function advanceBuying(
   });
 }
 
-/** Recomputes the commitment of received data and compares it with the chain. @throws AppError `PURCHASE_NOT_RECEIVED` */
+/**
+ * Recomputes the hashes of received data. Returns each hash next to its expected value, for the caller to compare.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`
+ */
 export async function checkBought(
   participant: Participant,
   offerId: string,

@@ -1,4 +1,7 @@
-/** Reads the catalogue from all proxies. A single proxy can neither forge an entry nor bring back an entry that its owner has withdrawn. */
+/**
+ * Reads the catalogue from all proxies. A single proxy can neither forge an entry nor bring back an entry that its owner has withdrawn.
+ * To withdraw an entry, the owner signs a newer entry whose `words` are empty. The code calls such a withdrawal "taken back".
+ */
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import { AppError } from '../base/app-error.ts';
@@ -21,11 +24,11 @@ import type { CatalogueProxy } from '../sharing/trade/ports.ts';
 export interface CatalogueSources {
   readonly proxies: readonly CatalogueProxy[];
   /**
-   * Proxies of older markets. They may hold entries that the current proxies lack.
+   * Proxies that serve only older markets. They may store entries that the current proxies lack.
    * The catalogue can be read even if these older proxies are offline.
    */
   readonly retired?: readonly CatalogueProxy[];
-  /** The number of proxies that must accept each change. */
+  /** The number of proxies that must accept each change to the catalogue. */
   readonly quorum: number;
   readonly place: CataloguePlace;
   readonly documents: Documents;
@@ -61,7 +64,7 @@ export async function readEntries(
   }
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
   // A change of the catalogue may have reached only `quorum` proxies.
-  // So enough proxies must answer that at least one of them is sure to have the change.
+  // So if `quorum` or more proxies fail to answer, this function could miss a change.
   if (answered <= proxies.length - quorum)
     throw new AppError(
       'CATALOGUE_UNREACHABLE',
@@ -82,7 +85,7 @@ export async function readEntries(
   return newest;
 }
 
-/** Reads the entries of one proxy. Returns null if the proxy forges an entry or never finishes its list. */
+/** Reads the entries of one proxy. Returns null if an entry is forged, or if the proxy sends too many pages or is too slow. */
 async function entriesAt(
   proxy: CatalogueProxy,
   only: Hex | undefined,

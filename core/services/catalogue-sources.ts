@@ -16,7 +16,7 @@ export function catalogueSources(participant: Participant, pseudonymIndex: numbe
   return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
 }
 
-/** Sends a change to all proxies. Returns the error if fewer than a quorum accept it. */
+/** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */
 export async function leaveAtProxies(
   { proxies, quorum }: CatalogueSources,
   send: (proxy: CatalogueProxy) => Promise<void>,

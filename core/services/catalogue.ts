@@ -1,6 +1,6 @@
 /**
  * Implements a member's actions on the catalogue: read the catalogue, add a dataset to it, and withdraw an entry.
- * The proxies hold all of the state, so every action is safe to repeat.
+ * Every action is safe to repeat, because the proxies store the whole catalogue and an action keeps no progress of its own.
  */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -20,7 +20,10 @@ export interface ListedDataset extends Listing {
   readonly owner: Hex;
 }
 
-/** Lists the datasets of owners who can still trade, sorted by title. @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE` */
+/**
+ * Returns the datasets in the catalogue, sorted by title. Leaves out owners whose enrolment has expired or was revoked.
+ * @throws AppError `CATALOGUE_UNREACHABLE`, `CHAIN_UNREACHABLE`
+ */
 export async function readCatalogue(participant: Participant): Promise<ListedDataset[]> {
   const entries = await readEntries(catalogueSources(participant, 0));
   const listed = [...entries.values()].flatMap(({ datasetId, owner, words }) => {

@@ -1,4 +1,4 @@
-/** Lists and changes the chain nodes in the network file. */
+/** Lists and changes the network file's chain nodes. These are the JSON-RPC addresses at which members and services reach the chain. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -12,13 +12,16 @@ import { networkIn, renewedNetwork } from './network-renewal.ts';
 import { requireUpgraded } from './trade-tools.ts';
 
 export async function listNodes(home: string): Promise<string[]> {
-  // Update the network file only for an operator. A member's home stores the hash of its network file in a sealed document.
-  // So a member's network file may change only while the home is unlocked.
+  // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
+  // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
   const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home, await ownNode(home)) : await networkIn(home);
   return network.chain.rpcUrls;
 }
 
-/** Publishes the changed list. Safe to repeat. @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING` */
+/**
+ * Publishes a network file with the changed list of chain nodes. Safe to repeat.
+ * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
+ */
 export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
   const operator = await HomeStore.open(join(home, 'operator'), lock);
   try {
@@ -45,7 +48,8 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
 }
 
 /**
- * Returns the URL of the company's own chain node, if there is one. That node can answer even if all nodes in the network file are lost.
+ * Returns the URL of the company's own chain node, if there is one.
+ * Through that node, the operator can reach the chain even if all nodes that the network file lists are lost.
  */
 async function ownNode(home: string): Promise<string | undefined> {
   return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;

@@ -1,4 +1,7 @@
-/** Checks a change of the chain nodes in the network file. The proposer and every signing authority apply these rules. */
+/**
+ * Checks a change to the network file's list of chain nodes.
+ * The operator who proposes the change runs these checks, and so does every authority that signs the change.
+ */
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';
 import { loopbackHosts } from '../adapters/http/http-service.ts';

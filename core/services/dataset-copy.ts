@@ -1,6 +1,6 @@
 /**
- * Adds missing units to a dataset. A dataset's commitment covers its units, so the units cannot be changed in place.
- * The result is a new dataset with its own id and seed.
+ * Adds missing units to a dataset by making a copy, which is a new dataset with its own id and seed.
+ * The units cannot be changed in place, because they are hashed into the dataset's commitment.
  */
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { copyTable } from '../adapters/datasets/table-copy.ts';
@@ -51,7 +51,7 @@ export async function copyWithUnits(
     createdAtMs: clock.nowMs(),
   };
   await copyTable(datasetPaths.own(home, source.datasetId), datasetPaths.imported(home, datasetId), columns);
-  // Save the terms of use before the copy. Otherwise a crash could leave a copy that is sold without the terms.
+  // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(participant, source.datasetId);
   if (terms !== null) await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
   await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);

@@ -14,7 +14,10 @@ import { sales } from './selling.ts';
 /** Returns the conflict that prevents offering the dataset at time `now`, or null. An offer does not conflict with itself. */
 export type ConflictFinder = (request: TradeRequest, datasetId: Hex, now: bigint) => ExclusiveConflict | null;
 
-/** Reads the market once for each dataset that was offered. @throws AppError `CHAIN_UNREACHABLE` */
+/**
+ * Creates a {@link ConflictFinder}. Queries the market in advance, once for each dataset that the user has offered.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
 export async function conflictFinder(participant: Participant): Promise<ConflictFinder> {
   const all = await sales(participant);
   const offered = new Set(all.map(({ datasetId }) => datasetId));

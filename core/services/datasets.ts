@@ -16,7 +16,7 @@ export async function datasetNamed({ documents }: Participant, datasetId: Hex): 
 }
 
 /**
- * Deletes a dataset that is not recorded. `stop` must cancel any background work on the dataset.
+ * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
  * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
  */
 export async function removeDataset(

@@ -41,8 +41,8 @@ export async function handOver(home: string, keys: { decisionKey: Hex; treasuryK
 }
 
 /**
- * Gives the contract `Authorities` control of the validators and the treasury.
- * Does nothing unless the account of `treasuryKey` deployed that contract. Safe to repeat.
+ * Passes control of the validators and the treasury to the contract `Authorities`. Safe to repeat.
+ * Only the first operator, whose `treasuryKey` deployed that contract, has this control. For other operators the function does nothing.
  */
 export const passPowers = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<void> => {
   const contract = network.authorities?.contract;
@@ -61,7 +61,7 @@ export const passPowers = asking(async (provider: ChainProvider, treasuryKey: He
   if (value > KEPT_WEI) await sendAndWait(provider, wallet, { to: contract, value }, confirmations);
 });
 
-/** Whether the list of authorities has changed, but the first operator still holds the validators or the treasury. */
+/** Whether the list of authorities has changed, but the first operator still controls the validators or the treasury. */
 export const isHandOverPending = asking(async (provider: ChainProvider, network: Network): Promise<boolean> => {
   const { authorities, chain } = network;
   if (authorities === undefined) return false;
@@ -69,7 +69,7 @@ export const isHandOverPending = asking(async (provider: ChainProvider, network:
   if (chain.genesisHash !== null && (await askValidators(provider, network)).authorities !== authorities.contract) return true;
   const creation = await creationOf(provider, 'authorities', authorities.contract);
   const kept = creation === null ? 0n : await provider.getBalance(creation.from);
-  // The operator may get coins for fees from the authorities later. Such coins must not be mistaken for the treasury.
+  // After the hand-over, the authorities may send the operator coins for fees. Such coins must not be mistaken for the treasury.
   // So the operator's balance counts as the treasury only if it exceeds the contract's balance.
   return kept > 2n * KEPT_WEI && kept > (await provider.getBalance(authorities.contract));
 });
@@ -80,7 +80,7 @@ export async function hasDeployed(wallet: Wallet, contract: Hex): Promise<boolea
 }
 
 /**
- * Checks that all reachable validators support authorities.
+ * Checks that all reachable validators run a release that supports authorities.
  * A validator with an older release would refuse the block that contains the hand-over, and all later blocks.
  * @throws AppError `VALIDATORS_OUTDATED`
  */
@@ -92,7 +92,7 @@ export async function requireUpdatedValidators({ chain, authority }: Network): P
       return orderVersion >= orderVersionMax ? [] : [url];
     } catch (error) {
       // A validator that was removed is still listed in the network file.
-      // So skip validators that do not answer, or a removed one would block the hand-over.
+      // So skip validators that do not answer. Otherwise a removed validator would block the hand-over.
       if (isAppError(error, 'SERVICE_UNREACHABLE')) return [];
       throw error;
     }

@@ -1,6 +1,6 @@
 /**
- * This worker thread decrypts and checks one file for the judge. The file is untrusted, so the thread has limited memory and gets no
- * secret except the file's key.
+ * This worker thread decrypts and checks one file for the judge.
+ * The file is untrusted, so the thread has a memory limit, and the file's key is the only secret that the thread gets.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { type ExpectedTable, openTable, type TableKey } from '../adapters/datasets/received-table.ts';

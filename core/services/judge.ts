@@ -1,8 +1,8 @@
 /**
  * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
- * Invariant: an owner loses only if the same step of the check fails twice.
- * Each attempt must use a fresh download that matches the hash recorded on the chain.
- * After any other failure, the judge retries until the sale's deadline.
+ * Invariant: the judge decides against an owner only if the same step of the check fails in two attempts.
+ * Each attempt uses a fresh download that matches the hash recorded on the chain.
+ * After any other failure, such as a failed download, the judge retries until the sale's deadline.
  */
 
 import { mkdir, rm } from 'node:fs/promises';
@@ -47,13 +47,13 @@ export interface JudgeOptions extends Pick<AuthorityContext, 'engine' | 'applica
 const LOOK_MS = 10 * 60 * 1000;
 /**
  * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s.
- * The transfer time is capped at a day, so that two proxies that stall cannot make the judge miss the sale's deadline.
+ * The transfer time is capped at a day. Even if two proxies stall, the judge can therefore still meet the sale's deadline.
  * The result is rounded, because timers need whole milliseconds.
  */
 const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
 /** The maximum number of owners whose sales are judged at the same time. */
 const PERSONS_AT_ONCE = 4;
-/** Limits of the thread that parses untrusted data. */
+/** The memory limit of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 
 type Asked = JudgedFile['expected']['asked'];
@@ -64,8 +64,8 @@ export class Judge {
   /** Judgements in progress, by offer. */
   readonly #running = new Map<bigint, Promise<Judgement>>();
   /**
-   * Decisions in progress, keyed by the person who owns the data. Only one decision per person runs at a time, so that nobody can block
-   * the judge with many or huge sales.
+   * Decisions in progress, keyed by the person who owns the data.
+   * The judge handles only one sale per owner at a time. An owner with many sales or huge sales therefore cannot block the judge.
    */
   readonly #atWork = new Map<string, Promise<void>>();
   /** The owners, ordered by when the judge last worked on one of their sales. The owner who has waited longest goes next. */
@@ -73,7 +73,8 @@ export class Judge {
   /** Sales that could not be judged at the last attempt. The judge retries them at the next poll. */
   readonly #postponed = new Set<bigint>();
   /**
-   * Caches the checks that passed, keyed by the result of {@link judgedOf}. Another offer with the same cache key needs no new download.
+   * The cache keys ({@link judgedOf}) of the offers that passed the check.
+   * Another offer with the same cache key passes without a new download.
    */
   readonly #passed = new Set<string>();
   #looking: Promise<void> = Promise.resolve();
@@ -102,7 +103,7 @@ export class Judge {
     await Promise.allSettled(this.#running.values());
   }
 
-  /** Checks the data of an offer, or returns the stored verdict. Sends no verdict. */
+  /** Returns the stored verdict on an offer. If there is none, checks the offer's data. Sends nothing to the chain. */
   judge(offerId: bigint): Promise<Judgement> {
     const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
     this.#running.set(offerId, running);
@@ -144,7 +145,7 @@ export class Judge {
     this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
   }
 
-  /** Starts deciding the sales that are due, up to the concurrency limit. */
+  /** Starts judging the sales whose buyers have not confirmed in time. At most `PERSONS_AT_ONCE` sales are judged at the same time. */
   async #beginDue(): Promise<void> {
     if (this.#stopped.signal.aborted) return;
     const { access, applications } = this.#options;
@@ -213,7 +214,7 @@ export class Judge {
   }
 
   /**
-   * Downloads a recorded file into its own folder.
+   * Downloads a dataset's encrypted file into the folder `place`.
    * Returns the key that decrypts the file, or the reason why the header cannot be decrypted.
    */
   async #open(
@@ -235,8 +236,9 @@ export class Judge {
   }
 
   /**
-   * Returns the requirement and the offered columns. Returns null if the published description of either one does not match the proof.
-   * The judge ignores such a mismatch, because the buyer was able to see the mismatch before buying.
+   * Returns the requirement and the positions of the offered columns, as read from the published JSON of the request and the offer.
+   * Returns null if either JSON text does not match its hash on the chain.
+   * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
    */
   async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
     const { trade } = this.#options;
@@ -251,7 +253,7 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // A dependency of the Poseidon library treats every thread as one of its own workers, and runs the script that `mod` points to.
+      // The Poseidon library loads a package that mistakes every thread for one of its own workers, and runs the script at `mod`.
       // So pass an empty script.
       workerData: { ...data, mod: 'data:,' },
       resourceLimits: JUDGE_LIMITS,
@@ -270,7 +272,7 @@ export class Judge {
     }
   }
 
-  /** Downloads the recorded file and header from any proxy. */
+  /** Downloads a dataset's encrypted file and its header. Tries the proxies in order until one delivers both. */
   async #download(
     record: ChainDataRecord,
     destination: string,

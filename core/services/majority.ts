@@ -11,7 +11,11 @@ import type { AuthoritiesCall } from '../sharing/authorities/calls.ts';
 import type { AuthoritiesReader } from '../sharing/authorities/reader.ts';
 import type { Network } from '../sharing/network-file.ts';
 
-/** Returns null before the hand-over, because the operator needs no approvals until then. @throws AppError `CHAIN_UNREACHABLE` */
+/**
+ * Returns a {@link Majority}, through which the operator asks the authorities for approvals.
+ * Returns null before the hand-over, because the operator needs no approvals until then.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
 export async function majorityOf(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
   if (network.authorities === undefined) return null;
   const majority = new Majority(provider, network, own);
@@ -44,7 +48,7 @@ export class Majority {
   }
 
   /**
-   * Returns the latest unexpired call that was proposed with this effect, even if that call has been executed.
+   * Returns the latest proposed call that has this effect and has not expired. That call may already have been executed.
    * If there is no such call, returns a new call.
    */
   async callFor(effect: CallEffect): Promise<AuthoritiesCall> {

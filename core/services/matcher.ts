@@ -1,4 +1,7 @@
-/** Matches requests against the user's datasets, without sending any data. Requests and datasets never change, so each result is cached. */
+/**
+ * Finds out which of the user's datasets meet a request. No data leaves this machine.
+ * Requests and datasets never change, so each result is cached.
+ */
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type KnownColumn, type Match, matchOf } from '../proofs/conditions/matching.ts';
@@ -57,7 +60,7 @@ export class Matcher {
 
   async #match({ request, requirement }: KnownRequest, work: DatasetWork): Promise<Pick<DatasetMatch, 'verdict' | 'columns'>> {
     // Do not throw, because one damaged dataset would then hide all requests from the user.
-    // The user sees the error when trying a request on that dataset (a dry run).
+    // The user still sees the error when checking that one dataset against a request (a dry run).
     const [columns] = await Promise.allSettled([this.columnsOf(work)]);
     if (columns.status === 'rejected') return { verdict: 'unreadable', columns: [] };
     const pair = `${request.requestId} ${work.datasetId}`;

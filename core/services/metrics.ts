@@ -47,7 +47,7 @@ export class Metrics {
   readonly #server = createServer(
     ({ url }, response) => void (url === '/metrics' ? this.#answer(response) : response.writeHead(404).end()),
   );
-  /** Concurrent requests share one scan of the disk. */
+  /** The metrics page that is being computed. Concurrent requests share it, so the disk is scanned only once. */
   #page: Promise<string> | undefined;
 
   constructor() {
@@ -88,7 +88,7 @@ export class Metrics {
   async add(home: string, service: Running): Promise<void> {
     const { listen } = await readServiceDescription(home);
     this.#services.set(home, { ...service, port: listen.port || Number(new URL(service.url).port) });
-    // Start the series at zero. Otherwise Prometheus would not see the first error as an increase.
+    // Create the counter for status 500 with the value zero. Otherwise Prometheus would not see the first error as an increase.
     this.#requests.inc({ ...labelOf(home), status: 500 }, 0);
   }
 

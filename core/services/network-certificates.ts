@@ -21,7 +21,7 @@ const schema = z.strictObject({
 /**
  * Creates a certificate authority (CA) and issues each service a certificate for `host`.
  * The CA's private key is discarded, so nobody can steal it.
- * A repeated call keeps the existing certificates, because the companies that found the network may already have approved the first CA.
+ * A repeated call keeps the existing certificates, because the network's co-founders may already have approved the existing CA.
  */
 export async function certifyServices(services: readonly HomeStore[], host: string): Promise<NetworkAuthority> {
   const stored = await Promise.all(services.map((home) => homeDocuments(home).load(certificateDocument, schema)));

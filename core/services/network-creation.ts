@@ -42,9 +42,9 @@ import { openProxyKeys } from './proxy-state.ts';
 import { type Running, readServiceDescription, type ServicePlace, startOpened, writeServiceDescription } from './service-home.ts';
 import { makeValidatorHomes } from './validator-homes.ts';
 
-/** The treasury's genesis balance on our own chain: a billion coins. */
+/** The treasury's starting balance if the network has a chain of its own: a billion coins. */
 const TREASURY_WEI = 10n ** 27n;
-/** The amount that the treasury takes from a development chain's unlocked account. */
+/** The amount that the treasury receives on a development chain such as anvil. The coins come from that chain's unlocked account. */
 const EXTERNAL_FUNDING_WEI = 10n ** 21n;
 
 const PORT_MAX = 65_535;
@@ -60,7 +60,7 @@ export interface NetworkPlan {
   /** The passphrase or key that protects all new homes. */
   readonly lock: DocumentLock;
   readonly name: string;
-  /** The JSON-RPC address of an existing chain. If it is absent, the network gets a chain of its own. */
+  /** The JSON-RPC address of an existing chain. If this field is absent, the network gets a chain of its own. */
   readonly externalChain?: { readonly rpcUrl: string; readonly confirmations: number };
   readonly chainId: number;
   /** The number of validators in each group. The minimum is four groups of three. Ignored on an external chain. */
@@ -68,17 +68,21 @@ export interface NetworkPlan {
   readonly proxies: number;
   readonly threshold: number;
   /**
-   * The public host of the services. If `reach` is absent, the services accept connections only from this machine.
+   * The host name or IP address at which other machines reach the services.
+   * If `reach` is absent, the services accept connections only from this machine.
    * If `tls` is absent, the network creates its own certificate authority.
    */
   readonly reach?: { readonly host: string; readonly tls?: CertificateFiles };
-  /** The first port of the range for the PKG, the proxies and the validators. Each validator needs two ports. Pass 0 to pick free ports. */
+  /**
+   * The PKG, the proxies and the validators get consecutive ports, starting at this one. Each validator needs two ports.
+   * Pass 0 to use any free ports.
+   */
   readonly firstPort: number;
   /** Set if other companies are co-founders of the network. */
   readonly founding?: Founding;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
-  /** Reports progress while missing proving keys are built. This happens only in a source checkout, and takes minutes. */
+  /** Reports progress while missing proving keys are built. Building takes minutes, and happens only in a source checkout. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
   /** Cancels the wait for the proving keys or for the founders' approvals. */
   readonly signal?: AbortSignal;
@@ -86,7 +90,7 @@ export interface NetworkPlan {
   readonly onStage?: (stage: CreationStage, fraction: number) => void;
 }
 
-/** The stages of a creation, in their order. */
+/** The stages of creating a network, from first to last. */
 type CreationStage = 'keys' | 'circuits' | 'chain' | 'contracts' | 'file';
 
 /** The approximate overall progress at the start of each stage. */
@@ -168,7 +172,7 @@ function enter({ onStage }: NetworkPlan, stage: CreationStage): void {
 
 /**
  * Restores a lost network file from the PKG's copy. Returns null if the creation of the network was never completed.
- * Without this step, `createNetwork` would deploy new contracts, and members would lose access to their data and money.
+ * If the file were not restored, `createNetwork` would deploy new contracts, and members would lose access to their data and money.
  */
 async function restoreNetworkFile({ founding }: NetworkPlan, folders: Folders): Promise<Network | null> {
   const hasCopy = (folder: string) => existsSync(join(folder, 'network.json'));
@@ -214,7 +218,7 @@ async function prepareSite(
   const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
   const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
   const validators = groups.flat();
-  // With several founders, the PKG needs no new certificate. It already has one, which its entry in the list of authorities pins.
+  // With several founders, the PKG needs no new certificate. The list of authorities already pins its existing certificate.
   const services = [...(plan.founding ? [] : [pkg]), ...proxyHomes, ...validators];
   const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
 
@@ -230,7 +234,7 @@ async function prepareSite(
   return { network, market: { circuits, threshold, proxies }, keys, operator, pkg, validators, provider, onDeployed };
 }
 
-/** Maps one item at a time, because opening a home needs much memory. */
+/** Calls `map` for one item after another. Opening a home needs much memory, so homes must not be opened in parallel. */
 async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item, position: number) => Promise<Result>): Promise<Result[]> {
   const results: Result[] = [];
   for (const [position, item] of items.entries()) results.push(await map(item, position));
@@ -239,7 +243,7 @@ async function mapInOrder<Item, Result>(items: readonly Item[], map: (item: Item
 
 /**
  * Writes the files that the PKG and the proxies need to start.
- * Takes the ports from the network file `file`, because an earlier run may have chosen those ports.
+ * Takes the ports from the network file `file` instead of the plan, because an earlier, interrupted run may have chosen other ports.
  */
 async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: string): Promise<void> {
   const { network } = readNetworkFile(file);
@@ -264,7 +268,7 @@ function refuse(what: Sentence): never {
 
 /**
  * Refuses a plan that differs from the existing genesis document.
- * An existing chain is never created again, because it may belong to a live network whose network file was lost.
+ * The plan must not replace the existing chain, because that chain may belong to a live network whose network file was lost.
  */
 function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, ports: readonly ValidatorPorts[]): void {
   if (begun === null) return;
@@ -309,7 +313,7 @@ function checkPlan(plan: NetworkPlan): void {
     refuse(say`The name of a network must have 1 to ${networkNameMax} characters.`);
 }
 
-/** Stores the proving keys and witness calculators, named by hash, in the folder that the proxies serve. */
+/** Stores each circuit's proving key and witness calculator in the folder that the proxies serve. Each file's name is its hash. */
 export async function networkCircuits(folder: string, onStep: (step: Sentence) => void): Promise<Record<string, NetworkCircuit>> {
   await writing(folder, () => mkdir(folder, { recursive: true }));
   const circuits: Record<string, NetworkCircuit> = {};
@@ -366,7 +370,7 @@ async function choosePorts(plan: NetworkPlan): Promise<Ports> {
   const wanted = portsOf(plan);
   const ports = plan.firstPort === 0 ? await freePorts(wanted) : Array.from({ length: wanted }, (_, offset) => plan.firstPort + offset);
   const [pkg, ...others] = ports as [number, ...number[]];
-  // Only the first proxies get ports before the validators. Further proxies get the last ports of the range.
+  // The ports are assigned in this order: the PKG, the first three proxies, the validators, and any further proxies.
   // That way, a plan with more proxies does not move the first validator's port.
   const before = Math.min(plan.proxies, PROXIES_BEFORE_VALIDATORS);
   const forValidators = others.slice(before, others.length - (plan.proxies - before));

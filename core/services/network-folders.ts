@@ -30,8 +30,8 @@ export function networkFolders(home: string, { proxies, groups }: NetworkShape) 
 
 /**
  * Returns the folder of the proving keys. `stored` is the path of that folder, relative to the proxy's home.
- * A path that an older version stored may be out of date.
- * If the stored path does not exist, looks for a folder of the same name next to the home.
+ * The path may be out of date if an older version of Vouchsafe stored it.
+ * If the path does not exist, the function therefore looks for a folder of the same name next to the home.
  */
 export function artifactsOf(home: string, stored: string): string {
   const folder = resolve(home, stored);

@@ -23,7 +23,7 @@ import { answerMs, type NetworkSurvey, surveyNetwork } from './network-survey.ts
 const blockAnswerMs = 10_000;
 
 /**
- * The target of a transaction, decoded with the interfaces of our contracts.
+ * The contract and method that a transaction calls, decoded with the ABIs of Vouchsafe's contracts.
  * `membership` stands for the reserved address that receives changes to the list of validators.
  */
 interface TransactionCall {
@@ -47,7 +47,7 @@ interface InspectedBlock {
 
 export interface NetworkInspection {
   survey(): Promise<NetworkSurvey>;
-  /** Returns the timings of the blocks since `fromMs`, or null if no validator answers. */
+  /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
   pace(fromMs: number): Promise<Pace | null>;
   /** @throws AppError `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
   block(height: number): Promise<InspectedBlock>;

@@ -1,6 +1,6 @@
 /**
- * Implements the operator's actions: decide applications, send coins from the treasury, change validators and list blocks.
- * A revocation takes effect only once it is on the chain. So revoking a member also submits the PKG's signed revocations to the chain.
+ * Implements the operator's actions: approve or refuse applicants, send coins from the treasury, change validators and list blocks.
+ * To revoke a member, the PKG signs revocations. These take effect only on the chain, so the operator also submits them there.
  * If this step is interrupted, revoking the member again submits the remaining revocations.
  */
 
@@ -56,10 +56,10 @@ const operatorSchema = z.strictObject({
 });
 export type OperatorKeys = z.infer<typeof operatorSchema>;
 
-/** One application as the PKG's operator sees it. */
+/** One application for membership, as the PKG's operator sees it. */
 export type OperatedApplication = ApplicationList['applications'][number];
 
-/** An application with the pseudonyms that were enrolled for it. */
+/** An application for membership, with the addresses of the applicant's enrolled pseudonyms. */
 export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
 
 interface BlockSummary {
@@ -76,7 +76,7 @@ interface BlockSummary {
 export type ValidatorChange =
   | { readonly kind: 'add'; readonly group: number; readonly validator: ListedValidator }
   | { readonly kind: 'remove'; readonly key: Hex }
-  /** The replacement `by` may have the same key. In that case only the connection details change. */
+  /** `by` is the new validator. If it has the same key as the old one, only the connection details change. */
   | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
 
 /**
@@ -84,7 +84,7 @@ export type ValidatorChange =
  * Until that majority has approved, they throw `AUTHORITIES_WAITING`.
  */
 export interface NetworkOperator {
-  /** The company's own authority, which holds the proposals. */
+  /** The company's own authority, which stores the proposals that need approval. */
   readonly authority: AuthorityOperatorClient;
   readonly startingCoins: StartingCoins;
   readonly settlement: Settlement;
@@ -93,11 +93,11 @@ export interface NetworkOperator {
   /** Lists all applications, including the applicants' real names. */
   applications(): Promise<OperatedApplication[]>;
   /**
-   * Approves, refuses or revokes an application with all its roles, and returns the updated application.
+   * Approves, refuses or revokes an application, and returns the updated application. The decision applies to all requested roles.
    * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
    */
   decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
-  /** Asks the judge to check an offer. With `decide`, the judge also sends its verdict now. */
+  /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
   judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementAnswer['judgement']>>;
   /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
   compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>>;
@@ -154,7 +154,7 @@ function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient 
 function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
   const { chainId, rpcUrls } = network.chain;
   const provider = providerOf(network);
-  // Blocks never change, so their queries can be batched.
+  // Blocks never change, so queries for blocks can be sent in batches.
   const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
   const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
   const pkg = pkgOf(network, own);
@@ -275,9 +275,10 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 }
 
 /**
- * Refuses a change if the running validators could not form a quorum afterwards without the new validator.
- * If the new validator then failed, the chain would halt, and the operator could not undo the change.
- * The check is skipped if the running validators form no quorum even before the change.
+ * Checks that the currently running validators can still form a quorum after the change.
+ * The validator that the change adds does not count towards this quorum, because it may fail.
+ * Losing the quorum would halt the chain, and the operator could then not undo the change.
+ * The check is skipped if the quorum is already lost before the change.
  */
 async function requireBlocksAfter(
   network: Network,

@@ -1,5 +1,5 @@
 /**
- * An answer lists the columns that an owner offers for a requirement.
+ * An *answer* is the part of an offer that says which columns of the owner's dataset meet the buyer's requirement.
  * The buyer reads the answer as JSON, and the offer's proof contains the answer's hash.
  */
 import { z } from 'zod';
@@ -28,10 +28,12 @@ const shape = z.object({
     .max(SLOTS_MAX),
 });
 
-/** Lists one offered column for each requested column (slot), in the requirement's order. */
+/**
+ * A requirement has one *slot* for each column that the buyer requests. The answer lists one offered column per slot, in the same order.
+ */
 export type Answer = z.infer<typeof shape>;
 
-/** The column description that stands in for each slot that the requirement does not use. */
+/** The circuit always has SLOTS_MAX slots. If a requirement has fewer, this placeholder describes the column of each unused slot. */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
 /** Builds the answer that lists the columns at `positions`. */

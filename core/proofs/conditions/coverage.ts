@@ -1,11 +1,14 @@
-/** Splits conditions into those proved before payment and those checked after delivery (docs/data-and-proofs.md, "Why it is sound"). */
+/**
+ * Some conditions of a requirement are proved before the buyer pays. The others can be checked only after the data is delivered.
+ * This module tells the two kinds apart (docs/data-and-proofs.md, "Why it is sound").
+ */
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 
 const exact = ['values', 'empty', 'emptyPerMillion', 'meanDown', 'meanUp', 'earliest', 'latest', 'span'];
 
 /**
  * Splits a requirement into two parts: the conditions that are proved, and the conditions that are checked after delivery.
- * A part that has no conditions is null. The result is valid only if the request demands a proof of every reading.
+ * A part that has no conditions is null. The split is correct only for a request that demands a proof of every reading.
  */
 export function coverageOf(requirement: Requirement): { readonly proved: Requirement | null; readonly afterDelivery: Requirement | null } {
   const part = (proved: boolean): Requirement | null => {

@@ -16,7 +16,7 @@ import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type Requir
 export interface EncodedClaim {
   readonly fact: number;
   readonly most: boolean;
-  /** Depending on the fact, the bound is a count, the hash of a text, or a measurement. A measurement counts steps of 10^-18 SI units. */
+  /** Depending on the fact, the bound is a count, the hash of a text, or a measurement. A measurement is the SI value times 10^18. */
   readonly bound: bigint;
 }
 
@@ -60,7 +60,7 @@ function filled(claims: readonly EncodedClaim[]): readonly EncodedClaim[] {
   return Array.from({ length: CLAIMS_MAX }, (_, index) => claims[index] ?? unusedClaim);
 }
 
-/** Returns the unit of a slot's bounds. */
+/** Returns the unit in which the buyer wrote the bounds of a slot. */
 export function unitAsked(slot: RequirementSlot): string {
   return slot.kind === 'number' ? slot.unit : 's';
 }
@@ -75,7 +75,8 @@ function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
 
 /**
  * Converts a bound from text to an integer.
- * Returns null if the text is invalid, or if rounding to 10^-18 SI units changes the bound by more than 0.1%.
+ * A measurement is rounded to 18 decimal places in SI units. Returns null if this rounding changes the bound by more than 0.1%.
+ * Also returns null if the text is invalid.
  */
 function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, text: string, most: boolean): bigint | null {
   if (name === 'mostFrequent') return textNumber(text.normalize('NFC').trim());
@@ -98,7 +99,7 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   return moved * moved > numerator * numerator ? null : bound;
 }
 
-/** Computes the hash h, which identifies a requirement in contracts and proofs. */
+/** Computes the hash that identifies a requirement in contracts and proofs. The circuit and the docs call this hash `h`. */
 export function requirementHash(slots: readonly EncodedSlot[], hash: FieldHash): bigint {
   return hash.hash([TAG_REQUIREMENT, ...slots.map((slot) => slotHash(slot, hash))]);
 }

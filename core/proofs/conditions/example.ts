@@ -1,6 +1,7 @@
 /**
- * Invents example columns that meet a requirement, so that a buyer can prove that the requirement can be met. The columns need no cells.
- * The circuit sees only each column's statistics (called facts), summary and description.
+ * Invents example columns that meet a requirement. With these columns, a buyer proves that the requirement can be met.
+ * No cells are invented, because the circuit sees only a column's description, its statistics (called facts) and its summary.
+ * The *summary* is a hash of the column's cells and a few totals (docs/data-and-proofs.md, "The commitment").
  * Each column uses the requested unit if possible, and has enough decimals to meet the bounds.
  */
 import type { Random } from '../../base/ports.ts';
@@ -26,11 +27,11 @@ import type { Requirement, RequirementSlot } from './words.ts';
 
 const MILLION = 1_000_000n;
 /**
- * Row counts to try, in addition to the counts that the conditions mention.
- * The large counts are needed for conditions on percentages and on long time spans.
+ * The numbers of rows to try for the invented table. The numbers that the conditions mention are tried too.
+ * The large numbers are needed for conditions on percentages and on long time spans.
  */
 const rowsTried = [1n, 2n, 3n, 10n, 100n, 1000n, MILLION, BigInt(ROWS_MAX)];
-/** The indices of a number column's minimum, percentiles and maximum in the list of facts, from the smallest value to the largest. */
+/** Indices into a number column's list of facts: first the minimum, then the percentiles in ascending order, then the maximum. */
 const ascending = [6, 8, 9, 10, 11, 12, 13, 7];
 
 /** The lower and upper bound of one fact. Null means unbounded. */
@@ -87,7 +88,7 @@ function inventColumn({ slot, encoded, ranges }: Asked, rows: bigint, random: Ra
   return null;
 }
 
-/** Returns the units and decimals to try for a column, starting with the requested unit. */
+/** Returns the combinations of unit and decimal places to try for a column. Combinations with the requested unit come first. */
 function conversionsOf(slot: RequirementSlot): readonly Conversion[] {
   const { kind } = slot;
   const [least, greatest] = decimalsOf[kind];
@@ -161,11 +162,12 @@ function counts(ranges: Ranges, rows: bigint): bigint[] | null {
   return facts[0] > 0n && [0, 1, 2].every((factIndex) => fits(facts[factIndex] as bigint, ranges(factIndex))) ? facts : null;
 }
 
-/** Chooses the facts of a number column. Minimum, maximum and percentiles are as close to the column's mean as their bounds allow. */
+/** Chooses the facts of a number column. Puts the minimum, maximum and percentiles as close to the mean as their bounds allow. */
 function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   const count = facts[0] as bigint;
   const ends = ascending.map(ranges);
-  // The facts are in ascending order. Each fact inherits the lower bounds of earlier facts and the upper bounds of later facts.
+  // The values of these facts must ascend.
+  // Each fact must therefore also meet the lower bounds of the facts before it, and the upper bounds of the facts after it.
   const low = ends.map((_, index) => greatest(1n - INTEGER_END, ...ends.slice(0, index + 1).map(({ least }) => least)));
   const high = ends.map((_, index) => lowest(INTEGER_END - 1n, ...ends.slice(index).map(({ most }) => most)));
   if (low.some((least, index) => least > (high[index] as bigint))) return null;
@@ -190,7 +192,7 @@ function inventNumbers(ranges: Ranges, facts: bigint[]): Invented | null {
   return { facts, sum: count * (mean - first), spread: last - first };
 }
 
-/** Chooses the facts of a time column. The time span is as short as the bounds allow. If possible, all gaps between rows are equal. */
+/** Chooses the facts of a time column. The time span is as short as the bounds allow. If possible, the times are evenly spaced. */
 function inventTimes(ranges: Ranges, facts: bigint[]): Invented | null {
   const gaps = (facts[0] as bigint) - 1n;
   const [earliest, latest, gap] = [ranges(6), ranges(7), ranges(8)];

@@ -1,4 +1,4 @@
-/** Computes request and offer ids exactly as TradeMarket does. */
+/** Computes the ids of requests and offers exactly as the contract TradeMarket does. */
 import { type Hex, toBigEndian, toHex } from '../../base/bytes.ts';
 import { FIELD_ORDER } from '../../dataset/constants.ts';
 import { hashWords, word } from '../identifiers.ts';
@@ -8,7 +8,7 @@ export function tradeRequestId(chainId: bigint, market: Hex, buyer: Hex, salt: H
   return toHex(toBigEndian(hashWords(chainId, word(market), word(buyer), word(salt)), 32));
 }
 
-/** Returns the id of a dataset's offer for a request. Offering the same dataset for the same request again gives the same id. */
+/** Returns the id of an offer. Offering the same dataset for the same request again gives the same id. */
 export function tradeOfferId(requestId: Hex, datasetId: Hex): bigint {
   return hashWords(word(requestId), word(datasetId));
 }

@@ -1,4 +1,7 @@
-/** Assigns a table's columns to the requested columns (slots) of a requirement, and reports how well they match. */
+/**
+ * A requirement has one *slot* for each column that the buyer requests.
+ * This module assigns a column of the owner's table to each slot, and reports how well the table meets the requirement.
+ */
 import { describe } from '../../dataset/table/commitment.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked, type TriedSlot, tryRequirement } from './trial.ts';
@@ -9,8 +12,9 @@ export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
 /**
  * The possible results of matching, from best to worst.
- * With `other-names` and `no-unit`, all conditions hold, but a column has a different title or no unit.
- * The owner must then confirm what the column measures.
+ * `other-names` means that all conditions are met, but a column does not have the requested title.
+ * `no-unit` means that a column has no unit, and that all conditions are met if the column is in the requested unit.
+ * In both cases, the owner must confirm what the column measures.
  */
 const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;
 
@@ -34,7 +38,7 @@ export function tryColumns(
 }
 
 /**
- * Finds the best assignment of columns to slots. If a column has the title that a slot asks for, the two are always paired.
+ * Finds the best assignment of columns to slots. A slot always gets the column that has the requested title, if there is one.
  * The remaining columns are assigned to the other slots.
  */
 export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {

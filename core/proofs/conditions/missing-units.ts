@@ -8,8 +8,8 @@ import type { Requirement } from './words.ts';
 /**
  * Returns all columns, with the missing units filled in. Returns null in these cases:
  * - No unit is missing.
- * - The columns would still not meet the requirement.
- * - A table cannot store the unit.
+ * - The columns would not meet the requirement even with the requested units.
+ * - A requested unit would break a limit of the table format, for example because the column's values would be too large in SI units.
  */
 export function withAskedUnits(requirement: Requirement, known: readonly KnownColumn[]): Column[] | null {
   const match = matchOf(requirement, known);

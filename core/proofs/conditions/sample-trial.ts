@@ -1,4 +1,4 @@
-/** Checks a buyer's own sample against a requirement, with the same rules that apply to an owner's data. */
+/** Checks whether a sample table that the buyer supplies meets a requirement. Uses the same rules as for an owner's data. */
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { describe } from '../../dataset/table/commitment.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
@@ -23,8 +23,8 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
 }
 
 /**
- * Checks the sample, matching columns by title.
- * If the requirement and the sample each have only one column of a kind (number, time or text), those two columns always match.
+ * Checks whether the sample meets the requirement. Pairs each requested column with the sample's column of the same title.
+ * Titles are ignored if the requirement and the sample each have only one column of a given kind (number, time or text).
  */
 export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);

@@ -1,4 +1,7 @@
-/** Builds the inputs of the two circuits (docs/data-and-proofs.md, "The statements"). Field names match the circuits' signals. */
+/**
+ * Builds the inputs of the circuits `requirement` and `readings` (docs/data-and-proofs.md, "The statements").
+ * Each field of the inputs has the name of the signal that it sets.
+ */
 import type { FieldHash } from '../../dataset/field.ts';
 import { toField } from '../../dataset/field.ts';
 import {
@@ -32,7 +35,7 @@ const unusedColumn: ColumnCommitment = {
 
 /**
  * Builds the statement for the `requirement` circuit, which proves that the chosen columns meet a requirement.
- * @param positions the position of the column for each used slot
+ * @param positions for each column that the buyer requests, the position of the chosen column in the dataset
  * @param binding the id of the request or offer
  */
 export function requirementStatement(
@@ -88,14 +91,16 @@ export function requirementStatement(
 }
 
 /**
- * The statements that prove every reading of one column. The column is divided into segments of rows, with one statement for each segment.
+ * The statements which together prove that a column's summary (its totals and the hash of its cells) is correct for every reading.
+ * The column is divided into segments of rows, with one statement for each segment.
  * The proofs must be sent in the order of the segments.
  */
 export interface ReadingsProofs {
   readonly summary: bigint;
   /**
    * The hashes that link each proof to the next.
-   * The list has the hash of the state before each proof, and then the hash after the last proof. The first and last values are 0.
+   * The proof of segment i starts from `states[i]` and ends at `states[i + 1]`. The first and last values are 0.
+   * Every other value is a hash of the running totals between two segments.
    */
   readonly states: readonly bigint[];
   statement(segment: number): Statement;

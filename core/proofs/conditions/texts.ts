@@ -1,5 +1,6 @@
 /**
- * Detects hash collisions between the text that a buyer requested and the other texts of a column.
+ * A buyer can require that a given text is the most frequent text in a column.
+ * This module detects whether a different text in that column has the same hash.
  * A proof cannot tell colliding texts apart, because it identifies a text only by a 63-bit hash (`textNumber`).
  */
 import { textNumber, textNumbers } from '../../dataset/table/facts.ts';

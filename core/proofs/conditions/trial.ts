@@ -1,4 +1,7 @@
-/** Checks a dataset against a requirement without making a proof. Reports which claims hold, and the actual values. */
+/**
+ * Checks whether a dataset meets a requirement, without making a proof.
+ * For each condition (called a claim), reports whether it is met and which value the dataset actually has.
+ */
 import type { ColumnCommitment } from '../../dataset/table/commitment.ts';
 import { SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { decimalText, FIRST_MEASURE } from '../../dataset/table/facts.ts';
@@ -16,12 +19,12 @@ export interface TriedClaim {
   readonly found: string | null;
 }
 
-/** The result of checking one column against the conditions for a requested column (slot). */
+/** The result of checking a column against one slot. A slot has the conditions for one column that the buyer requests. */
 export interface TriedSlot {
   readonly slot: RequirementSlot;
   /** The position of the column, or null if no column matches the slot. */
   readonly position: number | null;
-  /** Whether the column has the requested kind and physical quantity. */
+  /** Whether the column has the requested kind (number, time or text) and measures the requested physical quantity, such as pressure. */
   readonly fits: boolean;
   readonly claims: readonly TriedClaim[];
 }

@@ -33,7 +33,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   // Unknown fields are ignored, so later versions can add fields.
   return z.object({
     version: z.literal(2),
-    /** The title for display. Like the keywords, the title is not part of the requirement's hash. */
+    /** The title of the request, as users see it. Neither the title nor the keywords are part of the requirement's hash. */
     title: text(TITLE_LENGTH_MAX).exactOptional(),
     slots: z
       .array(
@@ -51,7 +51,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
 
 /**
  * The circuit has no test for equality, only lower and upper bounds.
- * To require a specific text, `atLeast` and `atMost` must both give that text.
+ * To ask for a specific text, a requirement therefore needs two claims with that text: one with `atLeast` and one with `atMost`.
  */
 function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): boolean {
   const asked = claims.filter(({ fact }) => fact === 'mostFrequent');

@@ -1,4 +1,7 @@
-/** Runs one long step at a time. A step takes too long for one HTTP request, so callers poll for its progress. */
+/**
+ * Runs the long computations (steps) of a ceremony's host in the background, one at a time.
+ * A step takes too long for one HTTP request, so callers poll for its progress.
+ */
 import { say } from '../../base/sentence.ts';
 import type { CeremonyWatch, Progress } from '../../sharing/ceremony.ts';
 import { ceremonyBusy } from './errors.ts';
@@ -28,8 +31,8 @@ export class BackgroundStep {
   }
 
   /**
-   * Returns the progress of the step `id`, or null if it is not running. If the step has failed, the next call throws the step's error.
-   * Later calls do not throw it again.
+   * Returns the progress of the step `id`, or null if that step is not running.
+   * If the step has failed, the first call after the failure throws the step's error. Later calls return null.
    */
   progressOf(id: string): Progress {
     const run = this.#run;
@@ -39,7 +42,10 @@ export class BackgroundStep {
     return run.progress;
   }
 
-  /** Like {@link progressOf}, but starts `work` if there is no step `id`. @throws AppError `CEREMONY_BUSY` while another step runs */
+  /**
+   * Returns the progress of the step `id`, as {@link progressOf} does. If there is no such step, starts `work` as that step.
+   * @throws AppError `CEREMONY_BUSY` while another step runs
+   */
   poll(id: string, work: (watch: CeremonyWatch) => Promise<void>): Progress {
     if (this.has(id)) return this.progressOf(id);
     this.requireIdle();

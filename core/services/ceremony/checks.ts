@@ -1,4 +1,7 @@
-/** Verifies a ceremony. A full check reads the key files. A quick check verifies only the contributions that the network file lists. */
+/**
+ * Verifies a ceremony in one of two ways. The *full check* reads the complete files of the proving keys.
+ * The *quick check* ({@link checkContributions}) verifies only the contributions that the network file lists.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { type Contribution, checkKey, checkPowers } from '../../adapters/ceremony/ceremony.ts';
@@ -38,7 +41,8 @@ export async function checkFiles(
 }
 
 /**
- * Returns the paths of two proving keys for each circuit: the first key, to which nobody has contributed in phase 2, and the latest key.
+ * Fetches two proving keys for each circuit, and returns their paths.
+ * The *first* key is the key at the start of phase 2. The *latest* key includes all contributions so far.
  */
 export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: CeremonyFiles, watch: CeremonyWatch) {
   const paths = [];
@@ -52,8 +56,8 @@ export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: Ce
 
 /**
  * Lists the contributors of both phases. Each contributor has a code, which is a short hash that people compare.
- * In phase 2, the code covers the member's contribution to every circuit.
- * It also covers the fixed part of each circuit's first key, which is the part that no contribution changes.
+ * In phase 2, the member contributes to one proving key per circuit, and the code is a hash of all these contributions.
+ * The hash also includes the *fixed part* of each proving key, which is the part that no contribution changes.
  */
 export function allContributors(first: FixedParts, keys: readonly { readonly contributions: readonly Contribution[] }[]): Contributor[] {
   const [names = [], ...others] = keys.map(({ contributions }) => contributions.map(({ name }) => name));
@@ -71,7 +75,7 @@ export function requireListed(proved: readonly Contributor[], listed: readonly C
 }
 
 /**
- * Checks that a market's verifying keys result from the listed contributions. A successful result is cached.
+ * Checks that a market's verifying keys result from the contributions that the network file lists. A successful result is cached.
  * @throws AppError `CEREMONY_*`
  */
 export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {
@@ -97,7 +101,7 @@ export async function checkContributions(space: Workspace, market: TradeMarket |
 }
 
 /**
- * Runs the full check on the proving keys of `market`, which is proposed as the successor of `previous`.
+ * Runs the full check on the proving keys of a proposed market. `previous` is the market that the proposed one would follow.
  * @throws AppError `CEREMONY_*`
  */
 export async function checkNewKeys(

@@ -1,6 +1,7 @@
 /**
  * Determines a ceremony's first keys. These are the proving keys at the start of phase 2, before any member has contributed to them.
- * Invariant: the hash of a first key is pinned in this program or computed here. It never comes from another party.
+ * Invariant: the hash of a first key never comes from another party.
+ * The hash is either built into this program (*pinned*) or computed on this machine.
  */
 import { z } from 'zod';
 import { computeFirstKeys, computeFixedParts, type FirstKey, type PowersFacts } from '../../adapters/ceremony/ceremony.ts';
@@ -39,7 +40,7 @@ export function circuitsOf({ isRehearsal }: Pick<Hosted, 'isRehearsal'>): Promis
   return Promise.all((isRehearsal ? ['small-readings'] : marketCircuits).map((circuit) => constraintsOf(circuit)));
 }
 
-/** Returns pinned or cached first keys, and otherwise computes them. */
+/** Returns the hashes and sizes of the first keys. Computes the keys if their hashes are neither pinned nor cached. */
 export async function firstKeysOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FirstKeys> {
   return (await knownFirstKeys(space, origin)) ?? makeFirstKeys(space, origin, watch);
 }
@@ -56,7 +57,10 @@ export async function makeFirstKeys(space: Workspace, origin: Omit<Origin, 'cont
   return first;
 }
 
-/** Returns the hash of each first key's fixed part, which no contribution changes. This is faster than computing the complete keys. */
+/**
+ * Returns the hash of each first key's *fixed part*, which is the part that no contribution changes.
+ * Computing only the fixed parts is faster than computing the complete keys.
+ */
 export async function fixedPartsOf(space: Workspace, origin: Origin, watch: CeremonyWatch): Promise<FixedParts> {
   const circuits = await circuitsOf(origin);
   const name = `${cacheName(origin.powers, circuits)}-fixed`;

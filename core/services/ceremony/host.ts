@@ -41,11 +41,11 @@ import { during, Workspace } from './workspace.ts';
 const CONTRIBUTION_BYTES_MAX = 2048;
 const stateDocument = 'ceremony-hosted';
 const stateSchema = hostedSchema.extend({
-  /** The digest of the request that began the ceremony. */
+  /** The hash of the operator's request that began the ceremony. */
   beginning: z.string(),
   first: z.array(ceremonyFile),
   outcome: outcomeSchema,
-  /** The digests of the contributions that were accepted in the current phase, keyed by member. */
+  /** The hashes of the contributions that the host accepted in the current phase, keyed by member. */
   accepted: z.record(z.string(), z.string()),
 });
 const storedSchema = z.object({ version: z.literal(1), state: stateSchema.nullable() });
@@ -53,8 +53,8 @@ type State = z.infer<typeof stateSchema>;
 
 const checkedDocument = 'ceremony-proposals';
 /**
- * The most recent proposals whose proving keys passed their check.
- * The files of these proposals are kept, because a majority may still approve a proposal.
+ * The most recently proposed network files whose proving keys passed this authority's check.
+ * The host keeps the ceremony files of these proposals, because a majority of the authorities may still approve one of them.
  */
 const checkedSchema = z.object({ version: z.literal(1), checked: z.array(z.object({ id: z.string(), files: z.array(ceremonyFile) })) });
 const CHECKED_MAX = 3;
@@ -144,7 +144,7 @@ export class CeremonyHost {
     });
   }
 
-  /** Accepts the uploaded files if they add exactly one valid contribution to the latest files. */
+  /** Accepts a member's uploaded files if they consist of the ceremony's latest files plus exactly one valid contribution. */
   accept(member: Hex, files: CeremonyFile[]): Progress {
     const state = this.#requireState();
     const id = digestOf([member, files]);
@@ -256,7 +256,7 @@ function filesOf(state: State | null): CeremonyFile[] {
 }
 
 /**
- * Returns whether each file has grown, and by no more than the maximum size of one contribution.
+ * Returns whether each file in `next` is larger than its counterpart in `latest`, by at most the maximum size of one contribution.
  * This check rejects a phase 1 file that is valid, but was made for circuits of a different size.
  */
 function growByOneContribution(latest: readonly CeremonyFile[], next: readonly CeremonyFile[]): boolean {

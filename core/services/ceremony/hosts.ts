@@ -22,7 +22,7 @@ function hostsOf(network: Network, signer?: RequestSigner) {
 
 /**
  * Asks each authority whether it hosts a ceremony, and skips authorities that do not answer.
- * If there are several hosts, uses the host that the network file lists first.
+ * If several authorities host a ceremony, chooses the one that comes first in the network file.
  */
 export async function findCeremony(
   network: Network,

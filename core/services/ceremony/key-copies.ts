@@ -15,7 +15,7 @@ export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile
     );
 }
 
-/** Downloads missing files into `folder` at intervals. Returns a function that stops the downloads. */
+/** Periodically downloads the ceremony files that `folder` lacks. Returns a function that stops the downloads. */
 export function copyCeremonyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
   const stopped = new AbortController();
   const { signal } = stopped;

@@ -1,6 +1,6 @@
 /**
- * Lets a member contribute to a ceremony, check the ceremony's files, and detect that the member's contribution was left out.
- * Invariant: a contribution's code (a short hash) is stored before the upload.
+ * Lets a member contribute to a ceremony and check its files. Also detects if the host has dropped the member's contribution.
+ * Invariant: the member stores a contribution's code (a short hash) before uploading the contribution.
  * If the member repeats an interrupted command, the stored code shows whether the host has already accepted the contribution.
  */
 
@@ -43,7 +43,7 @@ export interface CeremonyState {
   readonly open: OpenCeremony | null;
   /** The codes of the member's contributions. */
   readonly mine: string[];
-  /** Whether an accepted contribution is missing from the open ceremony or from the network's proving keys. */
+  /** Whether the host accepted a contribution of this member that is now missing from the open ceremony or the network's proving keys. */
   readonly dropped: boolean;
 }
 
@@ -56,11 +56,11 @@ export async function ceremonyState(participant: Participant): Promise<CeremonyS
   return { open, mine, dropped };
 }
 
-/** If the host lists this member's contribution to the open phase, stores that contribution as accepted and returns it. */
+/** Looks for this member's contribution in the host's list for the open phase. If it is listed, marks it as accepted and returns it. */
 async function confirmListed(participant: Participant, open: Hosted): Promise<Contributor | undefined> {
   // Accept only a contribution that was made for this phase of this ceremony.
   // A dishonest host could list the member's code from another phase or ceremony.
-  // The member would then believe that the work is done, and would add no secret.
+  // The member would then skip this phase in the belief of having contributed, and the phase would lack the member's secret.
   const own = (await participant.records(ownPrefix, ownSchema)).find(
     ({ phase, replaces, isRehearsal, code }) =>
       phase === open.phase && replaces === open.replaces && isRehearsal === open.isRehearsal && listsInOpenPhase(open, code),
@@ -78,8 +78,8 @@ function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): P
 }
 
 /**
- * Whether the network's newest proving keys lack a contribution of this member, although the ceremony that made these keys accepted it.
- * Works offline.
+ * Whether the ceremony that made the network's newest proving keys dropped a contribution of this member.
+ * A contribution is dropped if the host accepted it, but the keys do not include it. This function works offline.
  */
 export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {
   const { network } = participant;
@@ -101,7 +101,10 @@ async function isMissingFrom(participant: Participant, ceremony: Pick<Hosted, 'r
   });
 }
 
-/** Contributes to the open phase under a public name. Safe to repeat. @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*` */
+/**
+ * Contributes to the open phase of the ceremony. `name` appears in the public list of contributors. Safe to repeat.
+ * @throws AppError `CEREMONY_*`, `DISK_FULL`, `SERVICE_*`
+ */
 export async function contribute(
   participant: Participant,
   name: string,
@@ -158,7 +161,7 @@ export async function checkOpenCeremony(participant: Participant, open: Hosted, 
   await space.clear();
 }
 
-/** Checks the latest files, and applies a new secret to them. */
+/** Checks the ceremony's latest files, and mixes a new random secret into them. */
 async function addSecret(
   space: Workspace,
   ceremony: Hosted,

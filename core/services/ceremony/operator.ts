@@ -1,4 +1,4 @@
-/** An operator's part in a ceremony. The operator's own authority is the host and does the long computations. */
+/** Lets an operator begin, finish and cancel a ceremony. The operator's own authority hosts the ceremony and does the long computations. */
 import { dirname } from 'node:path';
 import { deployNextMarket } from '../../adapters/chain/contract-deployment.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -87,7 +87,7 @@ export class CeremonyOperator {
     return 'finished';
   }
 
-  /** Discards the hosted ceremony with its contributions. */
+  /** Discards the ceremony that this company hosts, including all contributions. */
   cancel(): Promise<void> {
     return this.#host.complete('cancel');
   }

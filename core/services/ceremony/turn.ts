@@ -24,7 +24,8 @@ export class Turn {
   }
 
   /**
-   * Gives the turn to `holder`, and returns a new token for uploads. If the holder takes the turn again, the end of the turn does not move.
+   * Gives the turn to `holder`, and returns a new token for uploads.
+   * If `holder` already has the turn, the turn keeps its original deadline.
    * @throws AppError `CEREMONY_BUSY`
    */
   take(holder: string): Hex {
@@ -36,7 +37,7 @@ export class Turn {
     return this.#lent.token;
   }
 
-  /** Ends the turn of `holder`. Without an argument, ends any turn. */
+  /** Ends the turn of `holder`. Without an argument, ends the current turn, no matter who has it. */
   end(holder = this.#lent?.holder): void {
     if (this.#lent?.holder === holder) this.#lent = undefined;
   }

@@ -1,4 +1,4 @@
-/** A folder for the files of a ceremony. Each complete file is named by its SHA-256. */
+/** A folder for the files of a ceremony. The name of each complete file is the SHA-256 hash of its content. */
 
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
@@ -14,7 +14,7 @@ import { ceremonyInvalid } from './errors.ts';
 import { ceremonySources } from './hosts.ts';
 
 export class Workspace {
-  /** Holds the results of long checks. */
+  /** Caches the results of slow checks. */
   readonly documents: Documents;
   readonly blobs: DiskBlobStore;
   readonly #folder: string;
@@ -31,7 +31,8 @@ export class Workspace {
   async fetch(file: CeremonyFile, { signal, onProgress }: CeremonyWatch): Promise<string> {
     const path = join(this.#folder, file.sha256.slice(2));
     if (existsSync(path) && (await sha256OfFile(path)) === file.sha256) {
-      // The hash is right, but check the listed size too. If the listed size were false, members could not download the file.
+      // The hash is right, but `file.bytes` must be right too.
+      // Members who download the file later rely on that size, and a false size would make their downloads fail.
       if ((await this.blobs.size(file.sha256)) !== file.bytes) throw ceremonyInvalid(say`a file does not have its listed size`);
       return path;
     }
@@ -44,7 +45,7 @@ export class Workspace {
     return path;
   }
 
-  /** Returns a path for a file whose hash is not known yet. */
+  /** Returns the path for a *draft*: a file that is still being written and has no known hash yet. */
   async draft(name: string): Promise<string> {
     await writing(this.#folder, () => mkdir(this.#folder, { recursive: true, mode: 0o700 }));
     return join(this.#folder, name);
