@@ -1,4 +1,4 @@
-/** Parses the options for reading a file, and prints how the file was read. */
+/** Parses the options that say how to read an imported file, such as its delimiter. Also describes how the file was read. */
 import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
 import type { Reading } from '../dataset/import/reading.ts';
@@ -66,7 +66,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   return read.data;
 }
 
-/** Describes how the file was parsed, including the assumptions made where it is ambiguous. */
+/** Returns lines that describe how the file was parsed. For each ambiguity in the file, a line states what the parser assumed. */
 export function readingLines({ decisions, questions }: Pick<Reading, 'decisions' | 'questions'>): readonly string[] {
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),

@@ -41,7 +41,7 @@ export interface PublishOptions extends HomeOptions, RequirementOptions {
   readonly pseudonym: string;
 }
 
-/** Publishes a requirement. */
+/** Publishes a request. */
 export async function publish(options: PublishOptions): Promise<void> {
   await trading(options, async (participant) => (await version2()).publish(participant, options));
 }
@@ -51,7 +51,7 @@ export async function goOn(requestId: string, options: HomeOptions): Promise<voi
   await trading(options, async (participant) => (await version2()).goOnPublishing(participant, requestId, options.home));
 }
 
-/** Shows the requirements of a home. */
+/** Lists the member's own requests. */
 export async function list(options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const all = await requirements(participant);
@@ -65,12 +65,12 @@ export async function list(options: HomeOptions): Promise<void> {
   await byVersion(options, first, async (participant) => (await version2()).list(participant, options.home), 'all');
 }
 
-/** Shows the open requirements on the chain. */
+/** Lists the open requests of all buyers. */
 export async function listOpen(options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => (await version2()).listOpen(participant, options.home));
 }
 
-/** Shows the offers for a requirement. */
+/** Lists the offers for a request. */
 export async function listOffers(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const found = await offersFor(participant, id32(requestId, 'request'));
@@ -92,7 +92,7 @@ export async function fund(options: HomeOptions): Promise<void> {
   await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));
 }
 
-/** Takes back the coins that the buyer locked for a version 1 request and did not spend. */
+/** Returns to the buyer the unspent coins that are still locked for a version 1 request. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'request'));

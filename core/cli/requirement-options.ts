@@ -8,7 +8,9 @@ import type { PublishOptions } from './requirement-actions.ts';
 
 export const DAY_SECONDS = 24 * 3600;
 
-/** Returns the requirement that the options describe, or that a file holds. Warns of options that have no effect. */
+/**
+ * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
+ */
 export async function requirementAsked(options: PublishOptions): Promise<Requirement> {
   warnIgnored('--scale', options.scale, 'every decimal place counts');
   warnIgnored('--width', options.width, 'all numbers have the same width');

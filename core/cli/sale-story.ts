@@ -126,7 +126,7 @@ async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant,
   return datasetId;
 }
 
-/** Stage 10: the market refuses other offers of this dataset during the exclusive period. */
+/** Stage 10: shows that the market refuses a second offer of the dataset while the first buyer has exclusive use of it. */
 async function tellSecondSale(
   requirement: Requirement,
   datasetId: Hex,
@@ -161,7 +161,9 @@ function away(listener: StoryListener, who: string): void {
   listener.done(`may be offline: ${who}`);
 }
 
-/** Finds or publishes the buyer's request of this kind. */
+/**
+ * Publishes a request of the given `kind` and returns its id. If an earlier run of the demo created such a request, reuses that request.
+ */
 async function published(
   buyer: Participant,
   requirement: Requirement,

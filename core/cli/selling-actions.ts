@@ -1,4 +1,4 @@
-/** Implements `vouchsafe dataset|offer ...` in a network of version 2. */
+/** Implements `vouchsafe dataset|offer ...` for networks that use version 2 of the trade protocol. */
 
 import type { TableDocument } from '../adapters/datasets/table-folder.ts';
 import type { Inputs } from '../adapters/import/input-file.ts';
@@ -110,7 +110,7 @@ const proverWords = {
   snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
 } as const;
 
-/** Encrypts, uploads and records a dataset, and proves its readings. */
+/** Encrypts a dataset, uploads it to the proxies, and records it on the chain. Then creates the proofs for its readings. */
 export async function publish(participant: Participant, datasetId: string, home: string): Promise<void> {
   const id = await currentId(participant, datasetId);
   const work = await advanceTable(participant, id, { onState: tell });
@@ -124,7 +124,7 @@ export async function publish(participant: Participant, datasetId: string, home:
   print(`To list the open requests, run: ${command('requirement open', home)}`);
 }
 
-/** Returns the id of the dataset to use. A version 1 dataset is imported again and gets a new id. */
+/** Returns the dataset's id for version 2 trades. A version 1 dataset must first be imported again, which gives it a new id. */
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId } = await tableOfDataset(participant, asked);
@@ -136,7 +136,7 @@ function printProgress({ step, done, total }: { readonly step: string; readonly 
   if (total > 0) tell(`  ${step} ${done} of ${total}`);
 }
 
-/** Parses `--columns`, which counts from 1. */
+/** Converts the column numbers in `--columns`, which start at 1, to positions that start at 0. */
 function chosenColumns(text: string | undefined): readonly number[] | undefined {
   return text?.split(',').map((number) => {
     const position = wholeNumber(number.trim(), '--columns') - 1;
@@ -192,7 +192,7 @@ export async function goOn(participant: Participant, offer: string, home: string
   print(turnWords(participant.network, onChain, offerId, 'owner', await trade.timeSeconds(), home));
 }
 
-/** Shows the offers of a home. */
+/** Lists the member's own offers. */
 export async function list(participant: Participant, home: string): Promise<void> {
   const { trade } = participant;
   const all = await sales(participant);

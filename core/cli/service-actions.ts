@@ -16,7 +16,8 @@ import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
 /**
- * Runs the services of `homes` in this process. Once they have started, calls `next`, which returns the homes of further services to start.
+ * Runs one service for each folder in `homes`, in this process.
+ * Once these services have started, calls `next` to get more homes, and starts their services too.
  * All services stop if a signal arrives, if the IPC channel to the parent process closes, or if one service fails.
  */
 export async function serveUntilStopped(
@@ -33,8 +34,8 @@ export async function serveUntilStopped(
     isStopped = true;
     stopped.resolve();
   };
-  // A terminal and npm may both forward the same signal. Use `on` instead of `once`, so that the second signal does not kill the
-  // process before the services have stopped.
+  // The same signal may arrive twice: once from the terminal and once from npm.
+  // With `process.once`, the second signal would kill the process before the services have stopped. So use `process.on`.
   for (const signal of stopSignals) process.on(signal, stop);
   process.once('disconnect', stop);
   printLog();
@@ -82,7 +83,7 @@ interface ValidatorOptions extends HomeOptions {
   readonly rpcPort: string;
 }
 
-/** Makes the home of a validator. */
+/** Creates the home of a new validator. */
 export async function initValidator(options: ValidatorOptions): Promise<void> {
   const made = await createValidator({
     home: options.home,
@@ -116,7 +117,7 @@ export async function runPkg(options: Partial<HomeOptions>): Promise<void> {
 
 type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
 
-/** Shows who has applied. */
+/** Lists the applications for membership. */
 export async function listApplications(options: OperatorOptions): Promise<void> {
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
     const applications = await operator.applications();
@@ -152,7 +153,7 @@ export async function decide(
 
 const judgedSteps = { 1: 'the header', 2: 'the file', 3: 'the table', 4: 'the root' } as const;
 
-/** Checks the data of an offer. */
+/** Checks whether an offer's data matches what the owner recorded. With `--decide`, also pays the owner or the buyer accordingly. */
 export async function judge(offer: string, options: OperatorOptions & { readonly decide?: boolean }): Promise<void> {
   const offerId = offerIdArgument(offer);
   await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {

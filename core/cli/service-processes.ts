@@ -15,7 +15,10 @@ export function stopService(service: ChildProcess): Promise<void> {
   });
 }
 
-/** Starts a service as a child process, and passes the passphrase through file descriptor 3. The service stops when this process exits. */
+/**
+ * Starts a service as a child process, and passes the passphrase through file descriptor 3.
+ * The service stops when the parent process exits.
+ */
 export function spawnService(kind: string, homes: readonly string[], passphrase: string): ChildProcess {
   const child = startOwnProcess(
     'command-line',
@@ -23,13 +26,17 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
     ['ignore', 'pipe', 'pipe', 'pipe', 'ipc'],
   );
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  // The pipe breaks if the child dies before it reads the passphrase. Ignore that error, because `ready` reports the child's exit.
+  // The pipe breaks if the child dies before it reads the passphrase.
+  // Ignore the pipe's error, because the function `ready` reports the child's exit.
   pipe.on('error', () => undefined);
   pipe.end(`${passphrase}\n`);
   return child;
 }
 
-/** Waits until the child has printed `times` "ready:" lines. If the child exits first, the error includes the child's output. */
+/**
+ * Waits until the child has printed enough lines that start with "ready:". `times` is the number of such lines.
+ * If the child exits before that, the promise rejects with an error that includes the child's output.
+ */
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {
   return new Promise((resolve, reject) => {
     let text = '';

@@ -16,7 +16,7 @@ interface SettlementOptions extends HomeOptions {
 
 const amounts = ['bought', 'sold', 'deposits', 'owed', 'paid', 'open'] as const;
 
-/** Applies `--paid` or `--unpaid`, if given, and prints the monthly statements. */
+/** Prints the monthly statements. With `--paid` or `--unpaid`, first marks one member's amount for the month as paid or unpaid. */
 export async function settlement(options: SettlementOptions): Promise<void> {
   const { month, paid, unpaid, note } = options;
   const named = paid ?? unpaid;

@@ -13,7 +13,7 @@ export interface StoryPlan {
   readonly data: string;
   /** The column that the requirement asks for. Defaults to the first number column. */
   readonly column?: string;
-  /** The lower and upper bound that the requirement asks for, as decimal numbers. Both are inclusive. */
+  /** The lowest and the highest value that the requirement allows in the column, as decimal numbers. */
   readonly between: readonly [string, string];
   readonly keywords: readonly string[];
   /** The real names of the owner and the buyer. Only the PKG sees them. */

@@ -1,5 +1,5 @@
 /**
- * Runs the demo against live services. It has the ten stages of the paper (docs/paper-scheme.md), from joining to payment.
+ * Runs the demo against live services. The demo has the ten stages of the paper (docs/paper-scheme.md), from joining to payment.
  * The owner and the buyer each have their own home.
  * Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
  */
@@ -66,7 +66,7 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
       await participant.enrol(1);
     }
     const entity = await whenVisible(() => participant.chain.entity(address));
-    // Only the PKG may link the real name to the pseudonym, so this line omits the name.
+    // The message below omits the real name, because only the PKG may know which person is behind a pseudonym.
     listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
     return participant;
   } catch (error) {
@@ -81,7 +81,8 @@ async function joined(home: string, plan: StoryPlan, networkFile: string): Promi
     try {
       return await openParticipant({ home, lock });
     } catch (error) {
-      // This error means that an earlier run was interrupted while joining. Such a home holds nothing of value, so delete it.
+      // `HOME_NOT_A_PARTICIPANT` means that an earlier run was interrupted while it joined the network.
+      // The home then contains nothing of value, so delete it.
       if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
       await rm(home, { recursive: true });
     }

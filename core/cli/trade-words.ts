@@ -14,7 +14,7 @@ import { checkClause, judgesClause } from './trust-words.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
-/** Selects the version 1 trades that a command applies to: a single trade by id, or all trades in the home. */
+/** Tells {@link byVersion} which version 1 trades to look for in the home: the trade with a given id, or any trade ('all'). */
 export type OldTrades = { readonly kind: 'offer' | 'requirement'; readonly id: string } | 'all';
 
 const newDocuments = ['sale-', 'bought-', 'request-'];
@@ -29,8 +29,9 @@ export function trading(options: HomeOptions, work: (participant: Participant) =
 }
 
 /**
- * Runs `first` for version 1 trades and `second` for version 2 trades. A trade that began before the upgrade stays on version 1. If
- * `old` is 'all' and the home has trades of both versions, both functions run.
+ * Runs `first` for version 1 trades and `second` for version 2 trades.
+ * A trade that began before the network was upgraded to version 2 stays on version 1.
+ * If `old` is 'all' and the home has trades of both versions, both functions run.
  */
 export function byVersion(
   options: HomeOptions,
@@ -68,9 +69,8 @@ export function notNeeded(why: string): void {
 }
 
 /**
- * Returns the name that version 1 uses for a state.
- * Users' scripts depend on the state names of version 1. After a sale, an owner's script expects "accepted" and a buyer's script expects
- * "granted".
+ * Translates a version 2 state to the name that version 1 uses, because users' scripts depend on the version 1 names.
+ * For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
  */
 export function stateWord(state: SaleState, side: TradeSide): string {
   return {
@@ -99,7 +99,7 @@ export function endWords(state: SaleState, side: TradeSide): string {
   return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${stateSentences[state]}`}`;
 }
 
-/** Describes the next step of an offer for `side`. */
+/** Describes the next step of an offer to the owner or to the buyer, depending on `side`. */
 export function turnWords(network: Network, offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const { actions, until } = turnOf(side, offer, now);

@@ -9,7 +9,10 @@ import type { Network } from '../sharing/network-file.ts';
 import { offerIdArgument } from './arguments.ts';
 import { tell } from './output.ts';
 
-/** Returns a clause that says who checks an unconfirmed sale on `market`. Returns null if the network has a single operator. */
+/**
+ * Returns part of a sentence that says who checks a sale on `market` if the buyer does not confirm it.
+ * Returns null if the network has a single operator.
+ */
 export function judgesClause(network: Network, market?: Hex): string | null {
   const { names, needed, days } = judgesOf(network);
   if (names.length === 1) return null;
@@ -19,20 +22,24 @@ export function judgesClause(network: Network, market?: Hex): string | null {
   return pkg ? `${pkg.name} checks the data one day after the sale` : 'the sale times out, because its judge has left the network';
 }
 
-/** Like {@link judgesClause}, but also returns a clause for a network with a single operator. */
+/** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text says that the operator checks. */
 export function checkClause(network: Network, market?: Hex): string {
   return judgesClause(network, market) ?? 'the operator of this network checks the data and decides';
 }
 
 /**
- * Returns the market of an offer, if the network's PKG was split.
- * Without a split, all markets have the same judges, so the function returns undefined and does not query the chain.
+ * Returns the address of an offer's market, which determines who judges the sale.
+ * Markets have different judges only if the PKG's master secret was split among several authorities.
+ * If there was no split, the function returns undefined and does not query the chain.
  */
 export async function judgedMarket({ network, trade }: Pick<Participant, 'network' | 'trade'>, offerId: string): Promise<Hex | undefined> {
   return network.earlier && (await trade.offer(offerIdArgument(offerId)))?.market;
 }
 
-/** Returns lines that describe the judges and the proving keys. Returns no lines for a network with one authority and no ceremony. */
+/**
+ * Returns lines that describe the judges and the proving keys.
+ * The list is empty if the network has only one authority and has held no ceremony.
+ */
 export function trustLines(network: Network): string[] {
   const { names, needed } = judgesOf(network);
   const contributors = contributorsOf(network.markets.at(-1)?.ceremony);

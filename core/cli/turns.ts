@@ -14,7 +14,10 @@ export function shellWord(text: string): string {
   return /^[\p{L}\p{N}_./~@:+-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Describes the next step of an offer for `side`. `offer` is null if it is not on the chain yet. */
+/**
+ * Describes the next step of an offer to the owner or to the buyer, depending on `side`.
+ * `offer` is null if the offer is not on the chain yet.
+ */
 export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const until = `until ${formatSeconds(offer.dueAt)}`;

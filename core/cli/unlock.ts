@@ -63,12 +63,15 @@ export async function withParticipant<Result>(options: HomeOptions, work: (parti
   }
 }
 
-/** Returns a participant that uses the latest network file. If a newer file is found, `participant` is closed and opened again. */
+/**
+ * Returns a participant that uses the latest network file.
+ * If a newer network file exists, the function closes `participant` and opens the home again.
+ */
 export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
   const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
     if (!isAppError(error)) throw error;
     // If the new network file is unusable, continue with the old file.
-    // The user must still be able to reach their money on the markets that the old file lists.
+    // The user may have money in the markets that the old file lists, and must still be able to withdraw it.
     printError(error);
     return false;
   });

@@ -1,7 +1,8 @@
 /**
- * A committee is the set of validators of one epoch, in k groups of m validators (paper section 6.10).
- * The consensus calls the validators members, and numbers them consecutively across the groups. docs/consensus.md, "Terms", explains the
- * other terms. A committee may be as small as one member, but membership.ts requires k >= 4 and m >= 3 for real networks.
+ * A committee is the set of validators of one epoch. It has k groups of m validators each (paper section 6.10).
+ * The consensus code calls a validator a *member*. Members are numbered from 0 across all groups.
+ * This class allows a committee with a single member, but membership.ts requires k >= 4 and m >= 3 for real networks.
+ * docs/consensus.md, "Terms", explains the other terms.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';
@@ -28,7 +29,7 @@ export function majorityOf(members: number): number {
 }
 
 export class Committee {
-  /** The hash of the network's genesis block. Signatures cover this hash, so a signature is valid in one network only. */
+  /** The hash of the network's genesis block. All signed bytes include this hash, so a signature is valid in only one network. */
   readonly genesisHash: Hex;
   readonly genesisBytes: Uint8Array;
   readonly epoch: number;
@@ -106,7 +107,10 @@ export class Committee {
     return key;
   }
 
-  /** Returns the member's public key as text. The transport identifies a member by this key, because member ids change between epochs. */
+  /**
+   * Returns the member's public key in hexadecimal.
+   * The transport identifies a member by its public key, because a member's id can change between epochs.
+   */
   nameOf(member: MemberId): Hex {
     const name = this.#names[member];
     assert(name !== undefined, `member ${member} must exist`);

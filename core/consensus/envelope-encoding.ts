@@ -1,6 +1,6 @@
 /**
- * Encodes the messages between validators (docs/formats-consensus.md).
- * An envelope is a batch of messages. An oversized envelope is split into several frames, which must be read in order.
+ * Encodes the messages between validators (docs/formats-consensus.md). An envelope is a batch of messages.
+ * The encoder splits an oversized envelope into several smaller envelopes, called frames. The receiver must read the frames in order.
  */
 import { assert } from '../base/assert.ts';
 import { alternatives, bytes, encodeAs, type Format, fields, fixed, flag, hash, list, optional } from '../base/binary-format.ts';
@@ -33,7 +33,7 @@ import type { RaftMessage } from './raft/raft.ts';
 import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEntry } from './rbft/message.ts';
 import type { Envelope } from './runtime.ts';
 
-/** Maximum size of an encoded envelope. It is large enough for the largest block with its certificate and receipts. */
+/** Maximum size of an encoded envelope. The largest block fits into one envelope, together with its certificate and receipts. */
 export const envelopeBytesMax = 6_291_456;
 /** Maximum number of messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;
@@ -219,7 +219,7 @@ function halve(whole: Message): readonly [Message, Message] | null {
       const { previous, entries } = whole.message;
       const [first, second] = halveList(entries);
       if (second.length === 0) return null;
-      // The halves are two ordinary, consecutive appends.
+      // Each half is an ordinary append. The second half continues at the log index where the first half ends.
       const middle = previous + first.length;
       return [
         { ...whole, message: { ...whole.message, entries: first } },

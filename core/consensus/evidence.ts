@@ -1,7 +1,8 @@
 /**
- * Proofs of misbehaviour: double votes, double proposals and amnesia.
- * Amnesia is a VIEW-CHANGE that omits a block for which its signer voted COMMIT. Each proof consists of one validator's signatures, so
- * anyone can verify it. The signatures of an honest validator must never form a proof. See docs/consensus.md, "Misbehaviour".
+ * Proofs of misbehaviour: double votes, double proposals and amnesia (docs/consensus.md, "Misbehaviour").
+ * Amnesia means that a validator voted COMMIT for a block, and later signed a VIEW-CHANGE that omits this block.
+ * Each proof consists of two messages that the accused validator signed, so anyone can verify the proof.
+ * Two messages that an honest validator signed must never form a proof.
  */
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
@@ -10,11 +11,11 @@ import { isViewChangeSigned, type ViewChange } from './view-change.ts';
 import { isMemberVote, type MemberVote } from './vote.ts';
 
 export type Evidence =
-  /** One member voted for two hashes in the same phase, height and view. */
+  /** One member voted for two different blocks in the same phase, height and view. */
   | { readonly kind: 'two-votes'; readonly first: MemberVote; readonly second: MemberVote }
   /** One member proposed two different blocks for the same height and view. */
   | { readonly kind: 'two-proposals'; readonly first: Proposal; readonly second: Proposal }
-  /** One member signed a COMMIT for a block. It then signed a VIEW-CHANGE that reports neither that block nor a later lock. */
+  /** One member voted COMMIT for a block. It then signed a VIEW-CHANGE that reports neither that block nor a lock from a later view. */
   | { readonly kind: 'amnesia'; readonly commit: MemberVote; readonly viewChange: ViewChange };
 
 export function accusedBy(evidence: Evidence): MemberId {
@@ -56,7 +57,10 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
   }
 }
 
-/** Returns whether a VIEW-CHANGE omits the lock that the same member acquired with an earlier COMMIT. */
+/**
+ * Returns whether the two messages show amnesia.
+ * A member that votes COMMIT gets a lock on the block. Amnesia means that the member's later VIEW-CHANGE omits this lock.
+ */
 export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;
   if (phase !== 'commit' || member !== viewChange.member || view >= viewChange.newView) return false;

@@ -1,8 +1,8 @@
 /** Limits a batch by count and by total size. */
 
 /**
- * Returns the longest prefix of `values` that stays within both bounds.
- * The first value is included even if it exceeds `bounds.bytes`, so the caller must limit the size of single values.
+ * Returns the longest prefix of `values` that has at most `bounds.count` values and at most `bounds.bytes` bytes in total.
+ * The first value is included even if it is larger than `bounds.bytes`. The caller must therefore limit the size of each value.
  */
 export function firstFitting<Value>(
   values: readonly Value[],

@@ -14,67 +14,83 @@ export const publicKeyBytes = 32;
 
 /** Interval between two ticks of the state machine. */
 export const tickMs = 25;
-/** The initial view timeout at each height. It doubles with each view change since the last final block. */
+/** The initial view timeout. The timeout doubles with each view change, and returns to this value when a block becomes final. */
 export const viewTimeoutMs = 1_500;
 export const viewTimeoutMaxMs = 30_000;
-/** Minimum time left on the view timer after a vote. */
+/** When a member votes, it extends its view timer so that at least this much time remains. */
 export const voteGraceMs = 500;
 /** How long followers wait for their leader to replicate an expected entry. After this time, they suspect that the leader is faulty. */
 export const replicationTimeoutMs = 500;
-/** How often a member that makes no progress polls another group. */
+/** The interval at which a member asks a peer in another group for newer data, as long as the member makes no progress. */
 export const pollMs = 250;
 /** Minimum time between two replies to polls from the same member. */
 export const pollAnswerMs = 50;
 export const heartbeatMs = 100;
 /** Minimum election timeout. Each follower picks a random timeout between this value and twice this value. */
 export const electionMs = 500;
-/** The length of a cooldown, as a multiple of the longest election timeout. During its cooldown, a recent candidate gets no votes. */
+/**
+ * The length of a cooldown, as a multiple of the longest election timeout.
+ * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
+ */
 export const cooldownTimeouts = 3;
 /** How often votes and VIEW-CHANGEs are resent while there is no progress. */
 export const resendMs = 1_000;
 /** A transaction that is still pending after this time is broadcast to every member. */
 export const transactionSpreadMs = 500;
-/** How long another group's leader counts as active after the last message from that leader. */
+/** A member treats another group's leader as active for this long after it last received a message from that leader. */
 export const leaderHintMs = 1_000;
 
-/** A view change starts if this many final blocks omit an executable transaction of a funded account but include a newer transaction. */
+/**
+ * A member starts a view change once this many final blocks have skipped the same executable transaction.
+ * A block *skips* a transaction if it omits that transaction but includes a newer one.
+ * The rule applies only to transactions of funded accounts (docs/consensus.md, "Quotas instead of fees").
+ */
 export const blocksLeftOutMax = 5;
 
 /**
- * The highest height, view, term or log index that is accepted. Honest members never reach this limit.
- * It is so far below 2^53 that counting up from it cannot overflow.
+ * The highest height, view, term or log index that a member accepts. Honest members never reach this limit.
+ * The limit is far below 2^53, so a counter that starts at the limit and keeps counting up still cannot overflow.
  */
 export const counterMax = 2 ** 48;
-/** Maximum count and total size of the Raft entries kept for slow followers. A follower that is further behind fetches blocks instead. */
+/**
+ * Maximum count and total size of the Raft entries that a leader keeps for slow followers.
+ * A follower that needs older entries fetches final blocks instead.
+ */
 export const logEntriesMax = 256;
 export const logBytesMax = 33_554_432;
-/** Maximum count and total size of the entries in one append. The first entry is sent even if it exceeds the size. */
+/** Maximum count and total size of the entries in one Raft append. The first entry is sent even if it alone exceeds the size limit. */
 export const appendEntriesMax = 32;
 export const appendBytesMax = 4_194_304;
 /**
- * How far the term of a pre-vote may exceed the term of the last leader.
- * While the group has no leader, the allowed distance grows by this amount with each tick.
+ * A member grants a pre-vote only if the requested term exceeds the last leader's term by at most this number.
+ * For each tick in which the member hears from no leader, the allowed difference grows by the same number.
  */
 export const termLeapMax = 1_000;
 /**
- * Maximum number of slots for which the votes of one member, or of one group, are kept. A slot is a combination of phase, height and view.
- * The lowest slots are evicted first.
+ * A slot is a combination of phase, height and view. For each member and each group, the tally keeps the votes of at most this many slots.
+ * The tally evicts the slots with the lowest views first.
  */
 export const voteSlotsMax = 16;
 /** Maximum number of votes and proposals in one reply to a member that is recovering its lost votes. */
 export const knownVotesMax = 32;
-/** Maximum number of conflicting votes kept per member and slot. Two are enough to prove misbehaviour. */
+/** Maximum number of conflicting votes that are kept for one member in one slot. Two such votes are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;
-/** A member keeps this many of its own votes and proposals for resending. Only those from earlier views can be evicted. */
+/**
+ * A member keeps this many of its own votes, and this many of its own proposals, so that it can resend them.
+ * The member never evicts a vote or proposal of the current view, even if it then exceeds this limit.
+ */
 export const ownVotesMax = 64;
 /**
- * Votes and PRE-PREPAREs are kept for this many heights above the last final block.
- * Peers may be one block ahead, and are then already voting on the second of these heights.
+ * A member keeps votes and PRE-PREPAREs for this many heights above its last final block.
+ * One height is not enough, because a peer that is one block ahead already votes at the second height.
  */
 export const heightsAheadMax = 2;
 /** Maximum number of PRE-PREPAREs kept per proposer for upcoming heights and views. */
 export const prePreparesPerProposerMax = 2;
-/** Maximum count and total size of the cached bodies of blocks that are not final. Bodies needed for progress are never evicted. */
+/**
+ * Maximum count and total size of the block bodies that a member caches until their height is final.
+ * The member never evicts a body that it needs to make progress.
+ */
 export const bodiesMax = 256;
 export const bodiesBytesMax = 67_108_864;
 /** Maximum number of execution results cached for one height. */
@@ -82,29 +98,35 @@ export const verdictsMax = 64;
 /** Maximum number of outstanding requests for block bodies. */
 export const wantedBodiesMax = 8;
 /**
- * Maximum number of entries that a follower expects from its leader.
- * The limit also applies to the entries that the follower remembers as already replicated.
+ * Maximum number of entries that a follower expects from its leader at one time (rbft/expected-entries.ts).
+ * The follower also remembers which entries the leader has already replicated. That list has the same limit.
  */
 export const expectedEntriesMax = 256;
 /** Maximum number of proofs of misbehaviour that a member tracks. It tracks one proof per signer and kind of misbehaviour. */
 export const proofsMax = 256;
-/** Maximum count and total size of the blocks in one catch-up reply. The first block is sent even if it exceeds the size. */
+/** Maximum count and total size of the blocks in one catch-up reply. The first block is sent even if it alone exceeds the size limit. */
 export const catchUpBlocksMax = 16;
 export const catchUpBytesMax = 4_194_304;
-/** Catch-up replies are rate-limited per node. This is the maximum number of tracked nodes, enough for all members and observers. */
+/**
+ * To limit the rate of catch-up replies, a node remembers when it last sent blocks to each peer.
+ * It remembers at most this many peers, which is enough for all members and observers.
+ */
 export const servedNodesMax = 8_192;
-/** Maximum number of transactions that a node tracks, so that it can broadcast them again until they are final. */
+/** Maximum number of pending transactions that a node tracks. The node broadcasts a tracked transaction repeatedly until it is final. */
 export const spreadTransactionsMax = 10_000;
-/** Maximum count and total size of the transactions in one message. The first transaction is sent even if it exceeds the size. */
+/**
+ * Maximum count and total size of the transactions in one message.
+ * The first transaction is sent even if it alone exceeds the size limit.
+ */
 export const messageTransactionsMax = 200;
 export const messageTransactionBytesMax = 1_048_576;
 
-/** A node that is this many blocks behind is offered a snapshot. */
+/** If a node is at least this many blocks behind, its peers offer it a snapshot of the ledger. */
 export const farBehindBlocks = 4_096;
-/** Maximum number of blocks with their receipts in one snapshot reply. */
+/** Maximum number of blocks in one snapshot reply. Each block comes with its receipts. */
 export const pastBlocksMax = 128;
 /** Maximum number of state entries in one snapshot reply, and maximum size of one value. The largest value is a contract's code. */
 export const stateEntriesMax = 1_024;
 export const stateValueBytesMax = 24_576;
-/** Maximum total size of a snapshot reply, not counting its last entry. */
+/** Maximum total size of a snapshot reply. A reply may exceed this limit by one block or one state entry. */
 export const snapshotBytesMax = 1_048_576;

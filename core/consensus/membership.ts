@@ -10,7 +10,10 @@ import { groupMembersMax, groupMembersMin, groupsMax, groupsMin, publicKeyBytes 
 /** The Ed25519 public keys of each group's members. */
 export type Members = readonly (readonly Uint8Array[])[];
 
-/** One change of the membership. `replace` is needed because a group of 3 would become too small if a member were removed first. */
+/**
+ * One change of the membership.
+ * `replace` is a change of its own, because a removal followed by an addition would briefly leave a group of 3 too small.
+ */
 type MembershipChange =
   | { readonly kind: 'add'; readonly group: number; readonly key: Uint8Array }
   | { readonly kind: 'remove'; readonly key: Uint8Array }

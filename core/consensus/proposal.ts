@@ -1,4 +1,4 @@
-/** Defines a proposed block and its proposal. A proposal is the proposer's signature, which binds the block to one height and view. */
+/** Defines proposed blocks and proposals. A proposal is the proposer's signature on a block's hash, a height and a view. */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee } from './committee.ts';
 import type { Members } from './membership.ts';
@@ -12,7 +12,7 @@ export interface ProposedBlock {
   readonly hash: Hex;
   readonly height: number;
   readonly parentHash: Hex;
-  /** The view of the block's first proposal. It stays the same when a later view proposes the block again. */
+  /** The view in which the block was first proposed. This field does not change if the block is proposed again in a later view. */
   readonly view: number;
   /** The members of the next epoch, or null if the block does not change the membership. A change ends the current epoch. */
   readonly nextMembers: Members | null;

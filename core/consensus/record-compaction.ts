@@ -6,7 +6,7 @@ import type { Hex } from '../base/bytes.ts';
 import type { ProposedBlock } from './proposal.ts';
 import type { DurableRecord } from './record.ts';
 
-/** Returns the records that are still needed once the blocks up to `settledHeight` are durable in the ledger. Keeps their order. */
+/** Returns the records that are still needed, in their original order. The blocks up to `settledHeight` must be durable in the ledger. */
 export function neededRecords(written: readonly DurableRecord[], settledHeight: number): readonly DurableRecord[] {
   const lost = written.filter(({ kind }) => kind === 'lost').slice(0, 1);
   return [...lost, ...neededInEpoch(withEpochs(written.filter(({ kind }) => kind !== 'lost')), settledHeight)];
@@ -48,8 +48,8 @@ function withEpochs(records: readonly DurableRecord[]): DurableRecord[] {
 }
 
 /**
- * Returns the indexes of the records needed to restore four things: the current view, how the member entered that view, the latest
- * VIEW-CHANGE, and the Raft term.
+ * Returns the indexes of the records that restore the member's view after a restart.
+ * These records give the current view, how the member entered that view, the latest VIEW-CHANGE, and the Raft term.
  */
 function viewRecords(records: readonly DurableRecord[]): number[] {
   let view = 0;
@@ -65,13 +65,13 @@ function viewRecords(records: readonly DurableRecord[]): number[] {
     risenAt,
     last(({ kind }) => kind === 'view-change'),
     last((record) => record.kind === 'entry' && record.view === view),
-    // A member also enters a view through a COMMIT certificate.
+    // Keep this `final` record, because the member may have entered the view through the record's COMMIT certificate.
     last((record) => record.kind === 'final' && record.certificate.view === view),
     last(({ kind }) => kind === 'raft'),
   ];
 }
 
-/** Returns a view that the member must have reached, according to this record. */
+/** Returns the record's view, or null if it has none. When the member wrote the record, it was in this view or a higher one. */
 function viewOf(record: DurableRecord): number | null {
   switch (record.kind) {
     case 'vote':

@@ -11,7 +11,7 @@ import type { SignedRecord } from './vote-book.ts';
 
 export type DurableRecord =
   | SignedRecord
-  /** The member's lock (a PREPARE certificate). It is written together with the COMMIT vote that the certificate justifies. */
+  /** The member's lock: the PREPARE certificate on which it based a COMMIT vote. The lock and the vote are written together. */
   | { readonly kind: 'lock'; readonly certificate: Certificate }
   /** The member entered a view. `newView` is null if a certificate, rather than a NEW-VIEW, moved the member to this view. */
   | { readonly kind: 'entry'; readonly view: number; readonly newView: NewView | null }
@@ -22,7 +22,8 @@ export type DurableRecord =
   /** The member resumed signing after the recovery of lost votes. It signs nothing in views below `view`. */
   | { readonly kind: 'asked'; readonly view: number }
   /**
-   * A peer showed one of this member's signatures that is missing from this log. The member never signs with this key again, in any epoch.
+   * A peer sent back one of this member's signatures, and this log does not contain that signature.
+   * The member never signs with its key again, in any epoch.
    */
   | { readonly kind: 'lost' }
   /** Starts an epoch. The following records belong to it. */

@@ -26,7 +26,7 @@ export interface Resilience {
   readonly groupsThatVote: number;
   /** How many more groups may fail completely, provided that the other groups keep their majorities. */
   readonly groupsToSpare: number;
-  /** How many more members may fail, in any groups, without stopping the chain. */
+  /** How many more members may fail without stopping the chain, no matter which groups they belong to. */
   readonly membersToSpare: number;
   readonly groups: readonly GroupResilience[];
   /** How many groups may be fully Byzantine without causing a fork. */
@@ -45,7 +45,8 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
   const voting = groups.filter(({ canVote }) => canVote);
   const groupsToSpare = Math.max(0, voting.length - quorum);
   const makesBlocks = voting.length >= quorum;
-  // Count the fewest failures that stop the chain. In that worst case, the weakest groups fail until the quorum is lost.
+  // Find the smallest number of failed members that stops the chain.
+  // In this worst case, the groups with the fewest spare members lose their majorities, until too few groups remain for a quorum.
   const toStop = sumOfLeast(
     voting.map(({ membersToSpare }) => membersToSpare + 1),
     groupsToSpare + 1,
@@ -58,7 +59,8 @@ export function resilienceOf(strengths: readonly GroupStrength[]): Resilience {
     membersToSpare: makesBlocks ? toStop - 1 : 0,
     groups,
     lyingGroupsMax,
-    // A group is unsafe if it can vote for two blocks. That is possible if all members in the overlap of two majorities are Byzantine.
+    // A fork needs more than `lyingGroupsMax` unsafe groups. A group is unsafe if it can vote for two conflicting blocks.
+    // That takes two majorities, and all members that belong to both majorities must be Byzantine.
     liarsThatFork: sumOfLeast(
       strengths.map(({ members }) => 2 * majorityOf(members) - members),
       lyingGroupsMax + 1,

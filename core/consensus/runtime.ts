@@ -1,7 +1,8 @@
 /**
- * Drives the state machine, both in real validators and in the simulator. It verifies incoming messages and starts a new machine for each
- * epoch. A node that is not a member (a voting validator) follows the chain as an observer. A step's records are durable before its
- * messages and actions go out. The ports use callbacks instead of promises, which lets the simulator control the order of events.
+ * Drives the state machine, both in real validators and in the simulator. A node that is not a member follows the chain as an observer.
+ * The runtime verifies incoming messages, and starts a new state machine for each epoch.
+ * After each step, the runtime first writes the step's records to disk. Only then does it send the messages and carry out the actions.
+ * The vote log and the ledger use callbacks instead of promises, so that the simulator can control the order of events.
  */
 import type { Hex } from '../base/bytes.ts';
 import { Committee, type MemberId } from './committee.ts';
@@ -18,7 +19,7 @@ import { TransactionSpread } from './transaction-spread.ts';
 import type { EpochStart } from './view-change.ts';
 import type { Certificate } from './vote.ts';
 
-/** The vote log. Appends become durable in order. `done` is called once its append is durable. A failed write is fatal. */
+/** The vote log. Appended records become durable in order. `append` calls `done` once its records are durable. A failed write is fatal. */
 export interface VoteLog {
   append(records: readonly DurableRecord[], done: () => void): void;
 }
@@ -28,17 +29,20 @@ export interface ConsensusLedger {
   /** The highest block that is durable in the ledger. */
   readonly height: number;
   /**
-   * Executes a block on top of the head. The timestamp is checked only if `isFresh` is set, which means that the block was first proposed
-   * in the current view.
+   * Executes a block on top of the head.
+   * `isFresh` means that the block was first proposed in the current view. The ledger checks the block's timestamp only in that case.
    */
   execute(block: ProposedBlock, isFresh: boolean, done: (isValid: boolean) => void): void;
-  /** Builds a block on the head. The result is null if there are no transactions or the head has changed. */
+  /**
+   * Builds a block on top of the head. The result is null if the head is no longer `slot.parentHash`.
+   * It is also null if there are no transactions, unless `slot.mayBeEmpty` is set.
+   */
   build(
     slot: { readonly height: number; readonly view: number; readonly parentHash: Hex; readonly mayBeEmpty: boolean },
     done: (block: ProposedBlock | null) => void,
   ): void;
   commit(block: ProposedBlock, certificate: Certificate, done: () => void): void;
-  /** Reads consecutive final blocks of one epoch, up to `catchUpBlocksMax` and `catchUpBytesMax`. */
+  /** Reads consecutive final blocks of one epoch. `catchUpBlocksMax` limits their number, and `catchUpBytesMax` their total size. */
   read(fromHeight: number, done: (blocks: readonly CertifiedBlock[], epoch: number) => void): void;
   /** Adds a transaction to the mempool. Returns false if the transaction is already known, already final, or refused. */
   accept(transaction: Uint8Array): boolean;
@@ -46,7 +50,7 @@ export interface ConsensusLedger {
   isPending(transaction: Uint8Array): boolean;
   /** Whether the mempool has an executable transaction. */
   readonly hasExecutable: boolean;
-  /** Returns the executable transactions, in block order. */
+  /** Returns the executable transactions, in the order in which a block should include them. */
   executable(): Iterable<Uint8Array>;
 }
 
@@ -65,18 +69,21 @@ interface RuntimeOptions {
   readonly sign: Sign;
   readonly verify: Verify;
   readonly isWellFormed: (block: ProposedBlock) => boolean;
-  /** Verifies a message. This is expensive, so a caller may supply a caching version. */
+  /** Verifies a message. Verification is slow, so the caller may supply a function that caches its results. */
   readonly isAuthentic?: typeof isAuthentic;
   /** Returns a random integer from 0 to `bound` - 1. */
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log was truncated or restored. If so, the member fetches its own earlier votes from peers before it signs again. */
+  /**
+   * Whether the vote log was truncated or restored from a backup.
+   * If so, the member signs nothing until its peers have sent back the votes that they received from it.
+   */
   readonly needsRecovery: boolean;
   /** Called when recovery is complete and the vote log is reliable again. */
   readonly onRecovered: () => void;
   /**
-   * Called when a peer holds a vote by this member that the vote log lacks.
+   * Called when a peer sends back one of this member's votes, and the vote log does not contain that vote.
    * The member stops signing, and the operator must replace the member's key.
    */
   readonly onVotesLost: () => void;
@@ -111,7 +118,7 @@ export class Runtime {
   readonly #servedAt = new Map<Hex, number>();
   /** The tick at which transactions began to wait for a proposal. */
   #waitingSince = 0;
-  /** The earliest tick at which blocks may next be read from the ledger for a lagging node. It is infinite while such a read runs. */
+  /** The earliest tick for the next read of blocks that a lagging node needs. The value is infinite while such a read is running. */
   #readsAgainAt = 0;
 
   constructor(options: RuntimeOptions) {
@@ -195,10 +202,10 @@ export class Runtime {
     if (!isOwnEpoch || member === undefined) this.#answerOutsider(from, epoch, messages);
     if (!isOwnEpoch) return;
     const authentic = messages.filter((message) => {
-      // Of a non-member's messages, accept only blocks. Blocks carry certificates, so any node may send them.
+      // If the sender is not a member, accept only final blocks. Any node may send those, because their certificates prove them.
       if (member === undefined && message.kind !== 'blocks') return false;
-      // A validator runs as an observer while it fetches blocks that its ledger has lost.
-      // Its group still sends it Raft messages. Drop them, because an observer cannot verify them.
+      // A validator with a damaged ledger runs as an observer while it fetches the lost blocks.
+      // Meanwhile, its group still sends it Raft messages. Drop these messages, because an observer cannot verify them.
       if (self === undefined && message.kind === 'raft') return false;
       if (!this.#isRelevant(message)) return false;
       const holds = this.#isAuthentic(this.#trust, member ?? 0, self ?? 0, message);
@@ -216,7 +223,10 @@ export class Runtime {
       else if (message.kind === 'poll') this.#serve(from, message.finalHeight + 1);
   }
 
-  /** Filters out stale messages before they are verified. A peer that replays old messages then causes no signature checks. */
+  /**
+   * Returns false for a stale message, which is then dropped without verification.
+   * A peer therefore cannot waste this node's time on signature checks by replaying old messages.
+   */
   #isRelevant(message: Message): boolean {
     const { height } = this.final;
     switch (message.kind) {
@@ -241,7 +251,7 @@ export class Runtime {
     return true;
   }
 
-  /** Queues an accepted transaction for the leaders. The batch goes out at the next tick, or when it is full. */
+  /** Queues an accepted transaction for sending to the leaders. The queue is sent at the next tick, or as soon as it fills one message. */
   spread(transaction: Uint8Array): void {
     this.#transactions.add(transaction, this.#now);
     if (this.#transactions.isBatchFull) this.#sendSubmitted();
@@ -253,7 +263,7 @@ export class Runtime {
     this.#pump();
   }
 
-  /** Notifies the state machine that an executable transaction was left out of too many blocks, although they had room for it. */
+  /** Notifies the state machine that too many final blocks have omitted an executable transaction while including newer ones. */
   notifyLeftOut(): void {
     this.#spreadWaiting();
     this.#machine?.step({ kind: 'left-out' });
@@ -262,7 +272,7 @@ export class Runtime {
 
   /**
    * Advances time by `tickMs`.
-   * If the process has stalled, the caller must first deliver the queued messages, and then call `tick` only once.
+   * If the process has stalled, the caller must not make up for the missed ticks. It must deliver the queued messages, and then tick once.
    */
   tick(): void {
     this.#now++;
@@ -280,8 +290,8 @@ export class Runtime {
   }
 
   /**
-   * Forwards the executable transactions in the mempool to the leaders, including transactions that came from peers.
-   * Otherwise a transaction that the leaders never received could cause endless view changes.
+   * Forwards the mempool's executable transactions to the leaders, including transactions that came from peers.
+   * Otherwise a transaction that never reached the leaders would stay pending, keep the view timer running, and cause endless view changes.
    */
   #spreadWaiting(): void {
     let count = 0;
@@ -310,8 +320,8 @@ export class Runtime {
   }
 
   /**
-   * Handles messages from an observer or from another epoch. Sends blocks if the sender is behind. Polls for blocks if the sender is
-   * ahead.
+   * Handles messages from an observer, or from a node that is in another epoch.
+   * If the sender is behind, this node sends it blocks. If the sender is in a later epoch, this node polls for blocks.
    */
   #answerOutsider(from: Hex, epoch: number, messages: readonly Message[]): void {
     for (const message of messages)
@@ -352,7 +362,7 @@ export class Runtime {
     const begunAt = this.#now;
     this.#readsAgainAt = Number.POSITIVE_INFINITY;
     this.#options.ledger.read(fromHeight, (blocks, epoch) => {
-      // Pause for as long as the read took. Serving lagging nodes then takes at most half of the ledger's time.
+      // Before the next read, pause for as long as this read took. The ledger then spends at most half of its time on lagging nodes.
       this.#readsAgainAt = 2 * this.#now - begunAt;
       if (blocks.length > 0) this.#options.send(to, { epoch, messages: [{ kind: 'blocks', blocks }] });
     });

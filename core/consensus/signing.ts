@@ -1,4 +1,4 @@
-/** The ports to Ed25519 (RFC 8032), and the prefix that binds each signature to one purpose, network and epoch. */
+/** The interfaces for Ed25519 signatures (RFC 8032). Also defines the prefix that ties a signature to one purpose, network and epoch. */
 import { Encoder } from '../base/codec.ts';
 import type { Committee, MemberId } from './committee.ts';
 

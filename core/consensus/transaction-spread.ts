@@ -16,7 +16,10 @@ export class TransactionSpread {
   readonly #isPending: (transaction: Uint8Array) => boolean;
   #submitted: Uint8Array[] = [];
   #submittedBytes = 0;
-  /** The keys are compared by object identity. This works because the ledger always returns the same array for a transaction. */
+  /**
+   * The map compares transactions by object identity, not by content.
+   * This works because the ledger always returns the same `Uint8Array` object for a transaction.
+   */
   readonly #watched = new Map<Uint8Array, Watched>();
   #dueAt = Number.POSITIVE_INFINITY;
 
@@ -58,7 +61,7 @@ export class TransactionSpread {
     this.#dueAt = Number.POSITIVE_INFINITY;
     for (const [transaction, watched] of this.#watched) {
       if (watched.dueAt <= now) {
-        // Ask the ledger only about transactions that are due. Under load, the map is too large to ask about all of them.
+        // Call `#isPending` only for transactions that are due. Under load, there are too many tracked transactions to check them all.
         if (!this.#isPending(transaction)) {
           this.#watched.delete(transaction);
           continue;

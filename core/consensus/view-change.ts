@@ -9,7 +9,7 @@ import { type Certificate, isCertificate, isValidSlot } from './vote.ts';
 
 const viewChangeTag = utf8('vouchsafe:rbft:statement:1');
 
-/** A block for which a quorum of groups voted PREPARE in `view`. A member that holds this lock must report it in a VIEW-CHANGE. */
+/** A lock: a block for which a quorum of groups voted PREPARE in `view`. A member must report its lock in each VIEW-CHANGE. */
 export interface LockedBlock {
   readonly view: number;
   readonly blockHash: Hex;
@@ -21,7 +21,7 @@ export interface ViewChange extends MemberSignature {
   /** The height of the member's last final block. The genesis block has height 0. */
   readonly finalHeight: number;
   readonly finalHash: Hex;
-  /** The lock at `finalHeight` + 1. */
+  /** The member's lock on a block at height (`finalHeight` + 1), or null if the member has no lock. */
   readonly lock: LockedBlock | null;
 }
 
@@ -37,11 +37,11 @@ export interface ProvenViewChange {
 /** Starts a view, and determines which block the view's primary group may propose. */
 export interface NewView {
   readonly view: number;
-  /** The VIEW-CHANGEs of a quorum of groups, from a majority in each group. */
+  /** The VIEW-CHANGEs from a quorum of groups. Each of these groups contributes the VIEW-CHANGEs of a majority of its members. */
   readonly viewChanges: readonly ViewChange[];
-  /** Proves the highest final height in `viewChanges`. Null if this epoch has no final block yet. */
+  /** The COMMIT certificate of the highest final block that `viewChanges` report. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
-  /** Proves the highest lock at the next height. Null if there is no such lock. */
+  /** Among the reported locks at the next height, the PREPARE certificate of the lock with the highest view. Null if there are none. */
   readonly lockCertificate: Certificate | null;
 }
 
@@ -75,7 +75,10 @@ export function isViewChangeSigned(committee: Committee, verify: Verify, viewCha
   );
 }
 
-/** Rule V1: checks the signature and the proof of every field. One unproven field invalidates the whole message. */
+/**
+ * Rule V1: checks the signature, and the certificates of the reported final block and lock.
+ * If a required certificate is missing or invalid, the whole message is invalid.
+ */
 export function isProvenViewChange(
   committee: Committee,
   verify: Verify,
@@ -118,7 +121,10 @@ function isFinal(
   );
 }
 
-/** Returns the highest final block in the VIEW-CHANGEs, and the highest lock at the next height. */
+/**
+ * Returns the highest final block that the VIEW-CHANGEs report.
+ * Among the reported locks at the next height, also returns the lock with the highest view.
+ */
 export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: number; finalHash: Hex; lock: LockedBlock | null } | null {
   let highest: ViewChange | undefined;
   for (const viewChange of viewChanges) if (highest === undefined || viewChange.finalHeight > highest.finalHeight) highest = viewChange;
@@ -131,10 +137,11 @@ export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: nu
 }
 
 /**
- * Verifies a NEW-VIEW against three rules:
- * 1. In a quorum of groups, a majority of each group has signed a VIEW-CHANGE for exactly this view.
- * 2. The highest reported final block, and the highest reported lock at the next height, both have certificates.
- * 3. No VIEW-CHANGE reports a different lock at that height whose view is as high as the certified lock's view, or higher.
+ * Verifies a NEW-VIEW against four rules:
+ * 1. The VIEW-CHANGEs are for exactly this view. They come from a quorum of groups, and from a majority of each of these groups.
+ * 2. The highest reported final block has a certificate.
+ * 3. Among the reported locks at the next height, the lock with the highest view has a certificate.
+ * 4. Every different lock that is reported at that height has a lower view than the certified lock.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;

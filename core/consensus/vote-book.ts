@@ -1,7 +1,7 @@
 /**
- * The vote book is the only class that signs PBFT votes, VIEW-CHANGEs and proposals.
- * It never signs two hashes for the same phase, height and view. It also never signs in an earlier view or at a final height.
- * The caller must make each new signature durable before sending it. After a restart, the caller must restore the stored signatures.
+ * The vote book is the only class that signs PBFT votes, VIEW-CHANGEs and proposals. It never signs two blocks for the same phase,
+ * height and view. It never signs in a view below the current one, or at a height that is already final.
+ * The caller must write each new signature to disk before sending it. After a restart, the caller must pass these records to `restore`.
  */
 import type { Hex } from '../base/bytes.ts';
 import type { Committee, MemberId } from './committee.ts';
@@ -17,7 +17,10 @@ export type SignedRecord =
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | { readonly kind: 'proposal'; readonly proposal: Proposal };
 
-/** The result of a signing request. A `new` signature must be persisted. A `known` signature was made earlier. */
+/**
+ * The result of a signing request. If the outcome is `new`, the caller must write the signature to the vote log.
+ * If the outcome is `known`, the book returned a signature that it had made earlier.
+ */
 export type Signed<Value> = { readonly outcome: 'new' | 'known'; readonly value: Value } | { readonly outcome: 'refused' };
 
 const refused = { outcome: 'refused' } as const;
@@ -85,7 +88,7 @@ export class VoteBook {
     return this.#votes.get(ballotKey({ phase, height, view }));
   }
 
-  /** Returns the proposal made at a height and view. */
+  /** Returns this member's proposal for a height and view, or undefined if it has made none. */
   proposalAt(height: number, view: number): Proposal | undefined {
     return this.#proposals.get(slotKey(height, view));
   }
@@ -105,7 +108,7 @@ export class VoteBook {
     return this.#proposals.get(slotKey(height, view))?.blockHash === blockHash;
   }
 
-  /** Returns whether a VIEW-CHANGE equals this member's latest VIEW-CHANGE, or is for an earlier view. */
+  /** Returns whether a VIEW-CHANGE is this member's latest one, or requests a lower view than the latest one. */
   knowsViewChange({ newView, finalHeight, finalHash, lock }: ViewChange): boolean {
     const own = this.#viewChange;
     if (own === null || newView > own.newView) return false;

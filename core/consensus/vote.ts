@@ -1,7 +1,8 @@
 /**
  * Votes and certificates. The votes of a majority of a group's members (validators) form a group vote.
  * The group votes of a quorum of groups form a certificate.
- * An honest member signs at most one hash per (genesis, epoch, group, height, view, phase). A new Raft term does not permit a second vote.
+ * An honest member signs at most one block for each combination of network, epoch, group, height, view and phase.
+ * This rule still applies if the member's group elects a new Raft leader in between.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
@@ -57,7 +58,7 @@ export function isMemberVote(committee: Committee, verify: Verify, vote: MemberV
   return verify(committee.publicKey(vote.member), voteBytes(committee, committee.groupOf(vote.member), vote), vote.signature);
 }
 
-/** Returns whether a group vote has valid signatures from a majority of distinct members. */
+/** Returns whether a group vote has valid signatures from a majority of the group, each from a different member. */
 export function isGroupVote(committee: Committee, verify: Verify, vote: GroupVote): boolean {
   const { group, signatures } = vote;
   if (!Number.isInteger(group) || group < 0 || group >= committee.groups || !isValidSlot(vote)) return false;
@@ -70,7 +71,7 @@ export function isGroupVote(committee: Committee, verify: Verify, vote: GroupVot
   );
 }
 
-/** Returns whether a certificate holds the votes of a quorum of distinct groups. */
+/** Returns whether a certificate has valid group votes from a quorum of groups, each from a different group. */
 export function isCertificate(committee: Committee, verify: Verify, certificate: Certificate): boolean {
   const { groups, phase, height, view, blockHash } = certificate;
   if (groups.length !== committee.quorum) return false;

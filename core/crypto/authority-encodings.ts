@@ -21,7 +21,7 @@ function decodeAll<Value>(bytes: Uint8Array, take: (decoder: Decoder) => Value):
   return value;
 }
 
-/** Returns 192 bytes. */
+/** The encoding has 192 bytes. */
 export function encodeTwins(engine: PairingEngine, { ha, hb }: Twins): Uint8Array {
   return concatBytes(engine.encodeG2(ha), engine.encodeG2(hb));
 }
@@ -30,12 +30,15 @@ export function decodeTwins(engine: PairingEngine, bytes: Uint8Array): Twins {
   return { ha: engine.decodeG2(bytes.subarray(0, g2Bytes)), hb: engine.decodeG2(bytes.subarray(g2Bytes)) };
 }
 
-/** Returns 144 bytes. */
+/** The encoding has 144 bytes. */
 export function encodeSealingKey(engine: PairingEngine, { point, twin }: SealingKey): Uint8Array {
   return concatBytes(engine.encodeG1(point), engine.encodeG2(twin));
 }
 
-/** Decodes a sealing key, the public key with which an authority's share is encrypted. Checks that both points have the same secret. */
+/**
+ * Decodes a sealing key, which is the public key that encrypts an authority's share.
+ * Also checks that the key's two points, g^e and h^e, have the same exponent e.
+ */
 export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): SealingKey {
   const [point, twin] = [engine.decodeG1(bytes.subarray(0, g1Bytes)), engine.decodeG2(bytes.subarray(g1Bytes))];
   if (!isTwin(engine, point, twin)) throw new DecodeError('the points of a sealing key must belong to the same secret');
@@ -43,8 +46,8 @@ export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): Seal
 }
 
 /**
- * Encodes a deal, which has one encrypted share for each authority. Returns 192 bytes per authority.
- * The recipients' sealing keys are left out of the encoding, so the sender of a deal cannot replace those keys.
+ * Encodes a deal, which has one encrypted share for each authority. The encoding has 192 bytes per authority.
+ * The encoding omits the recipients' sealing keys. The decoder uses its own list, so the sender of a deal cannot replace those keys.
  */
 export function encodeDeal(engine: PairingEngine, deal: Deal): Uint8Array {
   return concatBytes(...deal.flatMap(({ hint, body }) => [engine.encodeG2(hint), engine.encodeG2(body)]));
@@ -58,7 +61,7 @@ function takeShare(decoder: Decoder, engine: PairingEngine, recipient: G1Element
   return { recipient, hint: engine.decodeG2(decoder.fixed(g2Bytes)), body: engine.decodeG2(decoder.fixed(g2Bytes)) };
 }
 
-/** Returns 192 + (240 * n) bytes for n authorities. */
+/** The encoding has 192 + (240 * n) bytes for n authorities. */
 export function encodePublishedShares(engine: PairingEngine, { twins, deal }: PublishedShares): Uint8Array {
   return concatBytes(
     encodeTwins(engine, twins),
@@ -75,7 +78,7 @@ export function decodePublishedShares(engine: PairingEngine, bytes: Uint8Array, 
   }));
 }
 
-/** Returns 993 bytes. */
+/** The encoding has 993 bytes. */
 export function encodeContribution(engine: PairingEngine, { parameters, twins, challenge, responses }: Contribution): Uint8Array {
   const scalars = [challenge, responses.a, responses.b, responses.c].map(encodeScalar);
   return concatBytes(encodePublicParameters(engine, parameters), encodeTwins(engine, twins), ...scalars);

@@ -1,7 +1,7 @@
 /**
- * A source context binds an encapsulated key to one dataset. A grant context binds a re-encryption key to one offer.
+ * A source context ties an encapsulated key to one dataset. A grant context ties a re-encryption key to one offer.
  * Contexts are hashed, so each context must have exactly one encoding (docs/formats.md).
- * Invariant: the identities in a context agree with the context's other fields.
+ * Invariant: if a value appears both in a field of a context and inside one of its identities, the two copies are equal.
  * For example, the receiver's identity in a grant context contains the same chain id, contract and offer id as the context.
  */
 import { assert } from '../base/assert.ts';
@@ -22,7 +22,7 @@ export interface SourceContext {
   readonly ownerIdentity: string;
   /** The root of the dataset's commitment: a BN254 field element as 32 big-endian bytes. */
   readonly datasetRoot: Hex;
-  /** The length of the payload before encryption, in bytes. */
+  /** The length of the file before encryption, in bytes. */
   readonly plaintextLength: bigint;
   /** The number of plaintext bytes per chunk. The last chunk may be shorter. */
   readonly chunkSize: number;

@@ -1,6 +1,7 @@
 /**
- * File encryption: a header, then AES-256-GCM chunks (docs/formats-files.md, "The encrypted file").
- * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in age and Tink.
+ * Encrypts and decrypts files. An encrypted file has a header, followed by AES-256-GCM chunks.
+ * See docs/formats-files.md, "The encrypted file".
+ * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), which the tools age and Tink also use.
  * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -21,8 +22,8 @@ export const fileHeaderBytes = magic.length + 2 + 4;
 export const chunkBytesMin = 4 * 1024;
 export const chunkBytesMax = 4 * 1024 * 1024;
 /**
- * The maximum size of a plaintext. It is far below the AES-GCM limit for one key.
- * This size equals 2^36 AES blocks, for which an attacker's advantage is below 2^-56.
+ * The maximum size of a plaintext. This size is far below the amount of data that AES-GCM can safely encrypt with one key.
+ * It equals 2^36 AES blocks. With that many blocks, an attacker's advantage stays below 2^-56.
  */
 export const plaintextBytesMax = 2 ** 40;
 
@@ -41,10 +42,12 @@ export interface FileLabel {
   readonly chunkBytes: number;
 }
 
-/** The reason for refusing a ciphertext. `changed` covers every authentication failure other than truncation and trailing bytes. */
+/**
+ * The reason for refusing a ciphertext. If authentication fails for a reason other than missing or extra bytes, the defect is `changed`.
+ */
 export type FileDefect = 'truncated' | 'trailing' | 'changed';
 
-/** Returns the label of the file that a source context describes. */
+/** Returns the encryption parameters of the file that a source context describes. */
 export function fileLabelOf(context: SourceContext): FileLabel {
   return {
     context: encodeSourceContext(context),
@@ -152,7 +155,7 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
   return { chunkBytes };
 }
 
-/** Derives the key for the chunks from the encapsulated key. Uses HKDF-SHA-256 with the header as salt. */
+/** Derives the key that encrypts the chunks from the encapsulated key. The derivation is HKDF-SHA-256, with the file's header as salt. */
 function fileKey(aead: Aead, encapsulatedKey: Uint8Array, header: FileHeader): AeadKey {
   assert(encapsulatedKey.length === 32, 'an encapsulated key must have 32 bytes');
   return aead.key(hkdf(sha256, encapsulatedKey, encodeFileHeader(header), utf8('vouchsafe:1:file'), 32));
@@ -167,7 +170,7 @@ function writeNonce(nonce: Uint8Array, index: number, last: boolean): void {
 
 const sealedWith = new WeakSet<Uint8Array>();
 
-/** Seals the chunks of one file in order. */
+/** Encrypts the chunks of one file in order. */
 export class FileSealer {
   readonly #key: AeadKey;
   readonly #chunkBytes: number;
@@ -206,7 +209,7 @@ export class FileSealer {
   }
 }
 
-/** Opens the chunks of one file in order. */
+/** Decrypts the chunks of one file in order. */
 export class FileOpener {
   readonly #key: AeadKey;
   readonly #chunkBytes: number;

@@ -26,7 +26,8 @@ export interface Contribution {
 }
 
 /**
- * Generates a founder's secrets, and splits h^c into one encrypted share for each of `keys`. The secrets are not returned.
+ * Generates a founder's secret exponents a, b and c, which the function does not return.
+ * Splits the point h^c into shares, and encrypts one share with each sealing key in `keys`.
  * @param context Must identify the chain, the contract, the founder and all sealing keys, so that nobody can reuse the proof.
  */
 export function contribute(

@@ -1,7 +1,7 @@
 /**
  * Tests whether an element of Fp12 is in GT, the subgroup of order p. Decoders must run this test.
- * Otherwise a proxy could multiply its fragment by an element of small order.
- * After a few tries, the proxy would find a valid proof for that wrong fragment.
+ * Otherwise a proxy could falsify its fragment by multiplying it by an element of small order.
+ * The proxy would need only a few tries to find a proof that the buyer accepts for the false fragment.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { DecodeError } from '../base/codec.ts';
@@ -16,11 +16,11 @@ export type Fp12Element = typeof Fp12.ONE;
 export const parameterMagnitude = bls12_381.params.ateLoopSize;
 
 /**
- * Returns whether the order of `value` divides p (M. Scott, "A note on group membership tests for G1, G2 and GT on BLS pairing-friendly
- * curves", 2021). The test has two steps, in which q is the order of the base field:
- * 1. `value` is in the cyclotomic subgroup, so its order divides (q^4 - q^2 + 1).
- * 2. value^q (the Frobenius map) equals value^u, so the order of `value` divides (q - u).
- * The greatest common divisor of these two numbers is p, as a unit test confirms.
+ * Returns whether the order of `value` divides p. The test comes from M. Scott, "A note on group membership tests for G1, G2 and GT on
+ * BLS pairing-friendly curves", 2021. It checks two conditions, in which q is the order of the base field:
+ * 1. `value` is in the cyclotomic subgroup. The order of `value` then divides (q^4 - q^2 + 1).
+ * 2. value^q (the Frobenius map) equals value^u. The order of `value` then divides (q - u).
+ * The greatest common divisor of (q^4 - q^2 + 1) and (q - u) is p, as a unit test confirms.
  */
 export function hasGroupOrder(value: Fp12Element): boolean {
   if (Fp12.is0(value)) return false;

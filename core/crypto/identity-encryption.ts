@@ -1,8 +1,8 @@
 /**
- * Identity-based encryption: Setup, Encapsulate, Decapsulate (paper sections 6.2, 6.4 and 6.9, with the
- * fixes in docs/paper-scheme.md).
- * Invariant: a tampered header is refused instead of yielding a wrong key.
- * To detect tampering, decapsulation encapsulates its result again and compares the new header with the original.
+ * Identity-based encryption, with the algorithms Setup, Encapsulate and Decapsulate.
+ * They follow sections 6.2, 6.4 and 6.9 of the paper, with the fixes in docs/paper-scheme.md.
+ * Invariant: Decapsulate refuses a header that was tampered with, and never returns a wrong key.
+ * To detect tampering, it encapsulates the decrypted value again, and compares the resulting header with the original header.
  */
 import { equalBytes } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -39,7 +39,10 @@ export function randomElement(engine: PairingEngine, random: Random): GtElement 
   return engine.powerGt(engine.gt, randomScalar(random));
 }
 
-/** Encapsulates the element `m` for `identity` and an encoded context. The result is deterministic, because r = H4(m, context). */
+/**
+ * Encapsulates the element `m` for `identity` and an encoded context.
+ * The result is deterministic, because the encryption's randomness r is a hash of the inputs: r = H4(m, context).
+ */
 export function encapsulateElement(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -51,7 +54,7 @@ export function encapsulateElement(
   return encapsulationOf(engine, parameters, point, m, randomnessOf(engine, m, context));
 }
 
-/** Returns whether `header` is the encapsulation of `m` for this identity and context. All parts are compared, including C1. */
+/** Returns whether `header` is the encapsulation of `m` for this identity and context. Compares all three parts: C1, C2 and C4. */
 export function isEncapsulationOf(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -64,7 +67,7 @@ export function isEncapsulationOf(
   return equalBytes(encodeHeader(engine, expected), encodeHeader(engine, header));
 }
 
-/** Returns the element in `header`, or null if the header does not match this identity, context and key. */
+/** Decrypts the element of GT that `header` encapsulates. Returns null if the header does not match this identity, context and key. */
 export function decapsulateElement(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -78,8 +81,8 @@ export function decapsulateElement(
 }
 
 /**
- * Encapsulate: generates a 32-byte data-encryption key for the dataset, and the header that contains it. Needs no secret and works
- * offline.
+ * Encapsulate: generates a 32-byte data-encryption key for the dataset, and the header from which that key can be recovered.
+ * The function needs no secret key and works offline.
  */
 export function encapsulate(
   engine: PairingEngine,
@@ -93,7 +96,10 @@ export function encapsulate(
   return { header, key: keyOf(engine, m, encoded) };
 }
 
-/** Decapsulate: recovers the data-encryption key, using the dataset's identity key. Returns null if the header does not match. */
+/**
+ * Decapsulate: recovers the data-encryption key from a header, using the dataset's identity key.
+ * Returns null if the header does not match the context and the identity key.
+ */
 export function decapsulate(
   engine: PairingEngine,
   parameters: PublicParameters,

@@ -1,6 +1,6 @@
 /**
- * An identity stands for one dataset or one received offer, never for a person. A leaked identity key therefore opens only that item.
- * Identities are ASCII and have exactly one spelling:
+ * An identity stands for one dataset, or for the buyer of one offer. It never stands for a person in general.
+ * A leaked identity key therefore decrypts only that dataset or offer. An identity is ASCII text and has exactly one spelling:
  * vouchsafe:1:dataset:<chainId>:<contract>:<pseudonym>:<datasetId>
  * vouchsafe:1:receive:<chainId>:<contract>:<pseudonym>:<offerId>
  */
@@ -13,7 +13,7 @@ interface IdentityOwner {
   readonly chainId: bigint;
   /** The address of the contract that records the dataset (DataRecords) or the offer (the market). 20 bytes. */
   readonly contract: Hex;
-  /** Chain address of the pseudonym to which the PKG may give the key. 20 bytes. */
+  /** The chain address (20 bytes) of a pseudonym. The PKG may give the identity's key only to this pseudonym. */
   readonly pseudonym: Hex;
 }
 

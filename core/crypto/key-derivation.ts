@@ -1,7 +1,7 @@
 /**
  * Derives all keys of a person from a 24-word BIP-39 phrase. Chain accounts use BIP-32 with BIP-44 paths.
  * Other keys are derived from the phrase's seed with HKDF-SHA-256 (RFC 5869). docs/formats.md lists the BIP-44 paths and the HKDF labels.
- * Invariant: each combination of purpose and index has its own label, so one key reveals nothing about another.
+ * Invariant: each kind of key has a separate label for each pseudonym, so one key reveals nothing about another.
  */
 import { secp256k1 } from '@noble/curves/secp256k1.js';
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -49,7 +49,8 @@ export function createPhrase(random: Random): string {
 
 /**
  * Returns the phrase in its canonical form: 24 lower-case words, separated by single spaces. Errors never contain a word of the phrase.
- * @throws AppError `PHRASE_WORD_COUNT`, `PHRASE_UNKNOWN_WORD` (data.wordNumber counts from 1) or `PHRASE_WRONG_CHECKSUM`
+ * @throws AppError `PHRASE_WORD_COUNT`, `PHRASE_UNKNOWN_WORD` or `PHRASE_WRONG_CHECKSUM`.
+ * For an unknown word, `data.wordNumber` is the word's position, starting at 1.
  */
 export function parsePhrase(text: string): string {
   const words = wordsOf(text);

@@ -1,8 +1,8 @@
 /**
- * A message box is a secret that is encrypted for one recipient.
- * Boxes use HPKE (RFC 9180) in base mode with X25519, HKDF-SHA256 and AES-256-GCM. Base mode does not authenticate the sender, so callers
- * add a signature where they need one.
- * Invariant: purpose and context are part of the HPKE `info`, so a box opens only for its own purpose, offer or dataset.
+ * A message box is a secret that is encrypted for one recipient. Boxes use HPKE (RFC 9180) with X25519, HKDF-SHA256 and AES-256-GCM.
+ * HPKE runs in base mode, which does not authenticate the sender. A caller that needs to know the sender must add a signature.
+ * Invariant: the HPKE `info` includes the box's purpose and context, such as an offer or a dataset.
+ * A box therefore cannot be decrypted for another purpose or in another context.
  */
 import { Aes256Gcm, CipherSuite, HkdfSha256 } from '@hpke/core';
 import { DhkemX25519HkdfSha256 } from '@hpke/dhkem-x25519';
@@ -20,7 +20,7 @@ export const boxPlaintextBytesMax = 1 << 20;
 const boxVersion = 1;
 const encapsulatedBytes = 32;
 const tagBytes = 16;
-/** A box is this much longer than its plaintext. It adds a version byte, the encapsulated key and the authentication tag. */
+/** A box is this many bytes longer than its plaintext. The extra bytes are the version, the encapsulated key and the authentication tag. */
 export const boxOverheadBytes = 1 + encapsulatedBytes + tagBytes;
 
 /** An X25519 key. */
@@ -31,7 +31,10 @@ export interface MessageKey {
   readonly publicKey: Uint8Array;
 }
 
-/** Binds a box to one use. `context` must be an unambiguous encoding, such as a grant context or an identity. */
+/**
+ * States the one use for which a box can be decrypted.
+ * `context` must identify that use unambiguously. Examples are an encoded grant context and an identity.
+ */
 export interface BoxLabel {
   readonly purpose: BoxPurpose;
   readonly context: Uint8Array;

@@ -17,7 +17,7 @@ export interface G2Element {
   readonly [group]: 'G2';
 }
 
-/** An element of GT, which the paper calls G2. Opaque: only the engine that made it can use it. */
+/** An element of GT. The paper uses the name G2 for this group. Opaque: only the engine that made the element can use it. */
 export interface GtElement {
   readonly [group]: 'GT';
 }
@@ -26,7 +26,10 @@ export interface GtElement {
 export const g1Bytes = 48;
 /** Length of an encoded G2 element, compressed. */
 export const g2Bytes = 96;
-/** Length of an encoded GT element: the twelve Fp coefficients of the tower Fp12 = Fp6[w], Fp6 = Fp2[v], big-endian, c0 first. */
+/**
+ * Length of an encoded GT element. An element of GT lies in the field Fp12, which is built as Fp12 = Fp6[w], Fp6 = Fp2[v].
+ * The encoding lists the element's twelve coefficients in Fp, starting with c0. Each coefficient is big-endian.
+ */
 export const gtBytes = 576;
 
 /** One factor e(left, right) of a product of pairings. */

@@ -1,7 +1,7 @@
 /**
  * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
  * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
- * An identity must have exactly one header. Shares that were issued for one header would also open any other header of that identity.
+ * Only one header may ever be made for an identity. The proxies' shares for that header would also open any other header of the identity.
  */
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -29,7 +29,10 @@ import {
 import { type Grant, isThresholdGroup, type ProxyShare } from './scheme-encodings.ts';
 import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } from './scheme-hashes.ts';
 
-/** The re-encryption key rk = (K1, K2, R). It must stay secret, because the receiver could compute the dataset's identity key from it. */
+/**
+ * The re-encryption key rk = (K1, K2, R).
+ * The whole key must stay secret. A receiver who learned it could compute the dataset's identity key.
+ */
 export interface ReEncryptionKey {
   readonly k1: G2Element;
   readonly k2: G2Element;
@@ -89,8 +92,9 @@ function firstPoints(grant: Grant): [SharedValue, ...SharedValue[]] {
 }
 
 /**
- * Returns whether the commitments W_1..W_n lie on one polynomial of degree below t. Proxies and receivers refuse a grant that fails this
- * check. With such a grant, only some sets of fragments would work, and the wrong party would be blamed.
+ * Returns whether the commitments W_1..W_n lie on one polynomial of degree below t.
+ * If they do not, some sets of t fragments would open the header and other sets would fail. The wrong party would then be blamed.
+ * Proxies and receivers therefore refuse a grant that fails this check.
  */
 export function commitmentsAgree(engine: PairingEngine, grant: Grant): boolean {
   const points = firstPoints(grant);
@@ -122,7 +126,7 @@ export function createFragment(
   return { ...statement, s: respond(challengeOf(engine, parameters, context, commitment, statement)) };
 }
 
-/** Returns whether the fragment was computed from the proxy's share, for this header and grant. If not, that proxy is at fault. */
+/** Returns whether a proxy computed its fragment correctly from its share, for this header and grant. If not, the proxy is at fault. */
 export function verifyFragment(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -149,8 +153,9 @@ export function reEncrypt(engine: PairingEngine, grant: Grant, header: Header, c
 }
 
 /**
- * Returns whether K1, K2 and X form a valid re-encryption key for the dataset's identity.
- * K2 is secret, so it is checked through the grant's commitments. If the check fails, the owner is at fault.
+ * Returns whether K1 and K2 form a valid re-encryption key for the dataset's identity. If not, the owner is at fault.
+ * `x` is X, the random element from which the owner derived the mask in K2.
+ * The receiver does not know K2, so the check uses the grant's commitments in its place.
  */
 export function checkReEncryptionKey(
   engine: PairingEngine,
@@ -173,7 +178,7 @@ export interface Delivery {
   readonly grant: Grant;
   /** The fragments, in any order. The caller must check their signatures. Opening needs valid fragments from t different proxies. */
   readonly fragments: readonly Fragment[];
-  /** Values from the chain: the hashes, t and n, and the identity of the offer's receiver. */
+  /** The values that are recorded on the chain. `threshold` is t, and `proxies` is n, the number of proxies. */
   readonly recorded: {
     readonly headerHash: Hex;
     readonly grantHash: Hex;
@@ -183,28 +188,31 @@ export interface Delivery {
   };
 }
 
-/** Reasons why a delivery does not open, in the order of the checks. {@link faultParty} assigns the blame. */
+/** The reasons why {@link open} can fail, in the order in which it checks them. {@link faultParty} says who is at fault for each. */
 type OpenFault =
-  /** The receiver's key does not belong to the receiving identity. */
+  /** The receiver's key does not belong to the receiver's identity that is recorded on the chain. */
   | 'RECEIVING_KEY'
-  /** Header and context do not match the recorded hash. */
+  /** The hash of the header and its source context differs from the hash on the chain. */
   | 'HEADER_NOT_RECORDED'
-  /** The grant does not match the recorded hash. */
+  /** The hash of the grant differs from the hash on the chain. */
   | 'GRANT_NOT_RECORDED'
-  /** The recorded grant has the wrong header, identity, receiver, t or n. */
+  /** The grant is the recorded one, but it states the wrong header hash, dataset identity, receiver identity, t or n. */
   | 'GRANT_CONTEXT'
-  /** Fewer than t distinct fragments have valid proofs. If the receiver asked too few proxies, no proxy is at fault. */
+  /**
+   * Fewer than t proxies supplied a fragment with a valid proof.
+   * This also happens if the receiver asked too few proxies. In that case, no proxy is at fault.
+   */
   | 'FRAGMENTS'
-  /** W_1..W_n do not lie on a polynomial of degree below t. */
+  /** The grant's commitments W_1..W_n do not lie on one polynomial of degree below t. */
   | 'COMMITMENTS'
   /** The receiver cannot decrypt R, the grant's `receiverHeader`. */
   | 'RECEIVER_HEADER'
-  /** K1, K2 and X do not belong together. */
+  /** The grant does not contain a valid re-encryption key for the dataset (see {@link checkReEncryptionKey}). */
   | 'RE_ENCRYPTION_KEY'
-  /** The recorded header is not an encapsulation for the owner's identity and context. */
+  /** The header is the recorded one, but the owner did not create it correctly for the dataset's identity and source context. */
   | 'HEADER';
 
-/** The party responsible for each fault. */
+/** The party responsible for each fault. The 'supplier' is the party from which the receiver got the header or the grant. */
 const faultParty = {
   RECEIVING_KEY: 'receiver',
   HEADER_NOT_RECORDED: 'supplier',
@@ -218,8 +226,8 @@ const faultParty = {
 } as const satisfies Record<OpenFault, 'receiver' | 'supplier' | 'proxies' | 'owner'>;
 
 /**
- * The result of {@link open}. `faultyProxies` has the sorted indexes of the proxies whose proofs were invalid.
- * It lists them even if the header could be opened.
+ * The result of {@link open}. `faultyProxies` lists the indexes of the proxies whose proofs were invalid, in ascending order.
+ * The list is filled in even if the header could be opened.
  */
 export type OpenVerdict =
   | { readonly opened: true; readonly key: Uint8Array; readonly faultyProxies: readonly number[] }

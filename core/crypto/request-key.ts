@@ -26,7 +26,7 @@ export function signWithRequestKey(key: RequestKey, message: Uint8Array): Uint8A
   return ed25519.sign(message, key.privateKey);
 }
 
-/** Verifies an Ed25519 signature under the strict rules described at the top of this file. Returns false for malformed input. */
+/** Verifies an Ed25519 signature. Returns false for malformed input, non-canonical encodings and public keys of small order. */
 export function verifyRequestSignature(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== requestPublicKeyBytes || signature.length !== requestSignatureBytes) return false;
   return ed25519.verify(signature, message, publicKey, { zip215: false });

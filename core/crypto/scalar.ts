@@ -1,6 +1,6 @@
 /**
- * Scalars of BLS12-381: integers from 0 to (p - 1). Their branded type keeps them apart from the BN254 scalars that proofs use.
- * JavaScript's bigint is not constant-time and cannot be erased from memory (SECURITY.md).
+ * Scalars of BLS12-381: integers from 0 to (p - 1). They have a branded type, so they cannot be mixed up with the BN254 scalars of proofs.
+ * Arithmetic with JavaScript's bigint does not run in constant time, and a bigint cannot be erased from memory (SECURITY.md).
  */
 import { bls12_381_Fr as Fr } from '@noble/curves/bls12-381.js';
 import { assert } from '../base/assert.ts';
@@ -38,7 +38,7 @@ export function divideScalars(dividend: Scalar, divisor: Scalar): Scalar {
   return Fr.div(dividend, divisor) as Scalar;
 }
 
-/** Returns a random nonzero scalar. Reducing 48 random bytes modulo p keeps the bias below 2^-128. */
+/** Returns a random nonzero scalar. It reduces 48 random bytes modulo p, which is enough to keep the modulo bias below 2^-128. */
 export function randomScalar(random: Random): Scalar {
   for (;;) {
     const scalar = toScalar(fromBigEndian(random.bytes(48)));

@@ -1,7 +1,8 @@
 /**
  * The equations of the encryption scheme. They use no hashes or randomness, so test vectors can check each equation.
- * Encryption is BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
- * docs/paper-scheme.md defines the symbols and explains our fixes to the paper by Feng et al. Comments write all groups multiplicatively.
+ * Encryption uses the scheme BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
+ * docs/paper-scheme.md defines the symbols and explains our fixes to the paper by Feng et al.
+ * The comments write every group operation as a multiplication, although the code uses addition for G1 and G2.
  */
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';
 import { addScalars, divideScalars, evaluatePolynomial, lagrangeCoefficient, multiplyScalars, type Scalar, toScalar } from './scalar.ts';
@@ -33,21 +34,21 @@ export interface Header {
   readonly c4: G1Element;
 }
 
-/** A proxy's part of e(C2, K2), with a proof. The proof shows that the proxy used the share whose commitment is W_i. */
+/** A proxy's part of e(C2, K2), with a proof. The proof shows that proxy i used the share that matches the grant's commitment W_i. */
 export interface Fragment {
   /** The proxy's number in the grant, starting at 1. */
   readonly index: number;
   /** F_i = e(C2, K2_i). */
   readonly f: GtElement;
-  /** e(g, Y). */
+  /** The first of the proof's two commitments: e(g, Y). Y is a random point that the proxy picks for this proof. */
   readonly t1: GtElement;
-  /** e(C2, Y). */
+  /** The second of the proof's two commitments: e(C2, Y). */
   readonly t2: GtElement;
   /** S = Y * (K2_i ^ ch), the response to the challenge ch. */
   readonly s: G2Element;
 }
 
-/** One point of the secret-sharing polynomial of K2, mapped into GT. */
+/** One point of the polynomial with which K2 is split into shares. `value` is the share at `index`, mapped into GT by a pairing. */
 export interface SharedValue {
   readonly index: number;
   readonly value: GtElement;
@@ -110,7 +111,10 @@ export function commitmentOf(engine: PairingEngine, share: G2Element): GtElement
   return engine.pairingProduct([engine.g1, share]);
 }
 
-/** Computes F_i = e(C2, K2_i) and the first message of its proof, with Y = h^y. `respond` computes the response to the challenge. */
+/**
+ * Computes the fragment F_i = e(C2, K2_i), and the commitments t1 and t2 of its proof, with Y = h^y.
+ * The returned function `respond` completes the proof: it computes the response S to a challenge.
+ */
 export function fragmentOf(
   engine: PairingEngine,
   c2: G1Element,
@@ -127,7 +131,7 @@ export function fragmentOf(
 
 /**
  * Checks e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch.
- * The caller must ensure that all elements have order p, because this check can miss a factor of small order.
+ * The caller must ensure that all elements have order p. A fragment multiplied by an element of small order could pass this check.
  */
 export function fragmentFits(engine: PairingEngine, c2: G1Element, commitment: GtElement, fragment: Fragment, challenge: Scalar): boolean {
   const holds = (point: G1Element, first: GtElement, image: GtElement) =>
@@ -135,7 +139,7 @@ export function fragmentFits(engine: PairingEngine, c2: G1Element, commitment: G
   return holds(engine.g1, fragment.t1, commitment) && holds(c2, fragment.t2, fragment.f);
 }
 
-/** Interpolates the points in the exponent, and returns the value at `x`. */
+/** Returns the polynomial's value at `x`. The points' values are in GT, so the Lagrange interpolation is done in the exponent. */
 export function interpolate(engine: PairingEngine, points: readonly [SharedValue, ...SharedValue[]], x: number): GtElement {
   const indices = points.map((point) => point.index);
   return points
@@ -143,7 +147,7 @@ export function interpolate(engine: PairingEngine, points: readonly [SharedValue
     .reduce((product, factor) => engine.multiplyGt(product, factor));
 }
 
-/** Computes T = C1 * e(C2, K2) / e(C4, K1), given e(C2, K2). */
+/** Computes T = C1 * e(C2, K2) / e(C4, K1). The argument `masked` is e(C2, K2). */
 export function transformationOf(engine: PairingEngine, header: Header, k1: G2Element, masked: GtElement): GtElement {
   return engine.divideGt(engine.multiplyGt(header.c1, masked), engine.pairingProduct([header.c4, k1]));
 }
@@ -153,7 +157,7 @@ export function unmaskingOf(engine: PairingEngine, transformation: GtElement, c2
   return engine.divideGt(transformation, engine.pairingProduct([c2, mask]));
 }
 
-/** Checks e(F(ID_u), K1) * e(g, mask) = Zc * e(g, K2), given e(g, K2). */
+/** Checks e(F(ID_u), K1) * e(g, mask) = Zc * e(g, K2). The argument `commitment` is e(g, K2). */
 export function reEncryptionKeyFits(
   engine: PairingEngine,
   parameters: PublicParameters,

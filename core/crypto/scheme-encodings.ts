@@ -13,7 +13,7 @@ import type { Fragment, Header, IdentityKey, MasterSecret, PublicParameters } fr
 /** A proxy is identified by its Ed25519 public key. */
 const proxyKeyBytes = 32;
 
-/** The public parts of a re-encryption key that was split into shares: everything except the shares. */
+/** The public part of a re-encryption key. The secret part, K2, is split into one {@link ProxyShare} for each proxy. */
 export interface Grant {
   /** The number of proxies needed to re-encrypt (t). */
   readonly threshold: number;
@@ -22,7 +22,7 @@ export interface Grant {
   readonly k1: G2Element;
   /** The commitments W_1..W_n to the proxies' shares. */
   readonly commitments: readonly GtElement[];
-  /** R, the encapsulation of X for the receiver. */
+  /** R, which is X encrypted for the receiver. X is the random element from which the mask in K2 is derived. */
   readonly receiverHeader: Header;
 }
 
@@ -63,7 +63,7 @@ function takeHeader(decoder: Decoder, engine: PairingEngine): Header {
   return { c2: engine.decodeG1(c2), c4: engine.decodeG1(c4), c1: engine.decodeGt(c1) };
 }
 
-/** Returns 97 bytes, which must be kept secret. */
+/** The encoding has 97 bytes and must be kept secret. */
 export function encodeMasterSecret(secret: MasterSecret): Uint8Array {
   return begin()
     .fixed(encodeScalar(secret.a), scalarBytes)
@@ -80,7 +80,7 @@ export function decodeMasterSecret(bytes: Uint8Array): MasterSecret {
   }));
 }
 
-/** Returns 673 bytes. */
+/** The encoding has 673 bytes. */
 export function encodePublicParameters(engine: PairingEngine, parameters: PublicParameters): Uint8Array {
   return begin()
     .fixed(engine.encodeG1(parameters.pa), g1Bytes)
@@ -97,7 +97,7 @@ export function decodePublicParameters(engine: PairingEngine, bytes: Uint8Array)
   }));
 }
 
-/** Returns 193 bytes, which must be kept secret. */
+/** The encoding has 193 bytes and must be kept secret. */
 export function encodeIdentityKey(engine: PairingEngine, key: IdentityKey): Uint8Array {
   return begin().fixed(engine.encodeG2(key.a1), g2Bytes).fixed(engine.encodeG2(key.a2), g2Bytes).finish();
 }
@@ -109,7 +109,7 @@ export function decodeIdentityKey(engine: PairingEngine, bytes: Uint8Array): Ide
   }));
 }
 
-/** Returns 673 bytes. */
+/** The encoding has 673 bytes. */
 export function encodeHeader(engine: PairingEngine, header: Header): Uint8Array {
   return putHeader(begin(), engine, header).finish();
 }
@@ -130,7 +130,7 @@ export function isThresholdGroup(threshold: number, proxies: readonly Uint8Array
   );
 }
 
-/** Returns 771 + (608 * n) bytes for n proxies. */
+/** The encoding has 771 + (608 * n) bytes for n proxies. */
 export function encodeGrant(engine: PairingEngine, grant: Grant): Uint8Array {
   const count = grant.proxies.length;
   assert(isThresholdGroup(grant.threshold, grant.proxies) && grant.commitments.length === count, 'a grant must have t of n proxies');
@@ -160,7 +160,7 @@ function takeIndex(decoder: Decoder): number {
   return index;
 }
 
-/** Returns 98 bytes, which must be kept secret. */
+/** The encoding has 98 bytes and must be kept secret. */
 export function encodeProxyShare(engine: PairingEngine, share: ProxyShare): Uint8Array {
   return begin().uint(share.index, 1).fixed(engine.encodeG2(share.share), g2Bytes).finish();
 }
@@ -169,7 +169,7 @@ export function decodeProxyShare(engine: PairingEngine, bytes: Uint8Array): Prox
   return decodeAll(bytes, 'a share', (decoder) => ({ index: takeIndex(decoder), share: engine.decodeG2(decoder.fixed(g2Bytes)) }));
 }
 
-/** Returns 1826 bytes. */
+/** The encoding has 1826 bytes. */
 export function encodeFragment(engine: PairingEngine, fragment: Fragment): Uint8Array {
   return begin()
     .uint(fragment.index, 1)

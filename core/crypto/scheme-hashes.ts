@@ -1,6 +1,7 @@
 /**
- * The hash functions of the scheme (H1 to H4 in paper section 6.2). Each has its own domain-separation tag and length-prefixed inputs.
- * docs/formats.md lists the tags, inputs and test vectors, which must never change.
+ * The hash functions of the scheme (H1 to H4 in paper section 6.2).
+ * Each function has its own domain-separation tag. In a concatenation, each input of variable length is prefixed with its length.
+ * docs/formats.md lists the tags, inputs and test vectors. None of these may ever change.
  */
 import { hash_to_field } from '@noble/curves/abstract/hash-to-curve.js';
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -28,7 +29,7 @@ export const hashTags = {
 
 /** Length of the key that a header encapsulates. */
 const keyBytes = 32;
-/** Size limits for the parts of a grant that was posted on the chain. The decoders check the exact lengths. */
+/** Size limits for the two parts of a {@link grantPreimage} that is read from the chain. The decoders then check the exact lengths. */
 const contextBytesMax = 2048;
 const grantBytesMax = 32 * 1024;
 
@@ -44,7 +45,7 @@ export function identityScalar(identity: string): Scalar {
   return hashToScalar(new Encoder().text(identity).finish(), hashTags.identity);
 }
 
-/** H2: derives the mask of a re-encryption key from X and the encoded grant context. */
+/** H2: derives the mask that hides the dataset's identity key in K2. The inputs are the random element X and the encoded grant context. */
 export function maskOf(engine: PairingEngine, x: GtElement, context: Uint8Array): G2Element {
   return engine.hashToG2(new Encoder().fixed(engine.encodeGt(x), gtBytes).bytes(context).finish(), hashTags.mask);
 }
@@ -101,7 +102,7 @@ export function decodeGrantPreimage(engine: PairingEngine, bytes: Uint8Array): {
   return { grantContext, grant };
 }
 
-/** Returns the grant's hash, which is recorded on the chain. It covers grantCtx, t, n, the proxies, K1, W_1..W_n and R. */
+/** Returns the grant's hash, which is recorded on the chain. The hashed values are grantCtx, t, n, the proxies, K1, W_1..W_n and R. */
 export function grantHash(engine: PairingEngine, context: GrantContext, grant: Grant): Uint8Array {
   return sha256(grantPreimage(engine, context, grant));
 }

@@ -1,5 +1,5 @@
 /**
- * Encrypts a JSON value under a passphrase (Argon2id) or a key (docs/formats-files.md, "Sealed documents").
+ * Encrypts a JSON value with a passphrase (Argon2id) or a key (docs/formats-files.md, "Sealed documents").
  * Each encryption uses a fresh salt, so no AES-256-GCM key is reused. Errors never contain secrets.
  * The header and the document's name are authenticated, so one document cannot be substituted for another.
  */
@@ -20,11 +20,11 @@ export interface PassphraseCost {
   readonly lanes: number;
 }
 
-/** RFC 9106's second recommended option (64 MiB, three passes), but with one lane. It takes about half a second. */
+/** The second option that RFC 9106 recommends (64 MiB, three passes), but with one lane. One hash takes about half a second. */
 const passphraseCostDefault: PassphraseCost = { memoryKibibytes: 64 * 1024, passes: 3, lanes: 1 };
 /**
- * The highest cost that a document may specify.
- * Without this limit, a hostile file could demand any amount of memory and time. 256 MiB and ten passes take a few seconds.
+ * The highest cost that a document may specify. At this cost, one hash takes a few seconds.
+ * Without this limit, a hostile file could demand any amount of memory and time.
  */
 const passphraseCostMax: PassphraseCost = { memoryKibibytes: 256 * 1024, passes: 10, lanes: 4 };
 const passphraseLengthMin = 8;
@@ -51,16 +51,16 @@ const saltBytes = 32;
 const headerDigestBytes = 8;
 const checkBytes = 16;
 const prefixBytes = magic.length + 2;
-/** After the prefix, the header holds the kind of lock, the memory size, the passes, the lanes and the salt. */
+/** The header starts with the prefix (magic bytes and version). The kind of lock, the three Argon2id parameters and the salt follow. */
 const headerBytes = prefixBytes + 1 + 4 + 4 + 1 + saltBytes;
 const overheadBytes = headerBytes + headerDigestBytes + checkBytes + aeadTagBytes;
 
 const lockKinds = { passphrase: 1, key: 2 } as const;
 
 /**
- * Seals a JSON value as the document `name`.
+ * Encrypts a JSON value as the document `name`.
  * The result includes a digest of its header, and a check value that is derived from the passphrase or key.
- * With these two values, a reader can tell a damaged document from a wrong passphrase.
+ * These two values let `openDocument` distinguish between a damaged document and a wrong passphrase.
  */
 export async function sealDocument(ports: SealingPorts, name: string, lock: DocumentLock, value: unknown): Promise<Uint8Array> {
   const text = JSON.stringify(value);
@@ -94,9 +94,9 @@ export async function sealDocument(ports: SealingPorts, name: string, lock: Docu
 }
 
 /**
- * Opens the document called `name`. The value is JSON of unknown shape: the caller checks it.
- * @throws AppError `SEALED_NEWER_VERSION`, `SEALED_DAMAGED` (not a sealed document, or its header or body
- * was changed), `SEALED_COST_REFUSED`, `SEALED_OTHER_LOCK`, `SEALED_WRONG_PASSPHRASE`, `SEALED_WRONG_KEY`.
+ * Decrypts the document called `name`. The result is a JSON value of unknown shape, which the caller must validate.
+ * @throws AppError `SEALED_DAMAGED` if the bytes are not a sealed document, or if the header or body was changed.
+ * Also `SEALED_NEWER_VERSION`, `SEALED_COST_REFUSED`, `SEALED_OTHER_LOCK`, `SEALED_WRONG_PASSPHRASE` and `SEALED_WRONG_KEY`.
  */
 export async function openDocument(ports: SealingPorts, name: string, lock: DocumentLock, sealed: Uint8Array): Promise<unknown> {
   if (sealed.length < prefixBytes || !equalBytes(sealed.subarray(0, magic.length), magic)) throw damaged(name, say`its header is missing`);

@@ -1,8 +1,8 @@
 /**
  * Publicly verifiable secret sharing of a point in G2 (docs/authorities.md). A *deal* has one encrypted share for each authority.
- * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write all groups multiplicatively.
- * Invariant: a sealing key, which encrypts one authority's shares, is deleted after one change of the authorities.
- * The encrypted shares stay public for ever, so a key that leaked later would still open them.
+ * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write group operations as multiplications.
+ * Invariant: an authority uses a *sealing key* for only one change of the authorities, and then deletes the matching secret key.
+ * The encrypted shares stay public for ever, so a secret key that was kept and leaked later would still decrypt them.
  */
 import { assert } from '../base/assert.ts';
 import type { Random } from '../base/ports.ts';
@@ -49,7 +49,7 @@ export function checkTwins(engine: PairingEngine, { pa, pb }: PublicParameters, 
   return isTwin(engine, pa, ha) && isTwin(engine, pb, hb);
 }
 
-/** Splits `secret` among the holders of `keys`. Any majority of the shares determines the secret. */
+/** Splits `secret` into shares, and encrypts one share with each key in `keys`. Any majority of the shares determines the secret. */
 export function makeDeal(engine: PairingEngine, secret: G2Element, keys: readonly SealingKey[], random: Random): Deal {
   const coefficients = Array.from({ length: majorityOf(keys.length) - 1 }, () => randomScalar(random));
   const shares = sharesOf(engine, secret, coefficients, keys.length);
@@ -71,8 +71,8 @@ export function sealedCommitment(engine: PairingEngine, { recipient, hint, body 
 }
 
 /**
- * Returns the commitments Z_1..Z_n if the deal is valid, and null otherwise.
- * A deal is valid if every majority of its shares gives the secret whose commitment is `expected`.
+ * Returns the shares' commitments Z_1..Z_n if the deal is valid, and null otherwise.
+ * A deal is valid if every majority of its shares reconstructs the same secret, and the commitment to that secret equals `expected`.
  */
 export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement): GtElement[] | null {
   assert(deal.length > 0, 'a deal must have a recipient');
@@ -84,8 +84,8 @@ export function checkDeal(engine: PairingEngine, deal: Deal, expected: GtElement
 }
 
 /**
- * Returns the commitments Z_1..Z_n. Returns null if the shares, or the points Ha = h^a and Hb = h^b (`twins`), do not match the public
- * parameters.
+ * Checks the shares and the points Ha = h^a and Hb = h^b (`twins`) against the public parameters.
+ * Returns the shares' commitments Z_1..Z_n, or null if a check fails.
  */
 export function checkPublishedShares(
   engine: PairingEngine,
@@ -107,8 +107,8 @@ export function addDeals(engine: PairingEngine, deals: readonly Deal[]): Deal {
 }
 
 /**
- * Combines the deals of t authorities into one deal of the network's secret. In each input deal, one authority has split its current share.
- * `index` is that authority's number, starting at 1.
+ * Combines the deals of t authorities into one deal of the network's secret.
+ * Each input deal comes from one authority, which has split its own current share. `index` is that authority's number, starting at 1.
  */
 export function combineDeals(engine: PairingEngine, deals: readonly { readonly index: number; readonly deal: Deal }[]): Deal {
   const indices = deals.map(({ index }) => index);

@@ -1,7 +1,8 @@
 /**
- * The PBFT replica of one validator, or member (paper section 6.10, steps 2 to 7). It decides when to vote, lock, finalize and change the
- * view. It relies on verified signatures, never on who delivered a message. Its view never decreases. It votes at height h only after block
- * (h - 1) is final. docs/consensus.md explains the terms, and has rules V1 to V4 under "View change".
+ * The PBFT replica of one member (validator). It decides when to vote, lock, finalize and change the view.
+ * The replica trusts a message because of its verified signatures, never because of the peer that delivered it.
+ * The replica's view never decreases, and the replica votes at height h only after block (h - 1) is final.
+ * See paper section 6.10, steps 2 to 7. docs/consensus.md explains the terms, and lists rules V1 to V4 under "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';
@@ -21,16 +22,16 @@ interface FinalHead {
   readonly certificate: Certificate | null;
 }
 
-/** The replica's effects. The caller carries them out. */
+/** The callbacks through which the replica asks its caller to store, send or execute something. */
 interface ReplicaOutput {
   persist(record: DurableRecord): void;
-  /** Sends a vote. The vote's records have already been passed to `persist`. */
+  /** Sends a vote. Before this call, the replica has already passed the vote to `persist`. */
   voted(vote: MemberVote): void;
   /** Sends a VIEW-CHANGE to every member. */
   viewChangeSigned(viewChange: ProvenViewChange): void;
   /**
-   * Requests that the block be executed on top of the last final block.
-   * The timestamp is checked only if the block is fresh, which means that it was first proposed in this view.
+   * Asks the caller to execute the block on top of the last final block.
+   * `isFresh` means that the block was first proposed in the current view. The caller checks the block's timestamp only in that case.
    */
   execute(block: ProposedBlock, isFresh: boolean): void;
   finalized(block: ProposedBlock, certificate: Certificate): void;
@@ -56,22 +57,26 @@ export class Replica {
   readonly #epochStart: EpochStart;
   readonly #book: VoteBook;
   readonly #out: ReplicaOutput;
-  /** Whether this member has entered its current view. To enter a view above 0, it needs a NEW-VIEW or a certificate from that view. */
+  /**
+   * Whether this member has entered its current view, rather than only requested it.
+   * To enter a view above 0, the member needs a NEW-VIEW or a certificate from that view.
+   */
   #isEntered = true;
   #newView: NewView | null = null;
   #final: FinalHead;
   /** The view in which the last block became final, or -1 before the first block of the epoch. */
   #finalView = -1;
   #lock: Certificate | null = null;
-  /** The current proposal for the next height, and the hash that each member of the primary group proposed. */
+  /** The block that is currently proposed for the next height. */
   #proposal: ProposedBlock | null = null;
+  /** For each member of the primary group, the hash of the block that it proposed at the next height in this view. */
   readonly #proposedBy = new Map<MemberId, Hex>();
-  /** Whether the last final block ended the epoch. The replica signs nothing after that. */
+  /** Whether the last final block ended the epoch. Once the epoch has ended, the replica signs nothing more. */
   #isEpochOver = false;
   readonly #bodies = new Map<Hex, ProposedBlock>();
-  /** Blocks at the next height for which this member signed a PREPARE. Their bodies are kept, because peers may request them. */
+  /** The blocks at the next height for which this member voted PREPARE. The member keeps their bodies, because peers may request them. */
   readonly #prepared = new Set<Hex>();
-  /** Execution results by `executionKey`. The value is `undefined` while execution runs. */
+  /** Whether each executed block is valid, indexed by `executionKey`. The value is `undefined` while the execution is still running. */
   readonly #executed = new Map<string, boolean | undefined>();
   /** The COMMIT certificate of a final block whose body has not arrived yet. */
   #awaited: Certificate | null = null;
@@ -177,7 +182,7 @@ export class Replica {
     return viewChange === null || viewChange.newView !== this.view ? null : this.#viewChanges.of(viewChange.member);
   }
 
-  /** V4: the view timer runs only while work is pending. */
+  /** Whether work is pending. The view timer runs only while this is true (rule V4). */
   get hasPendingWork(): boolean {
     if (this.#isEpochOver) return false;
     const isLeaving = !this.#isEntered && this.ownViewChange !== null;
@@ -188,14 +193,14 @@ export class Replica {
     return this.#bodies.get(hash);
   }
 
-  /** The hash of the block that must be proposed at the next height, because the NEW-VIEW has a lock on that block. */
+  /** If the NEW-VIEW has a lock at the next height, the hash of the locked block. The primary must propose that block again. */
   get lockedHash(): Hex | null {
     const newView = this.#newView;
     if (newView === null || newView.lockCertificate === null) return null;
     return newView.lockCertificate.height === this.#final.height + 1 ? newView.lockCertificate.blockHash : null;
   }
 
-  /** Whether the view permits a PREPARE at the next height and has no proposal yet. */
+  /** Whether a block may be proposed now. The current view must permit a PREPARE vote at the next height, and must have no proposal yet. */
   get mayPropose(): boolean {
     const { kind } = this.#permission();
     return (kind === 'any' || kind === 'locked') && this.#proposal === null;
@@ -229,7 +234,8 @@ export class Replica {
     if (block.parentHash !== this.#final.blockHash) return;
     // A proposer may propose one block per height and view. A second block is misbehaviour and is not executed.
     if (this.#proposedBy.has(member)) return;
-    // A member that has not voted yet may switch to a new leader's block. After its vote, it keeps the proposal that it has.
+    // A new leader of the primary group may propose a different block in the same view.
+    // This member switches to the new proposal only if it has not voted PREPARE yet.
     if (this.#book.voteIn({ phase: 'prepare', height: block.height, view }) !== undefined && this.#proposal !== null) return;
     this.onBody(block);
     if (!this.#bodies.has(block.hash)) return;
@@ -243,7 +249,7 @@ export class Replica {
     if (block.height <= this.#final.height || this.#bodies.has(block.hash)) return;
     while (this.#bodies.size >= bodiesMax || this.#bodyBytes + block.bytes.length > bodiesBytesMax) {
       if (this.#forgetBody()) continue;
-      // The cache is full and no body can be evicted. Only the body of a final block may then exceed the limit.
+      // The cache is full and no body can be evicted. Store the new body anyway only if its block is final, or if the cache is empty.
       if (block.hash !== this.#awaited?.blockHash && this.#bodies.size > 0) return;
       break;
     }
@@ -284,7 +290,10 @@ export class Replica {
     this.#joinViewChange();
   }
 
-  /** Handles a verified NEW-VIEW. This member keeps its lock: only a later COMMIT or a final block changes the lock (V2). */
+  /**
+   * Handles a verified NEW-VIEW. This member keeps its lock.
+   * The lock changes only when the member votes COMMIT again, or when a block becomes final (rule V2).
+   */
   onNewView(newView: NewView): void {
     if (this.#isEpochOver || newView.view < this.view || (newView.view === this.view && this.#newView !== null)) return;
     const isEntry = newView.view > this.view || !this.#isEntered;
@@ -303,14 +312,18 @@ export class Replica {
     this.#tryPrepare();
   }
 
-  /** Builds the current view's NEW-VIEW. Returns null if one exists already, or if no quorum of groups has sent VIEW-CHANGEs. */
+  /**
+   * Builds the current view's NEW-VIEW.
+   * Returns null if the view already has a NEW-VIEW, or if fewer than a quorum of groups have sent VIEW-CHANGEs.
+   */
   makeNewView(): NewView | null {
     return this.#isEpochOver || this.#newView !== null || this.view === 0 ? null : this.#viewChanges.newView(this.view);
   }
 
   tick(): void {
-    // V3: after sending a VIEW-CHANGE, a member waits until a quorum has requested that view or a higher view. An isolated member thus
-    // moves at most one view ahead. A member that has just recovered has sent no VIEW-CHANGE yet, so it does not wait.
+    // V3: after a member has sent a VIEW-CHANGE, its view timer stays stopped until a quorum has requested that view or a higher one.
+    // An isolated member therefore moves at most one view ahead.
+    // A member that has just recovered its lost votes has sent no VIEW-CHANGE for its view, so its timer is not stopped.
     const mayLeave =
       this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
     if (!this.hasPendingWork || !mayLeave) {
@@ -322,8 +335,8 @@ export class Replica {
   }
 
   /**
-   * Resumes after the recovery of lost votes. The member adopts `lock`, which it may have held before it lost its votes.
-   * It signs nothing in views below `view`.
+   * Resumes after the recovery of lost votes. The member adopts `lock`, because it may have had this lock and forgotten it.
+   * From now on, the member signs nothing in views below `view`.
    */
   rejoin(view: number, lock: Certificate | null): void {
     if (lock !== null && lock.view > (this.#lock?.view ?? -1)) {
@@ -338,7 +351,7 @@ export class Replica {
     const { height, view, blockHash } = certificate;
     if (view < this.view) return;
     if (this.#lock !== null && this.#lock.height === height && this.#lock.view >= view) return;
-    // V2: a PREPARE certificate from the current view or a higher view permits a COMMIT in the certificate's view.
+    // V2: the PREPARE certificate is from the current view or a higher one, so this member may vote COMMIT in the certificate's view.
     this.#enterBy(view);
     const signed = this.#book.vote({ phase: 'commit', height, view, blockHash });
     if (signed.outcome === 'refused') return;
@@ -388,8 +401,11 @@ export class Replica {
   }
 
   /**
-   * Returns which block may get a PREPARE at the next height.
-   * There are four cases: any fresh block, only the block locked by the NEW-VIEW, only the block locked by this member, or no block.
+   * Returns the blocks for which this member may vote PREPARE at the next height:
+   * - `any`: any block that was first proposed in the current view.
+   * - `locked`: only the block on which the NEW-VIEW has a lock.
+   * - `own`: only the block on which this member has a lock.
+   * - `none`: no block.
    */
   #permission(): Permission {
     const next = this.#final.height + 1;
@@ -412,8 +428,8 @@ export class Replica {
     if (block === null || block.height !== this.#final.height + 1) return;
     const permission = this.#permission();
     if (permission.kind === 'none' || (permission.kind !== 'any' && permission.hash !== block.hash)) return;
-    // `block.view` is the view of the block's first proposal.
-    // It may be below the current view only if the NEW-VIEW has a lock on the block.
+    // `block.view` is the view in which the block was first proposed.
+    // A block from an earlier view gets a vote only if the NEW-VIEW has a lock on that block.
     const isFresh = block.view === this.view;
     if (!isFresh && !(permission.kind === 'locked' && block.view < this.view)) return;
     if (this.verdict(block) !== true) return;
@@ -441,8 +457,9 @@ export class Replica {
   }
 
   /**
-   * Leaves at least `voteGraceMs` on the view timer after a vote. Otherwise this member could time out just before the block becomes
-   * final. It would then be alone in the next view and unable to vote.
+   * Extends the view timer after a vote, so that at least `voteGraceMs` remain.
+   * Otherwise this member could time out just before the block becomes final.
+   * The member would then be alone in the next view, unable to vote.
    */
   #extendViewTimer(): void {
     this.#elapsed = Math.min(this.#elapsed, this.#timeout() - voteGraceMs);
@@ -502,7 +519,7 @@ export class Replica {
     return bytes;
   }
 
-  /** Evicts the body of one block that this member does not need and has not voted for. Returns false if there is no such body. */
+  /** Evicts one block body. Bodies that this member still needs, or has voted for, are kept. Returns false if no body can be evicted. */
   #forgetBody(): boolean {
     const needed = [this.#proposal?.hash, this.#lock?.blockHash, this.#awaited?.blockHash, this.lockedHash];
     for (const hash of this.#bodies.keys()) {

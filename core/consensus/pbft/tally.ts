@@ -1,6 +1,6 @@
 /**
  * Combines the votes of members (validators) into group votes, and group votes into certificates.
- * Each member and each group has its own memory limit. If a member sends too many votes, only that member's votes are evicted.
+ * The tally keeps a limited number of votes for each member and each group. A member that sends too many votes loses only its own votes.
  * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -9,7 +9,7 @@ import { conflictingVotesMax, heightsAheadMax, voteSlotsMax } from '../limits.ts
 import type { MemberSignature } from '../signing.ts';
 import type { Ballot, Certificate, GroupVote, MemberVote, Phase } from '../vote.ts';
 
-/** A combination of phase, height and view. An honest member votes for at most one hash per slot. */
+/** A combination of phase, height and view. An honest member votes for at most one block per slot. */
 interface Slot {
   readonly phase: Phase;
   readonly height: number;
@@ -25,7 +25,7 @@ export class Tally {
   readonly #groupVotes: Map<string, GroupVote[]>[];
   #finalHeight: number;
 
-  /** `onVote` receives each new vote, and any conflicting vote of the same member. */
+  /** The tally calls `onVote` for each new vote. If the same member voted for another block in that slot, `conflicting` is that vote. */
   constructor(committee: Committee, finalHeight: number, onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void) {
     this.#committee = committee;
     this.#finalHeight = finalHeight;
@@ -69,7 +69,7 @@ export class Tally {
     return null;
   }
 
-  /** Returns the hashes that a group's members voted for in a slot, ordered by descending vote count. */
+  /** Returns the hashes of the blocks that a group's members voted for in a slot. The block with the most votes comes first. */
   votedIn(group: GroupId, slot: Slot): Hex[] {
     const counts = new Map<Hex, number>();
     for (const member of this.#committee.members(group))
@@ -118,7 +118,7 @@ export class Tally {
 
 /**
  * Adds a vote and returns whether it was added.
- * If the map is full, the votes of the lowest slot are evicted, provided that the new vote is in a higher slot.
+ * If the map is full, a vote for a new slot replaces the votes of the lowest slot. The new vote is dropped if its slot is not higher.
  */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;

@@ -27,7 +27,7 @@ export class ViewChangePool {
     return [...this.#highest.values()];
   }
 
-  /** Counts the groups in which a majority has requested `view` or a higher view. */
+  /** Counts the groups in which a majority of the members has requested `view` or a higher view. */
   groupsAtOrAbove(view: number): number {
     const counts = new Array<number>(this.#committee.groups).fill(0);
     for (const [member, { viewChange }] of this.#highest)
@@ -36,8 +36,8 @@ export class ViewChangePool {
   }
 
   /**
-   * V3: returns the highest view above `view` that more than F groups have reached, or null if there is no such view.
-   * F is the tolerated number of unsafe groups.
+   * V3: returns the highest view that more than F groups have reached. F is the tolerated number of unsafe groups.
+   * Returns null unless that view is higher than the argument `view`.
    */
   viewToJoin(view: number): number | null {
     const views = [...new Set([...this.#highest.values()].map(({ viewChange }) => viewChange.newView))]
@@ -46,7 +46,10 @@ export class ViewChangePool {
     return views.find((newView) => this.groupsAtOrAbove(newView) > this.#committee.unsafeGroupsMax) ?? null;
   }
 
-  /** Builds the NEW-VIEW once a quorum of groups has requested exactly this view. A group counts if a majority of its members did so. */
+  /**
+   * Builds the NEW-VIEW, or returns null until a quorum of groups has requested exactly this view.
+   * A group has requested a view if a majority of its members has sent a VIEW-CHANGE for that view.
+   */
   newView(view: number): NewView | null {
     const byGroup = new Map<GroupId, ProvenViewChange[]>();
     for (const proven of this.#highest.values()) {

@@ -1,6 +1,7 @@
 /**
- * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader. Entries carry
- * their own signatures, so a follower uses them on arrival, without waiting for a Raft commit. Block safety never depends on this file.
+ * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader.
+ * Each log entry has its own signatures, so a follower uses an entry as soon as it arrives, without waiting for a Raft commit.
+ * A fault in Raft can delay blocks, but can never make conflicting blocks final.
  * docs/consensus.md, "Leader election", explains the differences from standard Raft: signed votes, cooldowns and one log per term.
  */
 import { assert } from '../../base/assert.ts';
@@ -23,8 +24,8 @@ import {
 import { type MemberSignature, type Sign, signedIn, type Verify } from '../signing.ts';
 
 /**
- * During its cooldown, a recent candidate gets no votes.
- * Cooldowns end after the group has been without a leader for this long. They also end after the same leader has worked for this long.
+ * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
+ * Cooldowns end once the group has had no leader for this long, or has kept the same leader for this long.
  */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
@@ -42,7 +43,7 @@ export type RaftMessage<Entry> =
   | {
       readonly kind: 'vote-request';
       readonly term: number;
-      /** The pre-votes that a majority gave the sender for this term. Requiring them stops a single member from raising the term. */
+      /** The pre-votes that a majority gave the sender for this term. Without them, a single member could raise the group's term. */
       readonly preVotes: readonly MemberSignature[];
     }
   | { readonly kind: 'vote'; readonly term: number; readonly signature: Uint8Array }
@@ -71,7 +72,7 @@ export function termVoteBytes(
   return signedIn(committee, termVoteTags[purpose]).uint(group, 2).uint(term, 8).uint(candidate, 2).finish();
 }
 
-/** Returns whether a majority of a member's group elected it in a term. */
+/** Returns whether `votes` prove that a majority of the group elected `leader` in `term`. */
 export function isTermCertificate(
   committee: Committee,
   verify: Verify,
@@ -113,7 +114,10 @@ function isTermVote(
   );
 }
 
-/** Checks the signatures of a Raft message, and the bounds of its term and index. The transport authenticates `from`. */
+/**
+ * Checks the signatures of a Raft message, and that its term and log index do not exceed `counterMax`.
+ * The transport has already checked that the message comes from the member `from`.
+ */
 export function isRaftMessage<Entry>(
   committee: Committee,
   verify: Verify,
@@ -141,9 +145,11 @@ interface Follower {
   next: number;
   /** The last entry that the follower is known to have. */
   match: number;
-  /** The ticks at which the follower last replied, last acknowledged a new entry, and was last sent a retransmission. */
+  /** The tick at which the follower last replied. */
   heardAt: number;
+  /** The tick at which the follower last acknowledged a new entry. */
   progressAt: number;
+  /** The tick at which the leader last retransmitted entries to the follower. */
   repeatedAt: number;
 }
 
@@ -156,7 +162,7 @@ interface RaftOptions<Entry> {
   readonly restored: RaftState;
   /** Whether the member stays out of elections until {@link Raft.unmute}. */
   readonly isMute?: boolean;
-  /** Sends to another member of the group. The caller must make the persisted state durable first. */
+  /** Sends a message to another member of the group. Any state passed to `persist` must be on disk before the message goes out. */
   readonly send: (to: MemberId, message: RaftMessage<Entry>) => void;
   readonly persist: (state: RaftState) => void;
   readonly onTransition?: (line: string) => void;
@@ -181,7 +187,7 @@ export class Raft<Entry> {
   /** The last leader that this member suspected of being faulty and campaigned against. */
   #abandoned: { readonly leader: MemberId; readonly term: number } | null = null;
   #votes: MemberSignature[] = [];
-  /** The term of the log. After a restart it is the highest known term. */
+  /** The term to which the log's entries belong. After a restart, the log is empty and this field is the highest known term. */
   #logTerm: number;
   /** The entries after index `#base`, and their estimated size. */
   #log: Entry[] = [];
@@ -190,13 +196,13 @@ export class Raft<Entry> {
   #commitIndex = 0;
   readonly #followers = new Map<MemberId, Follower>();
   /**
-   * The recent candidates and leaders that this member does not vote for.
-   * Each cooldown began at tick `since`, and ends at the latest when `#elections` reaches `until`.
+   * The recent candidates and leaders that this member refuses to vote for.
+   * Each cooldown began at the tick `since`. It ends when `#elections` reaches `until`, or earlier (see `cooldownMs`).
    */
   readonly #cooldowns = new Map<MemberId, { readonly until: number; readonly since: number }>();
   /**
    * The number of terms that this member has seen.
-   * Cooldowns use this count instead of the term number, because a faulty candidate can skip term numbers.
+   * The length of a cooldown is measured with this count. Term numbers would not work, because a faulty candidate can skip them.
    */
   #elections = 0;
   #now = 0;
@@ -207,7 +213,10 @@ export class Raft<Entry> {
   #heartbeatAt = 0;
   #isLeaderSuspected = false;
   #isAckPending = false;
-  /** True while the member is recovering lost votes. It then neither campaigns nor votes, because it may have forgotten a vote. */
+  /**
+   * True while the member is recovering lost votes.
+   * During that time, the member neither campaigns nor votes in elections, because it may have forgotten an earlier vote.
+   */
   #isMute: boolean;
 
   constructor(options: RaftOptions<Entry>) {
@@ -237,19 +246,19 @@ export class Raft<Entry> {
     return this.#role === 'leader';
   }
 
-  /** The votes that elected this leader. */
+  /** The votes that elected this member as leader. The list is empty if this member is not the leader. */
   get votes(): readonly MemberSignature[] {
     return this.isLeader ? this.#votes : [];
   }
 
-  /** Whether a majority of the group has answered this leader in its term. The leader itself counts towards the majority. */
+  /** Whether this member is the leader, and a majority of the group has replied to it in this term. The leader counts itself too. */
   get hasMajority(): boolean {
     let heard = 1;
     for (const { match, heardAt } of this.#followers.values()) if (heardAt > 0 && match >= 0) heard++;
     return this.isLeader && heard >= this.#majority;
   }
 
-  /** The retained entries, and the index before the first of them. Tests compare the logs of different members. */
+  /** The entries that are still in the log. `base` is the index just before the first entry. Tests use this getter to compare logs. */
   get log(): { readonly term: number; readonly base: number; readonly entries: readonly Entry[] } {
     return { term: this.#logTerm, base: this.#base, entries: this.#log };
   }
@@ -285,11 +294,11 @@ export class Raft<Entry> {
       return;
     }
     if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
-    // Repeat the request for pre-votes. A competing pre-candidate may have refused it at first, but agrees once its own campaign stalls.
+    // Ask for pre-votes again. A peer refuses while it is campaigning itself, but grants the pre-vote once its own campaign stalls.
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
-  /** Ends recovery. The member takes part in elections from the next term on. */
+  /** Ends the recovery of lost votes. The member takes part in elections again, starting with the next term. */
   unmute(): void {
     this.#isMute = false;
     this.#vote ??= this.#options.self;
@@ -335,8 +344,8 @@ export class Raft<Entry> {
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // A member with a healthy leader grants no pre-vote.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
-    // If two members campaign at once, the member with the higher id grants the other a pre-vote. This avoids a tie.
-    // The member with the lower id grants a pre-vote only after it has waited for replies to its own campaign.
+    // If two members campaign at once, the member with the higher id grants its pre-vote immediately. This avoids a tie.
+    // The member with the lower id first waits two heartbeats for replies to its own campaign, and only then grants its pre-vote.
     const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
     if (isCampaigning && from > this.#options.self) return;
     this.#options.send(from, { kind: 'pre-vote', term, signature: this.#signTerm('pre-vote', term, from) });
@@ -344,7 +353,7 @@ export class Raft<Entry> {
 
   #onVoteRequest(from: MemberId, term: number): void {
     if (this.#isMute || term < this.#votedTerm) return;
-    // A faulty candidate could collect pre-votes and use them much later, so the pre-vote checks are repeated here.
+    // Repeat the checks from `#onPreVoteRequest`, because a faulty candidate could collect pre-votes and use them much later.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
     if (term > this.#votedTerm) this.#becomeFollower(term, null);
     if (this.#vote !== null && this.#vote !== from) return;
@@ -411,9 +420,11 @@ export class Raft<Entry> {
   #onAppend(from: MemberId, message: Extract<RaftMessage<Entry>, { kind: 'append' }>): void {
     if (this.#leader !== from || this.#term !== message.term) {
       const isAbandoned = from === this.#abandoned?.leader && message.term <= this.#abandoned.term;
-      // After a failed campaign a member has no leader. It then accepts the leader that its peers still follow, even in an older term.
+      // After a failed campaign, this member has no leader.
+      // It then accepts the leader that its peers still follow, even if that leader's term is older than this member's term.
       if (this.#leader !== null && (isAbandoned || message.term <= this.#logTerm)) return;
-      // If the member campaigned against this leader, it follows the leader again only after the leader has replicated the missing entries.
+      // This member may have campaigned against the sender because the sender failed to replicate some entries.
+      // In that case, this member follows the sender again only after the sender has replicated those entries.
       if (!isAbandoned || !this.#isLeaderSuspected) this.#becomeFollower(message.term, from);
       else if (message.term !== this.#logTerm) return;
     }
@@ -461,7 +472,7 @@ export class Raft<Entry> {
   #sendEntries(to: MemberId, always = false): void {
     const follower = this.#followers.get(to);
     if (follower === undefined) return;
-    // Entries that stay unacknowledged for `resendMs` count as lost.
+    // If the follower has not acknowledged the sent entries within `resendMs`, assume that they were lost, and send them again.
     if (follower.next > follower.match + 1 && this.#now - follower.progressAt >= ticks(resendMs)) {
       follower.next = Math.max(follower.match, 0) + 1;
       follower.progressAt = this.#now;
@@ -519,8 +530,9 @@ export class Raft<Entry> {
   }
 
   /**
-   * Returns whether the leader has worked for at least `cooldownMs`. If so, cooldowns end, and any other member may become the next leader.
-   * A suspected leader can still count as stable, because an honest leader also misses deadlines when it crashes.
+   * Returns whether the leader has been in office for at least `cooldownMs`.
+   * When such a stable leader is lost, the existing cooldowns end, so any other member may become the next leader.
+   * The result ignores whether this member suspects the leader, because an honest leader that crashes is suspected too.
    */
   #isLeaderStable(): boolean {
     return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);
@@ -540,8 +552,8 @@ export class Raft<Entry> {
   #isInCooldown(member: MemberId): boolean {
     const cooldown = this.#cooldowns.get(member);
     if (cooldown === undefined) return false;
-    // Cooldowns end early only if a stable leader has been silent for a whole election timeout.
-    // A short delay is not enough, because an attacker can make the leader look late by sending an entry to the followers first.
+    // Ignore the cooldown if a stable leader has been silent for a whole election timeout.
+    // It is not enough that the leader is late with an entry. An attacker can cause that by sending the entry to the followers first.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
     if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
     const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);
@@ -561,7 +573,7 @@ export class Raft<Entry> {
     this.#commitIndex = 0;
   }
 
-  /** Adds entries and evicts the oldest ones beyond the limits. The newest entry always stays. */
+  /** Adds entries to the log. Then evicts the oldest entries until the log is within its limits, but always keeps the newest entry. */
   #keep(entries: readonly Entry[]): void {
     const { bytesOf } = this.#options;
     for (const entry of entries) this.#logBytes += bytesOf(entry);

@@ -1,5 +1,6 @@
 /**
- * Lets a validator catch up after it has lagged or missed a message. The validator polls random peers, and requests block bodies by hash.
+ * Lets a validator catch up after it has fallen behind or missed a message.
+ * The validator polls random peers for newer data, and requests missing block bodies by their hashes.
  * Replies to polls include votes, so a block can become final even if the leaders do not forward the votes.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -9,7 +10,7 @@ import type { ProposedBlock } from '../proposal.ts';
 import type { Message } from './message.ts';
 import type { Parts } from './parts.ts';
 
-/** The shortest time between two answers to one member. */
+/** The minimum number of ticks between two replies to polls from the same member. */
 const answerTicks = pollAnswerMs / tickMs;
 
 export class CatchUp {
@@ -64,7 +65,10 @@ export class CatchUp {
     this.#parts.out.apply({ kind: 'serve', to, fromHeight });
   }
 
-  /** Requests a body from all members of this member's group and from one random peer. Each poll repeats the request. */
+  /**
+   * Requests a block body from all members of this member's group, and from one random peer.
+   * Until the body arrives, each call of `poll` asks a random peer again.
+   */
   want(blockHash: Hex): void {
     if (this.#wanted.has(blockHash)) return;
     // If there are too many open requests, drop the oldest one. That request may be for a block that does not exist.

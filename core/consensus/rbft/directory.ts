@@ -1,6 +1,6 @@
 /**
- * Tracks the leaders and supervisors of the other groups (see `supervisorOf`). This knowledge serves only as a hint for routing messages.
- * A wrong hint costs time but never affects safety.
+ * Tracks the leaders and supervisors of the other groups (see `supervisorOf`).
+ * A member uses this information only to choose where to send messages. Wrong information causes delays, but never affects safety.
  */
 import { assert } from '../../base/assert.ts';
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -48,8 +48,8 @@ export class Directory {
 }
 
 /**
- * Returns a group's supervisor: the follower that receives the other groups' votes directly, as the leader does.
- * The role rotates each term.
+ * Returns a group's supervisor. The supervisor is a follower to which other groups send their votes, in addition to the leader.
+ * The followers take turns as supervisor, and the role moves on with each term.
  */
 export function supervisorOf(committee: Committee, group: GroupId, leader: { readonly member: MemberId; readonly term: number }): MemberId {
   const followers = committee.members(group).filter((member) => member !== leader.member);

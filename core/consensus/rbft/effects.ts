@@ -19,10 +19,10 @@ export type Input =
   | { readonly kind: 'built'; readonly height: number; readonly view: number; readonly block: ProposedBlock | null }
   /** Whether the mempool has an executable transaction. */
   | { readonly kind: 'executable'; readonly waits: boolean }
-  /** Too many blocks have omitted an executable transaction although they had room for it. */
+  /** Too many final blocks have omitted an executable transaction while including newer ones (see `blocksLeftOutMax`). */
   | { readonly kind: 'left-out' };
 
-/** Work for the runtime. The runtime must first make the step's records durable in the vote log. */
+/** An action for the runtime to carry out. Before it does so, the runtime must write the records in `Ready.persist` to disk. */
 export type Action =
   /** Execute a block on top of the last final block, and reply with `executed`. Check its timestamp only if `isFresh` is true. */
   | { readonly kind: 'execute'; readonly block: ProposedBlock; readonly isFresh: boolean }
@@ -32,7 +32,7 @@ export type Action =
   | { readonly kind: 'commit'; readonly block: ProposedBlock; readonly certificate: Certificate }
   /** Send the final blocks and their certificates to a member, starting at `fromHeight`. */
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
-  /** Stop signing permanently. A peer holds a signature that this member made, but that is missing from this member's vote log. */
+  /** Stop signing permanently. A peer has sent back one of this member's signatures, and the vote log does not contain that signature. */
   | { readonly kind: 'votes-lost' }
   /** Recovery is complete. Every height at which this member may have forgotten a vote is now final. */
   | { readonly kind: 'recovered' }
@@ -60,6 +60,9 @@ export interface MachineOptions {
   readonly random: (bound: number) => number;
   /** The records of the vote log, in order. */
   readonly restored: readonly DurableRecord[];
-  /** Whether the vote log may be incomplete. If so, the member asks its peers to send back its own earlier votes before it signs again. */
+  /**
+   * Whether the vote log may be incomplete.
+   * If so, the member signs nothing until its peers have sent back the votes that they received from it.
+   */
   readonly needsRecovery?: boolean;
 }

@@ -38,7 +38,8 @@ export class ExpectedEntries {
   expect(entry: LogEntry, now: number): void {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
-    // Only the oldest COMMIT certificate gets a deadline. The leader meets the deadline by replicating that certificate or a later one.
+    // Expect only one COMMIT certificate at a time: the one that arrived first.
+    // The leader meets the deadline by replicating that certificate, or any entry that shows that the certificate's height is final.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }
@@ -50,7 +51,8 @@ export class ExpectedEntries {
   }
 
   /**
-   * Stops expecting the entries that are not relevant. COMMIT certificates stay expected, even if this member has finalized their block.
+   * Stops expecting the entries for which `isRelevant` returns false.
+   * COMMIT certificates are an exception: the leader must replicate them even if this member has already finalized their blocks.
    */
   keep(isRelevant: (entry: LogEntry) => boolean): void {
     for (const [key, { entry }] of this.#pending) if (!isRelevant(entry) && !isFinality(entry)) this.#pending.delete(key);
@@ -76,7 +78,7 @@ function isFinality(entry: LogEntry): entry is CertificateEntry & { certificate:
   return entry.kind === 'certificate' && entry.certificate.phase === 'commit';
 }
 
-/** Returns the height of the last block that is final according to this entry. */
+/** Returns the highest height that must already be final, given that this entry exists. */
 function finalHeightBy(entry: LogEntry): number {
   switch (entry.kind) {
     case 'pre-prepare':

@@ -1,7 +1,7 @@
 /**
  * Recovers a validator whose vote log was truncated or restored from a backup (docs/consensus.md, "Vote recovery").
- * Before the validator signs again, it asks a quorum of groups to send back the signatures that it made earlier.
- * It then skips every view in which it may have voted, and adopts the highest lock that its peers report.
+ * The validator asks its peers to send back the signatures that they received from it. It signs nothing until a quorum of groups replies.
+ * The validator then skips every view in which it may have voted, and adopts the highest lock that its peers report.
  */
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../committee.ts';
@@ -53,8 +53,8 @@ export class LostVotes {
   }
 
   /**
-   * Replies to a recovering peer. The reply holds the signatures that the peer made earlier, and this member's view and lock.
-   * A member replies even during its own recovery.
+   * Replies to a recovering peer. The reply contains the peer's own earlier signatures, as far as this member has them.
+   * The reply also reports this member's view and lock. This member replies even while it is recovering itself.
    */
   answer(to: MemberId, nonce: number, proposals: KnownVotes['proposals'], now: number): void {
     if (now - (this.#answeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollAnswerMs / tickMs) return;
@@ -112,8 +112,9 @@ export class LostVotes {
     const answered = (group: number) => committee.members(group).filter((member) => this.#views.has(member)).length;
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
-    // Members that have not replied could be in any view, and a faulty peer can claim any view.
-    // If the result is unknown or unexpectedly high, wait for more replies. They can outvote a single false claim.
+    // Members that have not replied could be in any view. If too many replies are missing, `view` is infinite, so wait for more replies.
+    // A faulty peer can also claim a very high view. If `view` is unexpectedly high, wait for more replies, but only until the timeout.
+    // Further replies from honest peers can outvote a single false claim.
     if (view === Number.POSITIVE_INFINITY) return;
     if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
     let lock: Certificate | undefined;
@@ -138,8 +139,8 @@ export class LostVotes {
       const views = members
         .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
-      // In a safe group of m members, every majority (q members) includes at least (m - q + 1) honest members.
-      // If the group has reached a view, at least that many of its members are therefore in that view or a higher one.
+      // A group has reached a view when a majority (q of its m members) has reached that view.
+      // In a safe group, every majority includes at least (m - q + 1) honest members, and these report that view or a higher one.
       // So take the highest view that (m - q + 1) members have reached.
       const view = views[members.length - committee.majority(group)];
       assert(view !== undefined, 'a majority must not be larger than its group');

@@ -1,7 +1,8 @@
 /**
- * The RBFT state machine of one validator (member) for one epoch. Raft runs inside groups, and PBFT among them (docs/consensus.md; paper
- * section 6.10, figure 5). The machine has no I/O and no clock. Callers pass verified input to `step`, call `tick`, read the effects from
- * `ready`, and then call `advance`. All records in `persist` must be durable before the caller carries out `send` and `apply`.
+ * The RBFT state machine of one validator (member) for one epoch (docs/consensus.md; paper section 6.10, figure 5).
+ * Raft runs inside each group, and PBFT runs among the groups. The machine has no I/O and no clock.
+ * The caller passes verified input to `step` and calls `tick` regularly. It reads the effects from `ready`, and then calls `advance`.
+ * Of these effects, the records in `persist` must be on disk before the caller carries out `send` and `apply`.
  */
 
 import type { Committee, GroupId, MemberId } from '../committee.ts';
@@ -46,7 +47,7 @@ export class RbftMachine {
   readonly #lostVotes: LostVotes;
   readonly #proposer: Proposer;
   #executableSince: number | null = null;
-  /** The tick at which this group first had enough VIEW-CHANGEs for its NEW-VIEW. */
+  /** The tick at which this group, as the primary, first had enough VIEW-CHANGEs to build the NEW-VIEW. */
   #newViewSince: number | null = null;
   /** The number of view changes since the last final block or the last change of leader. */
   #failedViews = 0;
@@ -159,12 +160,12 @@ export class RbftMachine {
     return leader === null ? null : supervisorOf(this.#committee, this.#group, { member: leader, term });
   }
 
-  /** The retained Raft log. Tests compare the logs of different members. */
+  /** The entries that are still in the Raft log. Tests use this getter to compare the logs of different members. */
   get log() {
     return this.#raft.log;
   }
 
-  /** The recipients of new transactions: the leaders of this group and of the primary group. */
+  /** The members to which new transactions are sent: this group's leader and the primary group's leader. */
   get transactionTargets(): readonly MemberId[] {
     const leader = this.#raft.leader;
     const primary = this.#committee.primaryOf(this.#replica.view);
@@ -231,7 +232,7 @@ export class RbftMachine {
 
   /**
    * Returns and clears the log lines that describe state transitions.
-   * These lines, unlike the effects in `ready`, need not wait until the records are durable.
+   * The caller may log these lines at once, without waiting until the records in `persist` are on disk.
    */
   takeTransitions(): readonly string[] {
     return this.#out.takeTransitions();
@@ -340,7 +341,7 @@ export class RbftMachine {
     }
   }
 
-  /** Returns whether an entry may still be useful to a follower. */
+  /** Returns whether the leader should replicate an entry, because the entry may still be useful to a follower. */
   #isRelayed(entry: LogEntry): boolean {
     const { final } = this.#replica;
     switch (entry.kind) {
@@ -370,13 +371,14 @@ export class RbftMachine {
     }
     this.#watch.onProposal(proposal);
     const isOwn = this.#committee.primaryOf(proposal.view) === this.#group;
-    // A proposal from another group is accepted only together with that group's vote.
-    // Members of the primary group also accept a proposal without a group vote, if the proposal comes from their leader's log.
+    // Accept a proposal from another group only if it comes with that group's vote.
+    // A member of the primary group also accepts a proposal without a group vote, if the proposal comes from its leader's Raft log.
     if (groupVote === null && !(isOwn && (byLeader || this.#raft.isLeader))) return;
     if (groupVote !== null) this.#countGroupVote(groupVote);
     if (proposal.view < this.#replica.view) return;
     this.#prePrepares.add(prePrepare);
-    // A leader adopts the proposal of an earlier leader only after it has validated the block (proposer.ts).
+    // If this member is the leader, a proposal without a group vote may come from an earlier leader.
+    // Such a proposal does not go to the replica yet. proposer.ts first validates the block, and then proposes it again.
     if (groupVote !== null || byLeader) this.#replica.onProposal(proposal, block);
   }
 
@@ -478,12 +480,14 @@ export class RbftMachine {
     if (this.#committee.primaryOf(view) === this.#group) {
       if (isEntered || this.#replica.makeNewView() === null) this.#newViewSince = null;
       else this.#newViewSince ??= this.#now;
-      // A proposal is due only after the view has been entered. A leader that is still waiting for a NEW-VIEW must not be voted out.
+      // Expect a proposal only after this member has entered the view.
+      // Otherwise the followers would replace a leader that is merely waiting for the NEW-VIEW.
       const shouldPropose = isEntered && proposal === null && this.#replica.mayPropose;
       isIdle = this.#isOld(this.#newViewSince) || (shouldPropose && this.#isOld(this.#executableSince));
     }
-    // Followers cannot see whether their leader sends the group's votes to the other groups. Withheld votes only show as failed views.
-    // So followers suspect the leader if more than F views fail in a row. F is the tolerated number of unsafe groups.
+    // Followers cannot see whether their leader sends the group's votes to the other groups.
+    // If the leader withholds the votes, the followers notice only that views fail.
+    // So they suspect the leader if more than F views fail in a row. F is the tolerated number of unsafe groups.
     const hasFailedViews = this.#failedViews > this.#committee.unsafeGroupsMax;
     this.#raft.setLeaderSuspected((isLate || isIdle || hasFailedViews) && !this.#raft.isLeader);
   }
@@ -511,7 +515,7 @@ export class RbftMachine {
     for (const vote of this.#book.votesAt(this.#replica.final.height + 1)) this.#out.send(leader, { kind: 'vote', vote });
   }
 
-  /** Returns the entries that a new leader needs to continue the current height. */
+  /** Returns the entries that a new leader needs to continue the work on the next block. */
   #heldEntries(): LogEntry[] {
     const { newView, lock, final } = this.#replica;
     return [
@@ -522,7 +526,7 @@ export class RbftMachine {
     ];
   }
 
-  /** Announces this leader to the other groups. */
+  /** Tells the other groups that this member is its group's leader. */
   #announce(): void {
     const message: Message = { kind: 'leading', term: this.#raft.term, votes: this.#raft.votes };
     for (let member = 0; member < this.#committee.size; member++)
@@ -559,7 +563,7 @@ export class RbftMachine {
 
   /**
    * Forwards another group's message to this member's leader.
-   * The supervisor skips this step, because other groups that send to the supervisor also send to the leader.
+   * The supervisor forwards nothing, because a group that sends a message to the supervisor also sends it to the leader.
    */
   #forward(from: MemberId, message: Message): void {
     const leader = this.#raft.leader;

@@ -53,13 +53,13 @@ export interface StateEntry {
 
 /** Messages that copy a ledger to a node that is far behind. They play no part in voting. */
 export type SnapshotMessage =
-  /** The sender can serve the blocks up to `height`. It can also serve the state as of that height or a later one. */
+  /** The sender offers its blocks up to `height`. It also offers the chain's state, as of that height or a later one. */
   | { readonly kind: 'snapshot-offer'; readonly height: number }
   | { readonly kind: 'past-wanted'; readonly fromHeight: number }
   | { readonly kind: 'past'; readonly fromHeight: number; readonly blocks: readonly PastBlock[] }
-  /** Requests the state entries after a key. An empty key starts a new snapshot. */
+  /** Requests the state entries that follow the key `after`. An empty key asks the peer to start a new snapshot. */
   | { readonly kind: 'state-wanted'; readonly after: Uint8Array }
-  /** The state entries after a key, as of block `height`. An empty list marks the end. */
+  /** The state entries that follow the key `after`, as of block `height`. An empty list means that there are no more entries. */
   | { readonly kind: 'state'; readonly after: Uint8Array; readonly height: number; readonly entries: readonly StateEntry[] };
 
 /** A request to a snapshot server. */
@@ -72,11 +72,11 @@ export type Message =
   | { readonly kind: 'group-vote'; readonly vote: GroupVote }
   | { readonly kind: 'view-change'; readonly proven: ProvenViewChange }
   | LogEntry
-  /** A leader announces itself, with the votes that elected it as proof. */
+  /** The sender announces that it is its group's leader. The proof is `votes`, the votes that elected the sender. */
   | { readonly kind: 'leading'; readonly term: number; readonly votes: readonly MemberSignature[] }
   /** Reports the sender's height and view, and requests any newer data. */
   | { readonly kind: 'poll'; readonly finalHeight: number; readonly view: number; readonly isEntered: boolean }
-  /** A recovering member asks a peer to send back the signatures that the recovering member made earlier. Replies repeat the nonce. */
+  /** A recovering member asks a peer to send back the member's own earlier signatures. The peer repeats the nonce in its reply. */
   | { readonly kind: 'votes-wanted'; readonly nonce: number }
   /**
    * The reply to `votes-wanted`. It holds the signatures that the recovering member made.
@@ -128,7 +128,10 @@ function certificateBytes(certificate: Certificate | null): number {
   return certificate === null ? 0 : certificate.groups.reduce((bytes, { signatures }) => bytes + signatures.length * partBytes, partBytes);
 }
 
-/** Checks a message's signatures, bounds and blocks. The transport authenticates `from` and `to`. */
+/**
+ * Checks a message's signatures and size limits, and that each block's fields match its bytes.
+ * The transport has already checked that the message was sent by `from` to `to`.
+ */
 export function isAuthentic(trust: Trust, from: MemberId, to: MemberId, message: Message): boolean {
   const { committee, verify, epochStart, isWellFormed } = trust;
   switch (message.kind) {

@@ -1,7 +1,7 @@
 /**
  * Looks for misbehaviour in the messages that a validator receives. Reports one proof per signer and kind of misbehaviour.
- * Every validator runs these checks.
- * One follower in each group, the supervisor, also receives the other groups' votes, and so sees more than the other followers.
+ * Every validator runs these checks. Among a group's followers, the supervisor can detect the most.
+ * The supervisor is the one follower that receives the other groups' votes directly.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
@@ -18,7 +18,7 @@ interface MisbehaviourWatchOptions {
 
 export class MisbehaviourWatch {
   readonly #options: MisbehaviourWatchOptions;
-  /** The first proposal per signer, height and view, at heights that are not final. */
+  /** The first proposal that arrived for each combination of signer, height and view. Proposals at final heights are dropped. */
   readonly #proposals = new Map<string, Proposal>();
   /** The kind and signer of each reported proof. */
   readonly #reported = new Set<string>();
@@ -29,7 +29,7 @@ export class MisbehaviourWatch {
 
   /**
    * Checks whether a new vote proves double voting or amnesia.
-   * Amnesia is a VIEW-CHANGE that omits a block for which its signer voted COMMIT.
+   * Amnesia means that a member voted COMMIT for a block, and later signed a VIEW-CHANGE that omits this block.
    */
   onVote(vote: MemberVote, conflicting: MemberVote | undefined): void {
     if (conflicting !== undefined) this.#report({ kind: 'two-votes', first: conflicting, second: vote });

@@ -1,6 +1,6 @@
 /**
  * Stores the PRE-PREPAREs of the current and upcoming heights and views.
- * The state machine processes the PRE-PREPAREs again when its height or view changes. It also sends them to each new leader.
+ * When the height or view changes, the state machine processes the stored PRE-PREPAREs again. It also sends them to each new leader.
  */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
@@ -19,7 +19,7 @@ export class PrePrepareStore {
     return [...this.#prePrepares.values()].flat();
   }
 
-  /** Stores a PRE-PREPARE. A copy with a group vote replaces a copy without one. */
+  /** Stores a PRE-PREPARE. If the same PRE-PREPARE is already stored, replaces it only if the new copy adds a group vote. */
   add(prePrepare: PrePrepare): void {
     const { height, view, blockHash, member } = prePrepare.proposal;
     const prePrepares = this.#prePrepares.get(member) ?? [];

@@ -1,7 +1,7 @@
 /**
- * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. It chooses the block in this order of preference:
- * 1. The block that is locked by the NEW-VIEW, or the block that this leader proposed before a restart.
- * 2. A valid block from an earlier leader.
+ * Builds the NEW-VIEW and proposes blocks while this member leads the primary group. The leader prefers blocks in this order:
+ * 1. The block on which the NEW-VIEW has a lock, or the block that this leader proposed before a restart.
+ * 2. A valid block that an earlier leader of this group proposed.
  * 3. A newly built block.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -21,7 +21,7 @@ interface ProposerOptions {
   readonly onNewView: (newView: NewView) => void;
   /** Called after a proposal is signed and before the replica gets it. */
   readonly onProposed: (prePrepare: PrePrepare) => void;
-  /** Called after the replica has the proposal. The group may already have voted for the block. */
+  /** Called after the replica has received the proposal. By then, the group may already have voted for the block. */
   readonly onFollowed: (prePrepare: PrePrepare) => void;
 }
 
@@ -39,8 +39,8 @@ export class Proposer {
 
   /**
    * Handles a new height, view or leader.
-   * Members may have voted for a block that this leader does not have. The leader waits to fetch such a block only if it was just elected.
-   * Otherwise a faulty member could delay every proposal by voting for a block that does not exist.
+   * Members may have voted for a block that this leader does not have. Only a newly elected leader takes time to fetch such a block.
+   * If every leader did so, a faulty member could delay every proposal by voting for a block that does not exist.
    */
   onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
