@@ -1,6 +1,6 @@
 /**
- * Compiles changed circuits to build/circuits/<name>/: `circuit.r1cs`, `circuit.wasm` (the witness calculator), `circuit.sym` and
- * `circuit.json`. `--circuit NAME` selects circuits other than the default ones.
+ * Compiles each circuit whose sources have changed. The option `--circuit NAME` compiles that circuit instead of the default circuits.
+ * The folder build/circuits/<name>/ receives `circuit.r1cs`, `circuit.wasm` (the witness calculator), `circuit.sym` and `circuit.json`.
  * Invariant: each output folder is complete or absent.
  */
 import { spawn } from 'node:child_process';
@@ -17,14 +17,14 @@ const templatesFolder = path.join('circuits', 'templates');
 const outputFolder = path.join('build', 'circuits');
 const compiler = path.join('node_modules', 'circom2', 'cli.js');
 
-/** `circuit.json`: a compiled circuit's description. */
+/** The content of the file `circuit.json`, which describes a compiled circuit. */
 export interface CircuitDescription {
   readonly name: string;
   readonly statement: string;
   readonly parameters: readonly number[];
-  /** SHA-256 of everything that the output depends on. */
+  /** SHA-256 of all inputs of the compilation: source files, package versions and settings. */
   readonly sources: string;
-  /** SHA-256 of circuit.r1cs. Keys are looked up by this hash. */
+  /** SHA-256 of circuit.r1cs. The circuit's proving keys are looked up by this hash. */
   readonly r1cs: string;
   /** SHA-256 of circuit.wasm. */
   readonly wasm: string;
@@ -35,7 +35,7 @@ export function circuitFolder(name: string): string {
   return path.join(projectRoot, outputFolder, name);
 }
 
-/** Reads the description of a compiled circuit, or null if it is not compiled. */
+/** Reads the description of a compiled circuit. Returns null if the circuit is not compiled. */
 export function readDescription(name: string): CircuitDescription | null {
   const file = path.join(circuitFolder(name), 'circuit.json');
   return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as CircuitDescription) : null;
@@ -46,7 +46,7 @@ export function isCompiled(name: string): boolean {
   return readDescription(name)?.sources === sourcesHash(circuitNamed(name));
 }
 
-/** Compiles the named circuits that are out of date. */
+/** Compiles each circuit in `names`, unless its compiled files are up to date. */
 export async function buildCircuits(names: readonly string[], report: (text: string) => void = () => undefined): Promise<void> {
   for (const name of names) {
     if (isCompiled(name)) continue;
@@ -138,7 +138,7 @@ function runCompiler(compilerArguments: readonly string[]): Promise<void> {
   });
 }
 
-/** Generates the circom source for the constants that the circuits share with core/dataset/table/constants.ts. */
+/** Generates a circom file that gives the circuits the same constants as core/dataset/table/constants.ts. */
 function constantsSource(): string {
   const shared = {
     TAG_ROOT: table.TAG_ROOT,
@@ -167,7 +167,10 @@ function sourcesHash(circuit: CircuitEntry): string {
     .digest('hex');
 }
 
-/** Lists a template and the project's templates that it includes. Changes to other templates do not trigger a rebuild. */
+/**
+ * Lists the template file `first` and the project's template files that it includes, directly or indirectly.
+ * A change to any other template file does not cause this circuit to be compiled again.
+ */
 function templatesOf(first: string): readonly string[] {
   const found = new Set([first]);
   for (const file of found) {

@@ -1,10 +1,10 @@
-/** Typed access to the statements and circuits in circuits.json. */
+/** Reads the list of circuits from circuits.json, and gives its entries TypeScript types. */
 import catalogue from './circuits.json' with { type: 'json' };
 
 /** The name of a statement that can be proved: `requirement` or `readings`. */
 export type StatementName = keyof typeof catalogue.statements;
 
-/** A circuit: a statement's template with its parameters. */
+/** A circuit is the circom template of a statement, together with values for the template's parameters. */
 export interface CircuitEntry {
   readonly name: string;
   readonly statement: StatementName;

@@ -1,7 +1,8 @@
 /**
- * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY. The keys are stored in the user's cache, under the circuit's hash.
- * Also writes the proving key's hash and the verifying key to build/keys/<circuit>.json. `--circuit NAME` selects circuits.
- * Invariant: a cached key file is complete, and the JSON record beside it holds the key's SHA-256.
+ * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY. The option `--circuit NAME` selects a circuit.
+ * Each key is stored in the user's cache folder, and is named after the hash of its circuit.
+ * The verifying key and the hash of the proving key are also written to build/keys/<circuit>.json.
+ * Invariant: a key file in the cache is always complete, and the JSON record beside the file contains the key's SHA-256.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -53,8 +54,8 @@ export function areKeysMade(circuit: string): boolean {
 }
 
 /**
- * Returns a circuit's development keys. If needed, compiles the circuit and generates the keys.
- * That takes a few seconds for a circuit with 100,000 constraints.
+ * Returns a circuit's development keys. If needed, this function first compiles the circuit and generates the keys.
+ * Generating the keys takes a few seconds for a circuit with 100,000 constraints.
  */
 export async function developmentKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
   await buildCircuits([circuit], report);
@@ -68,7 +69,8 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
       const thread = new Worker(new URL('./proving-key-thread.ts', import.meta.url), { workerData: job });
       const [verifyingKey] = await once(thread, 'message');
       const record: KeyRecord = { kind: 'DEVELOPMENT', sha256: await fileHash(partial), verifyingKey };
-      // The record, written last, marks the key as complete. If this run is interrupted before that, the next run generates a new key.
+      // The record is written last, because a key without a record is treated as missing.
+      // If this run is interrupted before it writes the record, the next run generates a new key.
       rmSync(recordPath, { force: true });
       renameSync(partial, provingKeyPath);
       writeAtomically(recordPath, record);
@@ -85,7 +87,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
     verifyingKey: parseVerifyingKey(record.verifyingKey),
     sha256: record.sha256,
   };
-  // Omit the path, because each user of this checkout has a different cache.
+  // Leave the key's path out of the file in build/keys, because each user of this checkout has a different cache folder.
   const { provingKeyPath: _, ...shared } = keys;
   const listed = path.join(recordsFolder, `${circuit}.json`);
   if (!existsSync(listed) || readFileSync(listed, 'utf8') !== `${JSON.stringify(shared, null, 2)}\n`) {

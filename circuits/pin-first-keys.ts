@@ -1,6 +1,7 @@
 /**
- * Computes each circuit's first key (its proving key before any ceremony contribution) from the public phase 1 file.
- * Writes the hashes of these keys to first-keys.json. Usage: pin-first-keys.ts FILE
+ * Computes each circuit's "first key", which is its proving key before any contribution to a ceremony.
+ * Writes the hashes of these keys to first-keys.json.
+ * Usage: pin-first-keys.ts FILE, where FILE is the public phase 1 file (Powers of Tau).
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Generates DEVELOPMENT keys while holding a lock. Other processes wait for the lock, and meanwhile report the progress of its holder.
- * If the holder dies, a waiting process takes over. When run as a program, this file prepares the default circuits.
+ * Generates DEVELOPMENT keys, using a lock so that only one process generates the keys of a circuit.
+ * Other processes wait for the lock, and meanwhile show the progress of the process that has the lock. If that process dies, a waiting
+ * process takes over. When run as a program, this file generates the keys of the default circuits.
  */
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -13,7 +14,7 @@ import { areKeysMade, type DevelopmentKeys, developmentKeys } from './developmen
 
 const retryMs = 200;
 
-/** Returns a circuit's keys once this or another process has generated them. */
+/** Returns a circuit's keys. If they are missing, generates them or waits until another process has generated them. */
 export async function preparedKeys(circuit: string, report: (text: string) => void = () => undefined): Promise<DevelopmentKeys> {
   // Existing keys need no lock. Taking the lock could mean waiting for another checkout that is building its own version of the circuit.
   if (areKeysMade(circuit)) return developmentKeys(circuit);
@@ -36,7 +37,7 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
   }
 }
 
-/** Waits for the lock, and relays the progress that its holder writes to `reports`. */
+/** Waits for the lock. The process that has the lock writes its progress to the file `reports`, and each line is passed to `report`. */
 async function acquireLock(lock: string, reports: string, report: (text: string) => void): Promise<HomeLock> {
   for (let relayed = 0; ; await wait(retryMs)) {
     try {

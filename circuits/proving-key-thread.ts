@@ -1,6 +1,6 @@
 /**
  * The worker thread that generates a proving key.
- * With such threads, the main thread stays responsive, and the keys of two circuits can be generated on two cores.
+ * A worker thread keeps the main thread responsive. Two workers can also generate the keys of two circuits in parallel.
  */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';

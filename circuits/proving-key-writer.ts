@@ -7,14 +7,14 @@ import { invert } from '@noble/curves/abstract/modular.js';
 import type { VerifyingKey } from '../core/proofs/verifying-key.ts';
 
 /**
- * The secrets tau, alpha, beta and delta take 64 little-endian bytes each. Each secret is a random number that is reduced modulo the field
- * order. The number is twice as long as a field element, so the reduction leaves no noticeable bias.
+ * The number of random bytes for the four secrets tau, alpha, beta and delta. Each secret starts as a little-endian number of 64 bytes,
+ * which is reduced modulo the field order. The number is twice as long as a field element, so the reduction leaves no noticeable bias.
  */
 export const SECRET_BYTES = 4 * 64;
 
 const PAGE_BYTES = 65536;
 
-/** The exports of groth16/development-key.cpp; pointers are numbers. */
+/** The exports of groth16/development-key.cpp. Each C++ pointer is passed as a number. */
 interface KeyModule {
   readonly __heap_base: { readonly value: number };
   usable(): number;
@@ -22,7 +22,7 @@ interface KeyModule {
   address(): number;
 }
 
-/** Writes the proving key of an r1cs file to `file`, wipes `secrets`, and returns the verifying key. */
+/** Makes the proving key for the circuit `r1cs`, and writes it to `file`. Overwrites `secrets` with zeros. Returns the verifying key. */
 export function writeProvingKey(r1cs: Uint8Array, secrets: Uint8Array, file: string): VerifyingKey {
   const memory = new WebAssembly.Memory({ initial: 32 + Math.ceil(r1cs.length / PAGE_BYTES), maximum: 65536, shared: true });
   const code = new WebAssembly.Module(readFileSync(new URL('./groth16/development-key.wasm', import.meta.url)));
@@ -46,7 +46,7 @@ export function writeProvingKey(r1cs: Uint8Array, secrets: Uint8Array, file: str
   }
 }
 
-/** Extracts the verifying key from sections 2 and 3 of a proving key, and converts it from Montgomery form. */
+/** Extracts the verifying key from sections 2 and 3 of a proving key, and converts the coordinates from Montgomery form. */
 function verifyingKey(key: Buffer): VerifyingKey {
   const number = (at: number): bigint => [24, 16, 8, 0].reduce((value, word) => (value << 64n) | key.readBigUInt64LE(at + word), 0n);
   const header = 12 + (12 + 4) + 12;

@@ -72,7 +72,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     shares = sealedShares;
     _replaceAccounts(next);
     _replaceFile(previousFile, file);
-    // Cancel any order for a new list of validators. Otherwise the former majority could hold back that order and send it later.
+    // Cancel any authorised change of the validators (see `order`).
+    // Otherwise the former majority could keep such a change unsent, and send it after the authorities have been replaced.
     StorageSlot.getBytes32Slot(ORDER_SLOT).value = 0;
     emit Changed(number, next);
   }
@@ -87,8 +88,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     StorageSlot.getBytes32Slot(ORDER_SLOT).value = keccak256(data);
   }
 
-  /// @notice Implements ERC-1271. Returns the selector of `isValidSignature` if a majority signed `digest`, and 0 otherwise.
-  /// @param signatures concatenated signatures of 65 bytes each, sorted as for {make}
+  /// @notice Implements ERC-1271. Returns this function's selector if a majority of the authorities signed `digest`, and 0 otherwise.
+  /// @param signatures concatenated signatures of 65 bytes each, sorted by the signers' addresses in ascending order
   function isValidSignature(bytes32 digest, bytes calldata signatures) external view returns (bytes4) {
     if (signatures.length % SIGNATURE_BYTES != 0 || signatures.length < threshold() * SIGNATURE_BYTES) return 0;
     address signer;
@@ -123,8 +124,8 @@ contract Authorities is IAuthorities, EIP712, Traceable {
     return _hashTypedDataV4(keccak256(abi.encode(CALL_TYPEHASH, made.target, made.value, keccak256(made.data), made.until)));
   }
 
-  /// @dev Returns the signer if it is an authority whose address is greater than `previous`. Otherwise returns zero.
-  /// Requiring ascending addresses ensures that no authority counts twice.
+  /// @dev Returns the signer's address if the signer is an authority and the address is greater than `previous`. Otherwise returns zero.
+  /// Requiring ascending addresses ensures that no authority's signature is counted twice.
   function _signerAfter(address previous, bytes32 digest, bytes calldata signature) private view returns (address) {
     (address signer, , ) = ECDSA.tryRecoverCalldata(digest, signature);
     return signer > previous && _isAuthority[signer] ? signer : address(0);

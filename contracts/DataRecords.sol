@@ -16,9 +16,9 @@ contract DataRecords is IDataRecords, EIP712, Traceable {
       'DataRecord(bytes32 datasetId,address owner,uint256 datasetRoot,bytes32 headerHash,bytes32 ciphertextHash,uint64 ciphertextSize,uint64 recordedAt)'
     );
 
-  /// @notice The enrolled pseudonyms.
+  /// @notice The contract that lists the enrolled pseudonyms.
   IEntityRegistry public immutable registry;
-  /// @notice The DataRecords contract from before the PKG was split among authorities, or zero if there is none.
+  /// @notice The DataRecords contract that the network used before its PKG was split among authorities. Zero if there was no split.
   IDataRecords public immutable earlier;
 
   mapping(bytes32 datasetId => DataRecord) private _records;
@@ -61,8 +61,8 @@ contract DataRecords is IDataRecords, EIP712, Traceable {
 
   /// @inheritdoc IDataRecords
   function dataRecord(bytes32 datasetId) public view returns (DataRecord memory) {
-    // A record in this contract takes priority.
-    // The earlier contract does not know this record, so it would still accept another record with the same id.
+    // The earlier contract cannot see the records in this contract, so it may have accepted a second record with the same id.
+    // In that case, return the record from this contract.
     if (_records[datasetId].owner != address(0) || address(earlier) == address(0)) return _records[datasetId];
     return earlier.dataRecord(datasetId);
   }

@@ -15,8 +15,9 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       'Enrolment(address pseudonym,bytes32 requestKey,bytes32 messageKey,uint32 roles,uint64 expiry,uint256 secretCommitment)'
     );
   bytes32 private constant REVOCATION_TYPEHASH = keccak256('Revocation(address pseudonym)');
-  /// @dev The maximum lifetime of an enrolment in a registry that was deployed for a split. It limits the enrolments that the PKG signs
-  /// alone, before the split is finished. Enrolments from an honest PKG last about 15 months at most.
+  /// @dev The maximum lifetime of an enrolment, if this registry was deployed to split the PKG among authorities.
+  /// Until the split is finished, the PKG can still sign enrolments alone. This limit ensures that those enrolments expire.
+  /// An honest PKG never reaches the limit, because its enrolments last about 15 months at most.
   uint64 private constant UNSPLIT_SECONDS_MAX = 730 days;
 
   /// @inheritdoc IEntityRegistry
@@ -74,8 +75,8 @@ contract EntityRegistry is IEntityRegistry, EIP712, Traceable {
       enrolment.roles == 0 ||
       enrolment.roles > Roles.ALL
     ) revert EnrolmentInvalid();
-    // The limit still applies after the split.
-    // Otherwise the PKG could escape the limit by a fake split, in which all the new authorities are its own accounts.
+    // The limit on an enrolment's lifetime still applies after the split.
+    // Otherwise the PKG could avoid the limit by faking a split, with its own accounts as the new authorities.
     if (enrolment.expiry > block.timestamp + UNSPLIT_SECONDS_MAX && address(earlier) != address(0)) revert EnrolmentTooLong(enrolment.expiry);
 
     Entity storage held = _entities[enrolment.pseudonym];

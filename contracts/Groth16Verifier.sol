@@ -8,9 +8,10 @@ import {CodeData} from './libraries/CodeData.sol';
 import {Traceable} from './libraries/Traceable.sol';
 
 /// @title A Groth16 verifier with an allow-list of verifying keys
-/// @notice Source: Groth, "On the Size of Pairing-based Non-interactive Arguments" (EUROCRYPT 2016). A proof (A, B, C) is valid if
-/// e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta), where L = ic[0] + (the sum of signal[i] * ic[i + 1] over all i).
-/// Each verifying key is stored as contract code, which is twenty times cheaper to read than storage.
+/// @notice The method is from Groth, "On the Size of Pairing-based Non-interactive Arguments" (EUROCRYPT 2016).
+/// A proof (A, B, C) is valid if e(A, B) = e(alpha, beta) e(L, gamma) e(C, delta).
+/// Here L = ic[0] + (the sum of signal[i] * ic[i + 1] over all i).
+/// Each verifying key is stored as contract code, because reading code costs a twentieth as much gas as reading storage.
 contract Groth16Verifier is IGroth16Verifier, Traceable {
   /// @notice The number of 32-byte words before `ic` in a stored key: 2 for alpha, and 4 each for beta, gamma and delta.
   uint256 private constant WORDS_BEFORE_IC = 14;
@@ -38,7 +39,7 @@ contract Groth16Verifier is IGroth16Verifier, Traceable {
     if (!Bn254.isPoint(key.alpha[0], key.alpha[1])) revert PointInvalid();
     if (!Bn254.isTwistPoint(key.beta) || !Bn254.isTwistPoint(key.gamma) || !Bn254.isTwistPoint(key.delta)) revert PointInvalid();
     // If delta equals gamma or -gamma, a forger can choose C to cancel L, and so prove any statement.
-    // A point and its negative have the same x coordinate, so one comparison covers both cases.
+    // A point and its negative have the same x coordinate, so comparing x detects both cases.
     if (key.delta[0][0] == key.gamma[0][0] && key.delta[0][1] == key.gamma[0][1]) revert DeltaEqualsGamma();
 
     uint256[] memory words = new uint256[](WORDS_BEFORE_IC + 2 * key.ic.length);
@@ -85,7 +86,8 @@ contract Groth16Verifier is IGroth16Verifier, Traceable {
 
     if (!Bn254.isPoint(proof.a[0], proof.a[1]) || !Bn254.isPoint(proof.c[0], proof.c[1])) return false;
     uint256[24] memory input;
-    (input[0], input[1]) = (proof.a[0], Bn254.BASE_FIELD - proof.a[1]); // -A; no point of odd order has y = 0
+    // Negate A. The result BASE_FIELD - y is always below BASE_FIELD, because no point of G1 has y = 0.
+    (input[0], input[1]) = (proof.a[0], Bn254.BASE_FIELD - proof.a[1]);
     (input[2], input[3], input[4], input[5]) = (proof.b[0][0], proof.b[0][1], proof.b[1][0], proof.b[1][1]);
     for (uint256 i = 0; i < 6; i++) input[6 + i] = key[i]; // alpha, beta
     (input[12], input[13]) = (sum[0], sum[1]);

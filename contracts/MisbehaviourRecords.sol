@@ -4,10 +4,11 @@ pragma solidity 0.8.37;
 import {IMisbehaviourRecords} from './interfaces/IMisbehaviourRecords.sol';
 
 /// @title Proofs that validators broke the rules of the consensus
-/// @dev This contract has a reserved address in the genesis state. The EVM cannot check Ed25519, so validators check every transaction to
-/// this address. They accept only a `record` call whose proof is valid, new, and consistent with the other arguments.
-/// A call from another contract would bypass that check, so `record` refuses any caller other than tx.origin.
-/// A contract cannot be the origin of a transaction (EIP-3607).
+/// @dev This contract has a reserved address in the genesis state. It cannot verify a proof, because the EVM cannot check Ed25519.
+/// Instead, validators check every transaction that is sent to this address, and accept only calls of `record`.
+/// The call's proof must be valid and new, and must show the offence that the other arguments describe.
+/// Validators do not check calls from other contracts. So `record` accepts only tx.origin as its caller, and tx.origin is never
+/// a contract (EIP-3607).
 contract MisbehaviourRecords is IMisbehaviourRecords {
   /// @dev Maps a record's id to its position in `_records`, counted from 1. Validators read this mapping directly, so it must stay in the
   /// first storage slot.

@@ -1,7 +1,7 @@
 /**
  * Compiles the contracts to build/contracts/<Name>.json if their inputs have changed. The settings match foundry.toml, so tests and
  * deployments run the same bytecode.
- * Invariant: build/contracts is reproducible, and either complete or absent.
+ * Invariants: the same inputs always produce the same files. The folder build/contracts is either complete or absent.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ export const deployedContracts = ['Authorities', 'EntityRegistry', 'DataRecords'
 /** Contracts of version 1. They are never deployed again, so only their interfaces are compiled. */
 const firstContracts = ['ISharingMarket'] as const;
 
-/** Contracts in the genesis state of a network's own chain. */
+/** Contracts that need no deployment, because a network's own blockchain has them in its genesis state. */
 const genesisContracts = ['MisbehaviourRecords'] as const;
 const allContracts = [...deployedContracts, ...genesisContracts, ...firstContracts];
 
@@ -106,7 +106,7 @@ async function compile(): Promise<Record<string, CompiledContract>> {
   );
 }
 
-/** Hashes everything that the output depends on. */
+/** Hashes all inputs of the compilation: settings, source files and package versions. */
 function inputsHash(): string {
   const hash = createHash('sha256').update(JSON.stringify(settings));
   for (const folder of ['contracts', 'contracts/interfaces', 'contracts/libraries']) {

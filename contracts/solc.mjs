@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Wraps the npm package `solc` in the command line that forge expects (`--version`, `--standard-json`). Forge then uses the same
- * compiler as build.ts and downloads nothing.
+ * Gives the npm package `solc` the command-line interface that forge expects (`--version`, `--standard-json`).
+ * With this script, forge uses the same compiler as build.ts and does not download a compiler.
  */
 import solc from 'solc';
 

@@ -1,7 +1,7 @@
 /**
- * Compiles NAME.cpp to NAME.wasm for each argument NAME. Without a name, compiles all .cpp files. The .wasm files are committed.
- * `--check` writes nothing, and fails if a committed module differs from the compiler's output.
- * Use clang 19, because other versions produce other bytes. docs/proving.md lists the packages and the command.
+ * Compiles NAME.cpp to NAME.wasm for each argument NAME. Without arguments, it compiles all .cpp files. The .wasm files are kept in Git.
+ * With `--check`, this script writes nothing. It fails if an existing .wasm file differs from the compiler's output.
+ * Use clang 19, because other versions produce other bytes. docs/proving.md says how to install clang and run this script.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -20,7 +20,7 @@ const options = [
   '-Wl,--export=__stack_pointer,--export=__heap_base,-z,stack-size=262144',
 ];
 
-/** The custom section that holds the hash of a module's sources. */
+/** The name of the WebAssembly custom section in which a module stores the hash of its source files. */
 export const sourcesSection = 'sources';
 
 export function programNames(): string[] {
@@ -29,7 +29,7 @@ export function programNames(): string[] {
     .map((name) => path.parse(name).name);
 }
 
-/** Returns the SHA-256 of a program's source file and the files that it includes. */
+/** Returns one SHA-256 hash over a program's .cpp file and all project headers that the program includes. */
 export function hashOfSources(name: string): Uint8Array {
   const hash = createHash('sha256');
   const known = new Set<string>();

@@ -1,14 +1,15 @@
-// The ceremony's arithmetic on lists of points, as a WebAssembly module (core/adapters/ceremony/arithmetic.ts drives it).
-// Points have the format of a proving key. Scalars are below r and not in Montgomery form.
-// Each function takes scratch memory, the address of its result, the number of points, and its inputs.
+// This WebAssembly module does the ceremony's arithmetic on lists of points. core/adapters/ceremony/arithmetic.ts
+// uses it. Points are encoded as in a proving key. Scalars are below the group order r, and are not in Montgomery form.
+// Each arithmetic function takes these arguments: the address of scratch memory, the address for the result, the
+// number of points, and the addresses of the inputs.
 #include "linear-combinations.h"
 #include "module.h"
 #include "window-sum.h"
 
-// Whether this processor has fused multiply-add. Call this first.
+// Returns whether this processor has fused multiply-add, which the module needs. Call this function first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// Many short sums; see linear-combinations.h.
+// These two functions compute many sums at once, each with a few terms scalar * point. See linear-combinations.h.
 EXPORT(combineG1) void combineG1(LinearCombinations<G1> *scratch, Point<Fq> *out, u32 n, Point<Fq> *points, Fr *scalars, u32 *sumOf) {
   scratch->compute(out, points, scalars, sumOf, n);
 }
@@ -16,7 +17,7 @@ EXPORT(combineG2) void combineG2(LinearCombinations<G2> *scratch, Point<Fq2> *ou
   scratch->compute(out, points, scalars, sumOf, n);
 }
 
-// One long sum of scalar[i] * point[i]. The call overwrites the scalars.
+// Computes the sum of scalars[i] * points[i] over all n points. The call overwrites the scalars.
 template <class G, class F> static void sum(WindowSum<G> *scratch, Point<F> *out, u32 n, const char *points, Fr *scalars) {
   const Windows windows = Windows::of(n < 8192 ? 8 : 13);
   u64 bias[4];
@@ -35,7 +36,7 @@ EXPORT(sumG2) void sumG2(WindowSum<G2> *scratch, Point<Fq2> *out, u32 n, char *p
 static bool isReduced(const Fq &x) { return x == Fq::reduced(x.v[0], x.v[1], x.v[2], x.v[3]); }
 static bool isReduced(const Fq2 &x) { return isReduced(x.a) && isReduced(x.b); }
 
-// Whether each point is infinity or satisfies y^2 = x^3 + b, with coordinates below q.
+// Returns whether all points are valid. A valid point is infinity, or has coordinates below q with y^2 = x^3 + b.
 template <class F> static bool onCurve(const Point<F> *points, u32 n, const F &b) {
   for (u32 i = 0; i < n; i++) {
     const auto &[x, y] = points[i];

@@ -1,11 +1,12 @@
-// Makes a single-party proving key, as a WebAssembly module (circuits/proving-key-writer.ts drives it). Anyone who
-// knows the secrets can forge proofs, so these keys are for development only.
+// This WebAssembly module makes a proving key from the secrets of a single party. circuits/proving-key-writer.ts calls
+// it. Anyone who knows the secrets can forge proofs, so these keys are for development only.
 //
-// Equations: Groth 2016, section 3.2, with gamma = 1. Files: iden3's r1cs, version 1, and the zkey of snarkjs 0.7.
+// The equations are from Groth 2016, section 3.2, with gamma = 1. The input file has iden3's r1cs format, version 1.
+// The output has the zkey format of snarkjs 0.7.
 #include "module.h"
 #include "multiples.h"
 
-// The module never frees memory, because an instance makes one key.
+// The module never frees memory, because each instance of the module makes only one key.
 static u64 used;
 static char *allocate(u64 size) {
   u64 start = (used + 63) / 64 * 64, have = __builtin_wasm_memory_size(0) * 65536ull;
@@ -22,8 +23,9 @@ template <class T> static T read(const char *&at) {
   return value;
 }
 
-// The constraints a * b = c of an r1cs file. Each of the sides a, b and c is stored as a count, followed by that many
-// entries. An entry is a wire index and a coefficient, which is not in Montgomery form.
+// The constraints of an r1cs file. A constraint has the form a * b = c, and a, b and c are called its sides. The file
+// stores each side as the number of its entries, followed by the entries. An entry is a wire index and a coefficient.
+// The coefficient is not in Montgomery form.
 struct System {
   const char *constraints = 0, *end;
   u32 wires, publics, count;
@@ -47,11 +49,11 @@ struct System {
     publics += read<u32>(header); // public inputs
     header += 12;
     count = read<u32>(header);
-    return publics < wires && count + (u64)publics < 1 << 27; // there are 2^28 roots of unity
+    return publics < wires && count + (u64)publics < 1 << 27; // the key needs 2 of the field's 2^28 roots of unity per row
   }
 };
 
-// Writes the sections of a zkey file. end() fills in the length of the section that begin() started.
+// Writes the sections of a zkey file. Call begin() to start a section, and end() to fill in the section's length.
 struct Writer {
   char *at, *start;
 
@@ -66,7 +68,8 @@ struct Writer {
   }
 };
 
-// Returns factor * x / (tau - x) for each x = first * step^i with i < n. Batch inversion needs only one division.
+// Returns a list of n values. Value i is factor * x / (tau - x), where x = first * step^i.
+// All denominators are inverted in one batch, which needs only one division.
 static Fr *fractions(u32 n, const Fr &tau, const Fr &factor, Fr first, const Fr &step) {
   Fr *out = numbers(n), *x = numbers(n), product = Fr::one();
   for (u32 i = 0; i < n; i++) x[i] = first, out[i] = product, product = product * (tau - first), first = first * step;
@@ -84,8 +87,9 @@ static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange,
   out.begin(4);
   out.put(0); // placeholder for the number of entries, which is filled in at the end
   for (u32 row = 0; row < system.count; row++) {
-    // Each entry needs two products, one in each lane: coefficient * 2^512 for the key, and
-    // coefficient * lagrange[row]. The factors are halved, because lanes use another Montgomery form.
+    // Each entry needs two products, and each SIMD lane computes one of them. Lane 0 computes coefficient * 2^512 for
+    // the key, and lane 1 computes coefficient * lagrange[row]. Converting a number to the Montgomery form of lanes.h
+    // doubles it, so `factors` is halved first.
     R factors = R::same(R::limbs((big * big).half()));
     factors.set(1, R::limbs((big * lagrange[row]).half()));
     for (u32 side = 0; side < 3; side++) {
@@ -101,8 +105,8 @@ static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange,
       }
     }
   }
-  // Add one row for each public signal and for the constant 1. Groth16 needs their polynomials to be linearly
-  // independent.
+  // Add one row for each public signal, and one for the constant 1. The extra rows make the polynomials of these wires
+  // linearly independent, as Groth16 requires.
   for (u32 wire = 0, row = system.count; wire <= system.publics; wire++, row++) {
     sums[0][wire] = sums[0][wire] + lagrange[row];
     out.put(0), out.put(row), out.put(wire), out.put(big);
@@ -124,11 +128,12 @@ static Jacobian<Fq2> generator2() {
 
 static char *key;
 
-// Whether this processor has fused multiply-add. Call this first.
+// Returns whether this processor has fused multiply-add, which the module needs. Call this function first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// Makes the key of an r1cs file and returns its length, or 0 if the file is invalid. `random` holds 64
-// bytes for each of tau, alpha, beta and delta. The module uses all memory after the r1cs file.
+// Makes the proving key for an r1cs file. Returns the key's length in bytes, or 0 if the file is invalid.
+// `random` points to four blocks of 64 random bytes, for the secrets tau, alpha, beta and delta.
+// The function may overwrite any memory that follows the r1cs file.
 EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   System system;
   if (!system.open(r1cs, size)) return 0;
@@ -141,14 +146,15 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
 
   u32 domain = 1, log = 0;
   while (domain < system.count + publics + 1) domain *= 2, log++;
-  // 5 generates the multiplicative group, and r - 1 = 2^28 * odd.
+  // The number 5 generates the multiplicative group, whose order is r - 1 = 2^28 * odd. So 5^odd has order 2^28.
   u64 odd[4];
   for (int i = 0; i < 4; i++) odd[i] = PrimeR::p[i] >> 28 | (i < 3 ? PrimeR::p[i + 1] << 36 : 0);
   Fr root = Fr::of(5).power(odd), power = tau;
-  for (u32 i = 28; i > log + 1; i--) root = root.square(); // ends with order 2 * domain
+  for (u32 i = 28; i > log + 1; i--) root = root.square(); // afterwards, root has order 2 * domain
   for (u32 i = 0; i < log; i++) power = power.square();
-  // The Lagrange polynomials at tau are (tau^n - 1) / n * x / (tau - x), where x are the n-th roots of unity. snarkjs
-  // represents the quotient by its values at the odd powers of the 2n-th root.
+  // Let n be the domain size. Each n-th root of unity x has a Lagrange polynomial, whose value at tau is
+  // ((tau^n - 1) / n) * x / (tau - x). snarkjs represents the quotient polynomial by its values at the odd powers of
+  // `root`, which is a 2n-th root of unity.
   const Fr n = Fr::of(domain), step = root.square();
   const Fr *lagrange = fractions(domain, tau, (power - one) * n.inverse(), one, step);
   const Fr *quotient = fractions(domain, tau, (power.square() - one) * (n.twice() * delta).inverse(), root, step);
@@ -160,11 +166,11 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   Fr *a = numbers(wires), *b = numbers(wires), *c = numbers(wires), *const sums[3] = {a, b, c};
   for (Fr *s : sums) __builtin_memset(s, 0, wires * sizeof(Fr));
 
-  // An entry takes 36 bytes in the r1cs file and 44 in the key; a wire has points of 320 bytes.
+  // A matrix entry takes 36 bytes in the r1cs file and 44 bytes in the key. The points of one wire take 320 bytes.
   key = allocate(2048 + size / 36 * 44ull + (publics + 1) * 44ull + wires * 320ull + domain * 64ull);
   Writer out = {key};
   const char magic[8] = {'z', 'k', 'e', 'y', 1};
-  out.put(magic), out.put(10); // sections
+  out.put(magic), out.put(10); // the number of sections
   out.begin(1), out.put(1), out.end(); // Groth16
   out.begin(2);
   out.put(32), out.put(PrimeQ::p), out.put(32), out.put(PrimeR::p);
@@ -176,8 +182,8 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   out.at = g1.write(out.at, &delta, 1);
   out.at = g2.write(out.at, &delta, 1);
   out.end();
-  // The points of the public signals precede the matrices in the file, but depend on the results of writeMatrices(). So
-  // reserve their space now and fill it later.
+  // In the file, the points of the public signals come before the matrices. But these points depend on the results of
+  // writeMatrices(), so reserve space for the points now and write them later.
   out.begin(3);
   char *publicPoints = out.at;
   out.at += (publics + 1) * sizeof(Point<Fq>);
@@ -191,11 +197,11 @@ EXPORT(make) u32 make(const Fr *random, const char *r1cs, u32 size) {
   out.begin(7), out.at = g2.write(out.at, b, wires), out.end();
   out.begin(8), out.at = g1.write(out.at, c + publics + 1, wires - publics - 1), out.end();
   out.begin(9), out.at = g1.write(out.at, quotient, domain), out.end();
-  // Section 10 lists the contributions to a setup ceremony. There are none, so its hash and its count are zero.
+  // Section 10 lists the contributions to a setup ceremony. This key has none, so the section contains only zeros.
   const char none[68] = {};
   out.begin(10), out.put(none), out.end();
   return out.at - key;
 }
 
-// The address of the key that make() wrote.
+// Returns the address of the key that make() wrote.
 EXPORT(address) const char *address() { return key; }

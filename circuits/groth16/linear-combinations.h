@@ -1,17 +1,19 @@
-// Computes many short sums of scalar * point at once. The running time depends on the scalars.
+// Computes many sums at once. Each sum has a few terms of the form scalar * point. The running time depends on the scalars.
 #pragma once
 #include "curve.h"
 
-// The GLV method. Multiplying a point's x by a cube root of unity multiplies the point by a constant lambda.
-// So a scalar k = low + lambda * high needs half as many doublings. Both parts are between -2^127 and 2^127.
+// The GLV method speeds up the multiplication of a point by a scalar k. Multiplying a point by a certain constant,
+// lambda, is cheap: just multiply the point's x coordinate by a cube root of unity. So k is written as
+// low + lambda * high, where both parts are between -2^127 and 2^127. Such short scalars need half as many doublings.
 struct SplitScalar {
   __int128 low, high;
 
-  // k is below r and not in Montgomery form. Small values of k and -k stay small.
+  // k must be below r and not in Montgomery form. If k or -k (modulo r) is small, both parts are small too.
   static SplitScalar of(Fr k) {
     const bool negative = k.v[3] > PrimeR::p[3] / 2;
     if (negative) k = -k;
-    // The pairs (a, -b) and (a + b, a) both represent 0. Subtracting multiples of them shortens (k, 0).
+    // As values of (low, high), the pairs (a, -b) and (a + b, a) both represent the scalar 0. Start with (k, 0), and
+    // subtract multiples of these two pairs to make both parts small.
     const u128 a = 0x89d3256894d213e3, b = (u128)0x6f4d8248eeb859fc << 64 | 0x8211bbeb7d4f1128;
     const u128 m = upperProduct(k, {0xd91d232ec7e0b3d7, 2, 0});                  // k * a / r
     const u128 n = upperProduct(k, {0x7a7bd9d4391eb18d, 0x4ccef014a773d2cf, 2}); // k * b / r
@@ -35,24 +37,25 @@ private:
   }
 };
 
-// Straus's method: the terms of a sum share their doublings. All sums advance bit by bit together, so their additions
-// share a division (see Adder). Each term has two halves, one for each part of its SplitScalar.
+// Straus's method computes a sum one bit at a time. For each bit it doubles the whole sum once, instead of doubling
+// each term. All sums process the same bit together, so their additions can share one division (see Adder).
+// Each term is split into two "halves", one for `low` and one for `high` (see SplitScalar).
 template <class G> class LinearCombinations {
   typedef typename G::Number F;
   typedef typename G::Vector V;
   typedef typename Adder<G>::Point P;
   static const int maxTerms = 4096, maxHalves = 2 * maxTerms, bits = 128, tableSize = 8;
   Adder<G> adder;
-  P table[tableSize][maxHalves]; // 1, 3, ..., 15 times the point of each half
+  P table[tableSize][maxHalves]; // for each half: its point multiplied by 1, 3, ..., 15
   P sums[maxTerms], work[maxHalves];
   signed char digits[bits][maxHalves];
-  unsigned char lastEntry[maxTerms]; // the last table entry that each term needs
+  unsigned char lastEntry[maxTerms]; // for each term: the index of the highest table entry that it needs
   int topBit;
   struct Run {
     u32 sum, start, length;
   } runs[maxTerms];
 
-  // Writes k in non-adjacent form. Each digit is 0 or odd, from -15 to 15. About one digit in six is not 0.
+  // Writes k in non-adjacent form. Each digit is 0 or an odd number from -15 to 15. About five digits in six are 0.
   void writeDigits(__int128 k, int half) {
     for (int bit = 0; k; bit++, k >>= 1) {
       if (!(k & 1)) continue;
@@ -81,7 +84,8 @@ template <class G> class LinearCombinations {
     }
   }
 
-  // Adds the table entries for one bit to the sums. The entries of one sum form a run, which is added in pairs.
+  // Processes one bit position: each non-zero digit selects a table entry, which is added to its sum. The selected
+  // entries of one sum are called a run. The entries of a run are added in pairs until one point is left.
   void addDigits(const signed char *digit, const u32 *sumOf, int n) {
     Run *end = runs;
     u32 used = 0, longest = 0;
@@ -102,7 +106,8 @@ template <class G> class LinearCombinations {
   }
 
 public:
-  // Term i belongs to out[sumOf[i]]. The values of sumOf start at 0 and rise in steps of 0 or 1.
+  // Term i is scalars[i] * points[i], and is added to the result out[sumOf[i]]. sumOf[0] must be 0, and each later
+  // value must equal the previous value or exceed it by 1.
   void compute(Point<F> *out, const Point<F> *points, const Fr *scalars, const u32 *sumOf, int n) {
     if (n < 1 || n > maxTerms) __builtin_trap();
     const u32 count = sumOf[n - 1] + 1;

@@ -2,8 +2,9 @@
 #pragma once
 #include "window-sum.h"
 
-// The table holds digit * 2^(bits * w) * point for each digit and each window w. A multiple is the sum of one entry per
-// window. Thousands of multiples are computed in one batch, so that their additions can share a division (see Adder).
+// Each scalar is split into digits of `bits` bits, and a digit's position w is called a window. For each digit and
+// each window, the table stores digit * 2^(bits * w) * point. So scalar * point is the sum of one table entry per
+// window. Thousands of scalars are processed in one batch, so their additions can share one division (see Adder).
 template <class G> class Multiples {
   typedef typename G::Number F;
   typedef typename G::Vector V;

@@ -1,24 +1,24 @@
-// The prover as a WebAssembly module (core/adapters/proving/wasm-prover.ts drives it). All threads share one memory.
-// Each has its own instance and stack, and calls work().
+// This WebAssembly module is the prover. core/adapters/proving/wasm-prover.ts calls it. All threads share one memory.
+// Each thread has its own instance of the module and its own stack, and calls work().
 #include "module.h"
 #include "prover.h"
 
 static Key key;
 
-// Whether this processor has fused multiply-add. Call this first.
+// Returns whether this processor has fused multiply-add, which the module needs. Call this function first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// These load a proving key; see proving-key.h.
+// The next five functions load a proving key. See proving-key.h.
 EXPORT(clearKey) void clearKey() { key.clear(); }
 EXPORT(addSection) int addSection(u32 type, const char *data, u32 size) { return key.addSection(type, data, size); }
 EXPORT(entriesSize) u32 entriesSize(u32 count) { return key.entriesSize(count); }
 EXPORT(addEntries) void *addEntries(const StoredEntry *in, u32 count, void *out) { return key.addEntries(in, count, out); }
 EXPORT(finishKey) int finishKey() { return key.finish(); }
 
-// The number of witness values that the key expects.
+// Returns the number of witness values that the key expects.
 EXPORT(witnessValues) u32 witnessValues() { return key.variables; }
 
-// The bytes that start() needs at `memory`.
+// Returns the number of bytes that the caller must reserve for the argument `memory` of start().
 EXPORT(proverSize) u32 proverSize(u32 threads) { return (sizeof(Prover) + 63) / 64 * 64 + Prover::memory(key, threads); }
 
 EXPORT(start) Prover *start(void *memory, Fr *witness, const u64 *random) {
@@ -29,8 +29,9 @@ EXPORT(cancel) void cancel(Prover *p) { p->cancel(); }
 EXPORT(failed) int failed(Prover *p) { return p->failed(); }
 EXPORT(proof) const Proof *proof(Prover *p) { return &p->proof; }
 
-// Lets tests call the prover's multi-scalar multiplication, the sum of scalar[i] * point[i]. The points have the format
-// of a proving key. The scalars and the affine result are not in Montgomery form. The call overwrites the scalars.
+// Lets tests call the prover's multi-scalar multiplication, which computes the sum of scalars[i] * points[i].
+// The points are encoded as in a proving key. The result is an affine point. Neither the scalars nor the result are in
+// Montgomery form. The call overwrites the scalars.
 template <class G> static void sumOf(const char *points, Fr *scalars, u32 n, int bits, void *memory, typename G::Number result[2]) {
   typedef Jacobian<typename G::Number> J;
   WindowSum<G> *window = (WindowSum<G> *)memory;

@@ -6,8 +6,9 @@ struct Coefficient {
   Fr plain, montgomery;
 };
 
-// An entry of the matrices A and B. The entries take up half of the file, but use only a few distinct coefficients. So
-// a coefficient is stored once, right after the first entry that uses it.
+// An entry of the matrix A or B. The entries take up half of the key file, but they have only a few distinct
+// coefficients. To save memory, entries share their coefficients. Each coefficient is stored directly after the first
+// entry that uses it.
 struct Entry {
   u32 column : 31, matrix : 1;
   const Coefficient *coefficient;
@@ -22,14 +23,14 @@ struct __attribute__((packed)) StoredEntry {
 };
 
 struct Key {
-  const char *section[10]; // by the format's section numbers; 2 is the header
+  const char *section[10]; // indexed by the section numbers of the zkey format; section 2 is the header
   u32 length[10];
   u32 variables, publics, domain;
-  const Entry **rowStart; // for each row, and one more for the end
+  const Entry **rowStart; // the first entry of each row; an extra element marks the end of the last row
 
   void clear() { __builtin_memset(this, 0, sizeof *this); }
 
-  // Adds any section except the matrices. Returns false for a header that this prover cannot use.
+  // Adds any section except the matrices. Returns false for a repeated section or an unsupported header.
   bool addSection(u32 type, const char *data, u32 size) {
     if (type >= 10) return true;
     if (section[type]) return false;
@@ -42,11 +43,11 @@ struct Key {
     return publics < variables && domain >= 256 * LANES && domain <= 1u << 22 && !(domain & (domain - 1));
   }
 
-  // The most bytes that addEntries() writes.
+  // Returns the maximum number of bytes that addEntries() writes for `count` entries.
   u32 entriesSize(u32 count) const { return (domain + 2) * sizeof(Entry *) + count * (sizeof(Entry) + sizeof(Coefficient)); }
 
-  // Appends `count` matrix entries at `out`, in packed form. Returns the address after them, which the next call must
-  // pass as `out`. Returns null if an entry is invalid.
+  // Converts `count` matrix entries to the compact type Entry, and writes them at `out`. Returns the address after the
+  // written data, or null if an entry is invalid. The next call must pass the returned address as `out`.
   void *addEntries(const StoredEntry *in, u32 count, void *out) {
     if (!rowStart) rowStart = (const Entry **)out, end = (Entry *)(rowStart + domain + 2);
     else if (out != end) return nullptr;
@@ -80,7 +81,7 @@ private:
   Entry *end;
   u32 rows;
 
-  // Finds an equal coefficient, or writes a new one to `free`.
+  // Returns a known coefficient with the value `stored`. If none is found, writes the coefficient at the address `free`.
   const Coefficient *shared(Fr stored, Coefficient *free) {
     const Fr value = stored.plain();
     const Coefficient **slot = known + (value.v[0] * 0x9e3779b97f4a7c15 >> (64 - hashBits));

@@ -1,15 +1,17 @@
-// Multi-scalar multiplication.
+// Multi-scalar multiplication: computes the sum of scalar[i] * point[i] over many points.
 #pragma once
 #include "curve.h"
 
-// Pippenger's method for sum(scalar[i] * point[i]), one window at a time:
-//   1. Write each scalar in signed digits of c bits. Window w looks at digit w of all scalars.
-//   2. Add each point to the bucket of its digit's absolute value, negated if the digit is negative.
+// Pippenger's method writes each scalar in signed digits of c bits. Each digit position w is called a window, and has
+// its own sum:
+//   1. There is one bucket for each absolute value that a digit can have.
+//   2. Digit w of each scalar selects a bucket. The scalar's point is added to that bucket, or subtracted from it if
+//      the digit is negative.
 //   3. The window's sum is 1*bucket[1] + 2*bucket[2] + ...
-// Zero digits cost nothing, so zeros, ones and short numbers are quick without special cases.
+// A digit of zero needs no addition. Small scalars, such as 0 and 1, are therefore fast without any special code.
 //
-// The caller adds `bias` to each scalar first: 2^(c-1) in every digit. A signed digit is then the plain digit minus
-// 2^(c-1), without a carry between windows.
+// The caller must first add a "bias" to each scalar. The bias is a number in which every digit is 2^(c-1). Each signed
+// digit is then the unsigned digit minus 2^(c-1), so no window needs a carry from another window.
 struct Windows {
   int bits, count;
 
@@ -52,8 +54,8 @@ template <class G> class WindowSum {
     u32 bucket, length;
   } group[pieceSize];
 
-  // A group is a run of consecutive points that belong to one bucket. Stores the sum of each group in its bucket. Each
-  // round adds pairs and so halves all groups.
+  // Adds up each group, and stores the sum in the group's bucket. A group is a run of consecutive points that belong to
+  // the same bucket. Each round adds the points in pairs, which halves the length of every group.
   void sumGroups(int groups) {
     P *from = pieces[0], *to = pieces[1];
     for (bool more = true; more;) {
@@ -73,7 +75,7 @@ template <class G> class WindowSum {
     for (int g = 0; g < groups; g++) bucket[group[g].bucket] = from[g];
   }
 
-  // Loads a point of the key, or its negative. Returns false for infinity.
+  // Loads a point of the proving key, and negates it if `negate` is set. Returns false for the point at infinity.
   static INLINE bool load(Adder<G1>::Point &p, const char *from, bool negate) {
     return coordinates(p.x, p.y, from, from + 32, negate);
   }
@@ -111,8 +113,9 @@ template <class G> class WindowSum {
 
   // Returns 1*b[0] + 2*b[1] + ... + n*b[n-1], using running sums. Going backwards through b, `run` is the sum of the
   // points so far, and `total` is the sum of all values of `run`.
-  // To batch the additions, b is split into stretches of 16 points that are processed together. A recursive call on the
-  // sums of the stretches then adds the weight that each stretch gets from its offset in b.
+  // To batch the additions, b is split into stretches of 16 points, which are processed together. Within each stretch,
+  // the points get the weights 1 to 16. The points of stretch s then still lack the weight 16 * s. A recursive call on
+  // the sums of the stretches adds that missing part.
   Jacobian<F> weighted(const P *b, int n, P *space) {
     typedef Jacobian<F> J;
     if (n < 2 * stretch) {
@@ -140,7 +143,7 @@ template <class G> class WindowSum {
   }
 
 public:
-  // Returns the sum of window w. `points` has the format of a proving key. `order` is scratch space for n indices.
+  // Returns the sum of window w. `points` is encoded as in a proving key. `order` is scratch space for n indices.
   Jacobian<F> sum(const char *points, const Fr *scalars, u32 n, Windows windows, int w, u32 *order) {
     int buckets = 1 << (windows.bits - 1);
     adder.start();
@@ -163,7 +166,8 @@ public:
     for (int b = 1; b <= buckets; b++) {
       u32 length = 0;
       for (u32 i = b > 1 ? start[b - 1] : 0; i < start[b]; i++) {
-        if (used == pieceSize) { // sum the full piece, and carry the bucket's partial sum into the next one
+        // If the buffer `piece` is full, add up its points. Then refill it, starting with this bucket's sum so far.
+        if (used == pieceSize) {
           if (length) group[groups++] = {(u32)b - 1, length};
           sumGroups(groups);
           groups = used = length = 0;

@@ -1,18 +1,18 @@
-// Templates that the statements `requirement` and `readings` both use.
+// Templates that the circuits `requirement` and `readings` both use.
 pragma circom 2.1.6;
 include "circomlib/circuits/bitify.circom";
 include "circomlib/circuits/poseidon.circom";
 include "constants.circom";
 include "one-hot.circom";
 
-// 0 <= in < 2^BITS.
+// Checks that 0 <= in < 2^BITS.
 template Below(BITS) {
     signal input in;
     component bits = Num2Bits(BITS);
     bits.in <== in;
 }
 
-// The root of a hash tree with LEAVES leaves. Each level is cut into groups of 16 nodes, and the last group is padded with 0.
+// Computes the root of a hash tree. Each parent is the hash of a group of 16 nodes. The last group of each level is padded with zeros.
 template Tree(LEAVES) {
     signal input leaves[LEAVES];
     signal output root;
@@ -33,11 +33,11 @@ template Tree(LEAVES) {
     }
 }
 
-// The root of a tree of LEVELS levels with `leaf` at `position`. `children` are the siblings along the path, from the leaves up.
+// Computes the root of a hash tree from one leaf and the leaf's position. The tree has LEVELS levels, and each parent has 16 children.
 template Path(LEVELS) {
     signal input leaf;
     signal input position;
-    signal input children[LEVELS][16];
+    signal input children[LEVELS][16]; // the 16 children of each parent on the path from the leaf up to the root
     signal output root;
     signal digits[LEVELS];
     signal hot[LEVELS][16];

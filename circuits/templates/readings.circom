@@ -1,21 +1,21 @@
-// The statement `readings`: the next segment of a column agrees with the column's summary.
+// The circuit `readings` checks one segment of a column's cells against the column's summary. See docs/data-and-proofs.md, section 9.
 pragma circom 2.1.6;
 include "basics.circom";
 
-// Steps whose subset sums are exactly the integers from 0 to `distance`: step k = floor((distance + 2^k) / 2^(k+1))
-// (Lipmaa, Asokan, Niemi 2002, section 4). distance <= 2^32 - 3 leaves room for the cells 0 and 1.
+// Computes 32 numbers called steps. An integer is the sum of a subset of the steps if and only if it is in the range 0 to `distance`.
+// Step k is floor((distance + 2^k) / 2^(k+1)). The method is from Lipmaa, Asokan and Niemi 2002, section 4.
 template Steps() {
     signal input distance;
     signal output steps[32];
-    // Quadratic constraints force `unit` to 1. If `unit` were a constant, the compiler would inline each step's sum of bits in every cell.
-    signal unit;
+    // Each step is a sum of bits. Multiplying it by the signal `unit` stops the compiler from copying that sum into every cell.
+    signal unit; // always 1; the constraints that ensure this are quadratic, so the compiler cannot replace `unit` by a constant
     signal inverse;
     unit <-- 1;
     inverse <-- 1;
     unit * inverse === 1;
     unit * (unit - 1) === 0;
     signal bits[32] <== Num2Bits(32)(distance);
-    Below(32)(distance + 2);
+    Below(32)(distance + 2); // a cell's code u can be as large as distance + 2, and must fit in 32 bits
     for (var k = 0; k < 32; k++) {
         var half = bits[k];
         for (var bit = k + 1; bit < 32; bit++) { half += bits[bit] * (1 << (bit - k - 1)); }
@@ -23,7 +23,7 @@ template Steps() {
     }
 }
 
-// A cell is 0 if the row is absent, and 1 if the row is empty. A cell with a value is 2 + (the sum of a subset of the steps).
+// Checks a cell's code u. The code is 0 for padding and 1 for an empty cell. Any other code must be 2 + (the sum of a subset of the steps).
 template Cell() {
     signal input u;
     signal input steps[32];
@@ -91,7 +91,7 @@ template Readings(CELLS) {
     signal emptyAfter <== emptyBefore + rowCount - valueCount;
     signal sumAfter <== sumBefore + total - rowCount - valueCount;
 
-    // before = 0 marks the first segment, whose totals start at 0. No state hashes to 0.
+    // `before` is the hash of the totals so far. Such a hash is never 0, so before = 0 marks the first segment, whose totals start at 0.
     signal first <-- before == 0 ? 1 : 0;
     first * (first - 1) === 0;
     signal from <== Poseidon(7)([TAG_STATE(), summary, salt, hashBefore, valuesBefore, emptyBefore, sumBefore]);
@@ -101,7 +101,7 @@ template Readings(CELLS) {
     first * emptyBefore === 0;
     first * sumBefore === 0;
 
-    // after = 0 marks the last segment. Hash and totals must then match the summary.
+    // after = 0 marks the last segment. The totals, and the hash of all cells, must then equal the values in the summary.
     signal last <-- after == 0 ? 1 : 0;
     last * (last - 1) === 0;
     signal to <== Poseidon(7)([TAG_STATE(), summary, salt, hashAfter, valuesAfter, emptyAfter, sumAfter]);

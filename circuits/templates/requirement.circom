@@ -1,4 +1,4 @@
-// The statement `requirement`: columns of the dataset with the root `datasetRoot` meet the requirement whose hash is h.
+// The circuit `requirement` checks that a dataset meets a requirement. `datasetRoot` identifies the dataset, and h the requirement.
 pragma circom 2.1.6;
 include "slot.circom";
 
@@ -34,7 +34,7 @@ template Requirement() {
     signal input original;
 
     R === 1;
-    // `binding` ties the proof to one request or offer. No other constraint uses it, so it is squared to keep it in the constraint system.
+    // `binding` ties the proof to one request or offer. Squaring it ensures that at least one constraint uses this signal.
     signal bound2 <== binding * binding;
     signal root <== Poseidon(4)([TAG_ROOT(), columnsRoot, original, datasetId]);
     root === datasetRoot;
@@ -72,7 +72,7 @@ template Requirement() {
     asked.out === h;
     answered.out === answer;
 
-    // Used slots must have distinct positions. Each unused slot gets a unique position outside the tree.
+    // No two slots may use the same column position. To pass this check, unused slot s gets the position 4096 + s, outside the tree.
     signal inverse[28];
     for (var s = 0; s < 8; s++) {
         for (var t = 0; t < s; t++) {

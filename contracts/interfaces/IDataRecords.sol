@@ -2,19 +2,20 @@
 pragma solidity 0.8.37;
 
 /// @title The data records (paper, section 6.5, figure 3)
-/// @notice Stores an owner's commitment to a dataset. The datasetId derives from the owner's address, so no other account can claim it.
-/// Invariant: each datasetId has one permanent record, and therefore one encryption header.
-/// If a second header were allowed, earlier buyers could decrypt it too, because re-encryption keys do not depend on the header.
+/// @notice Stores an owner's commitment to a dataset, which is a hash of the data.
+/// The datasetId is derived from the owner's address, so no other account can record a dataset with that id.
+/// Invariant: each datasetId has one permanent record, and therefore only one header (the ciphertext with the dataset's key).
+/// A buyer's re-encryption key works for any header of the dataset. So earlier buyers could also decrypt a second header.
 interface IDataRecords {
   /// @notice All fields are zero if there is no record.
   struct DataRecord {
     address owner; // the pseudonym that signed the record
-    uint256 datasetRoot; // commitment, a field element
+    uint256 datasetRoot; // the commitment: the root of the dataset's hash tree, an element of the scalar field
     bytes32 headerHash; // SHA-256 of the encoded context and encryption header (ctx, C1, C2, C4)
     bytes32 ciphertextHash; // SHA-256 of the encrypted file
-    uint64 ciphertextSize; // bytes
+    uint64 ciphertextSize; // size of the encrypted file, in bytes
     uint64 recordedAt; // time of recording according to the owner, in Unix seconds
-    uint64 blockTime; // Unix seconds of the block that includes the record
+    uint64 blockTime; // time of the block that includes the record, in Unix seconds
   }
 
   /// @notice A dataset was recorded.
@@ -28,11 +29,11 @@ interface IDataRecords {
     uint64 recordedAt
   );
 
-  /// @notice The owner did not sign exactly these fields, on this chain, for this contract.
+  /// @notice The signature is not the owner's, or it was made for other fields, another chain or another contract.
   error SignatureInvalid();
   /// @notice The signer has no valid enrolment as an owner.
   error OwnerNotLive(address owner);
-  /// @notice The dataset is already recorded. Data that is encrypted with a new key needs a new datasetId.
+  /// @notice The dataset is already recorded. To record the same data with a new encryption key, use a new datasetId.
   error DatasetAlreadyRecorded(bytes32 datasetId);
   /// @notice The root is zero or outside the scalar field.
   error DatasetRootInvalid(uint256 datasetRoot);
@@ -56,9 +57,10 @@ interface IDataRecords {
   function dataRecord(bytes32 datasetId) external view returns (DataRecord memory);
 
   /// @notice Returns the address of the contract that stores a dataset's record, or zero if there is no record.
-  /// The dataset's identity contains this address.
+  /// This address is part of the dataset's identity, the text that serves as the dataset's public key.
   function holderOf(bytes32 datasetId) external view returns (address);
 
-  /// @notice Returns the EIP-712 struct hash of a dataset's record, or 0 if there is none. Buyers of version 1 pass it to `accept`.
+  /// @notice Returns the EIP-712 struct hash of a dataset's record, or 0 if there is no record.
+  /// In the market of version 1, buyers pass this hash to `accept`.
   function recordHash(bytes32 datasetId) external view returns (bytes32);
 }

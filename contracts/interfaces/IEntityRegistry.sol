@@ -2,16 +2,16 @@
 pragma solidity 0.8.37;
 
 /// @title The enrolled pseudonyms (paper, section 6.1)
-/// @notice Stores the roles, expiry and public keys of each pseudonym. Real names never reach the chain.
+/// @notice Stores the roles, expiry and public keys of each pseudonym. Members' real names are never stored on the chain.
 /// The PKG's account (the "enrolment account") signs every entry. If that account is a contract, its signatures follow ERC-1271.
-/// Invariant: an expiry only increases, and a revocation is permanent.
+/// Invariants: a pseudonym's expiry time can only move later, and a revocation is permanent.
 interface IEntityRegistry {
   /// @notice The EIP-712 struct that the PKG signs for one pseudonym.
   struct Enrolment {
-    address pseudonym; // chain address
-    bytes32 requestKey; // Ed25519, signs HTTP requests
-    bytes32 messageKey; // X25519, receives sealed messages
-    uint32 roles; // bits of libraries/Roles.sol
+    address pseudonym; // the pseudonym's address on the chain
+    bytes32 requestKey; // Ed25519 public key that verifies the pseudonym's HTTP requests
+    bytes32 messageKey; // X25519 public key with which others encrypt messages to the pseudonym
+    uint32 roles; // bit mask of the roles in libraries/Roles.sol
     uint64 expiry; // last second at which the enrolment is valid, in Unix time
     uint256 secretCommitment; // reserved, always 0
   }
@@ -26,7 +26,7 @@ interface IEntityRegistry {
     uint256 secretCommitment;
   }
 
-  /// @notice A pseudonym was enrolled, or its enrolment renewed.
+  /// @notice A pseudonym was enrolled, or its enrolment was renewed.
   event Enrolled(
     address indexed pseudonym,
     bytes32 requestKey,
@@ -38,26 +38,28 @@ interface IEntityRegistry {
   /// @notice A pseudonym was revoked permanently.
   event Revoked(address indexed pseudonym);
 
-  /// @notice The enrolment account did not sign exactly these fields, on this chain, for this contract.
+  /// @notice The signature is not from the enrolment account, or it was made for other fields, another chain or another contract.
   error SignatureInvalid();
   /// @notice The pseudonym or one of its keys is zero, or the roles are empty or unknown.
   error EnrolmentInvalid();
-  /// @notice The enrolment has expired, or expires no later than the stored enrolment. The second check prevents replays.
+  /// @notice The new enrolment must expire in the future, and later than the stored enrolment.
+  /// The comparison with the stored enrolment prevents anyone from replaying an old enrolment.
   error EnrolmentStale(uint64 expiry, uint64 floor);
   /// @notice A revoked pseudonym cannot be enrolled or revoked again. The member needs a new pseudonym.
   error PseudonymRevoked(address pseudonym);
   /// @notice Only the enrolment account may revoke without a signature.
   error NotEnrolmentAccount(address caller);
-  /// @notice The enrolment account or the parameters hash is zero, or the earlier registry has other parameters.
+  /// @notice `enrolmentAccount` or `parametersHash` is zero, or the earlier registry has a different `parametersHash`.
   error ParametersInvalid();
-  /// @notice There is no earlier registry, or the PKG has already been split among the authorities.
+  /// @notice {adopt} is not available: there is no earlier registry, or the PKG has already been split among the authorities.
   error AdoptionClosed();
   /// @notice In a registry that was deployed for a split of the PKG, an enrolment may last at most 730 days.
   error EnrolmentTooLong(uint64 expiry);
 
   /// @notice Copies revocations and newer enrolments from the earlier registry. A copied enrolment lasts at most 730 days.
-  /// Anyone may call this until the PKG has been split among the authorities. After the split, the earlier registry is never read.
-  /// If it were read, the old PKG could replace an owner's public keys there, and then request the keys of that owner's datasets.
+  /// Anyone may call this until the PKG has been split among the authorities. After the split, this contract ignores the earlier registry.
+  /// Otherwise the old PKG could replace an owner's public keys in the earlier registry and have them copied here.
+  /// The old PKG could then pose as that owner, and request the keys of the owner's datasets.
   function adopt(address[] calldata pseudonyms) external;
 
   /// @notice Enrols or renews a pseudonym. Anyone may submit the PKG's signed enrolment.
@@ -69,13 +71,13 @@ interface IEntityRegistry {
   /// @notice Revokes a pseudonym if the PKG has signed `Revocation(address pseudonym)`. Anyone may send the transaction.
   function revoke(address pseudonym, bytes calldata signature) external;
 
-  /// @notice Returns the registry from before the PKG was split among authorities, or zero if there is none.
+  /// @notice Returns the registry that the network used before its PKG was split among authorities. Returns zero if there was no split.
   function earlier() external view returns (IEntityRegistry);
 
-  /// @notice Returns the account that signs enrolments, fixed at deployment.
+  /// @notice Returns the account that signs enrolments. The account is set at deployment and never changes.
   function enrolmentAccount() external view returns (address);
 
-  /// @notice Returns the SHA-256 of the re-encryption scheme's encoded public parameters, fixed at deployment.
+  /// @notice Returns the SHA-256 of the re-encryption scheme's public parameters. The hash is set at deployment and never changes.
   function parametersHash() external view returns (bytes32);
 
   /// @notice Returns whether the network uses development proving keys, whose creator could forge proofs. The value is set at deployment.
@@ -84,7 +86,7 @@ interface IEntityRegistry {
   /// @notice Returns the stored state of a pseudonym.
   function entity(address pseudonym) external view returns (Entity memory);
 
-  /// @notice Returns whether the pseudonym has every role bit of `role`, and its enrolment is neither expired nor
-  /// revoked.
+  /// @notice Returns whether the pseudonym has a valid enrolment with all roles in the bit mask `role`.
+  /// An enrolment is valid until it expires or is revoked.
   function isLive(address pseudonym, uint32 role) external view returns (bool);
 }

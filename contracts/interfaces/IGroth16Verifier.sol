@@ -7,7 +7,8 @@ import {IProofVerifier} from './IProofVerifier.sol';
 /// @notice The deployer registers the network's verifying keys and then "seals" the list of keys. A sealed list cannot change.
 /// Verification works only after sealing.
 interface IGroth16Verifier is IProofVerifier {
-  /// @notice A verifying key. G2 points have their imaginary parts first (EIP-197). `ic` has one point per public signal, plus one.
+  /// @notice A verifying key. In each coordinate of a G2 point, the imaginary part comes first (EIP-197).
+  /// `ic` has one point for each public signal, and one extra point.
   struct VerifyingKey {
     uint256[2] alpha;
     uint256[2][2] beta;
@@ -16,7 +17,7 @@ interface IGroth16Verifier is IProofVerifier {
     uint256[2][] ic;
   }
 
-  /// @notice A verifying key was registered. {verifyingKeyHash} defines `keyHash`.
+  /// @notice A verifying key was registered. `keyHash` is the hash that {verifyingKeyHash} returns for this key.
   event VerifyingKeyRegistered(bytes32 indexed circuitId, bytes32 indexed keyHash, uint256 publicSignals, address data);
   /// @notice The list was sealed.
   event Sealed();
@@ -29,11 +30,12 @@ interface IGroth16Verifier is IProofVerifier {
   error NotSealed();
   /// @notice The circuit has a key already.
   error CircuitAlreadyRegistered(bytes32 circuitId);
-  /// @notice The circuit is not on the list.
+  /// @notice No key is registered for this circuit.
   error UnknownCircuit(bytes32 circuitId);
   /// @notice The key has no public signals, or too many.
   error PublicSignalCountInvalid(uint256 points);
-  /// @notice A point is the point at infinity, not canonical, not on its curve or not in its subgroup.
+  /// @notice A point of the key is invalid. Each point must be canonically encoded, and lie on its curve and in its subgroup.
+  /// The point at infinity is refused too.
   error PointInvalid();
   /// @notice delta equals gamma or -gamma, so anyone could forge proofs. Such a key results from a ceremony to which nobody contributed.
   error DeltaEqualsGamma();

@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 /// @title Proofs that validators broke the rules of the consensus
 interface IMisbehaviourRecords {
-  /// @notice Each kind is a pair of conflicting signatures that an honest validator never makes.
+  /// @notice The kinds of offence. In each offence, a validator signed two conflicting messages, which an honest validator never does.
   enum Kind {
     TwoPrepares,
     TwoCommits,
@@ -12,7 +12,7 @@ interface IMisbehaviourRecords {
   }
 
   /// @notice One recorded offence. Amnesia means that a validator signed a COMMIT, and then a VIEW-CHANGE that omits the committed block.
-  /// Height and view then refer to that COMMIT.
+  /// For amnesia, `height` and `view_` are those of the COMMIT.
   struct Misbehaviour {
     bytes32 accused;
     Kind kind;

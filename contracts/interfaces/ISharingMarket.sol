@@ -5,17 +5,19 @@ import {Proof} from './IProofVerifier.sol';
 
 /// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
 /// @notice A consumer (buyer) publishes a requirement, and owners make offers for it. Each offer is for one dataset.
+/// "Escrow" is the money that the consumer pays in advance. A "bond" is a deposit. A "credit" is money that an account can withdraw.
 ///
-/// Invariants: the contract's balance is the sum of all escrow, all locked prices, all bonds (deposits) and all credits.
+/// Invariants: the contract's balance is the sum of all escrow, all locked prices, all bonds and all credits.
 /// Money leaves only by {withdraw}.
 interface ISharingMarket {
   enum RequirementState {
     None, // never published
-    Open, // takes offers until its deadline; after the deadline, unused escrow can be reclaimed
+    Open, // owners can make offers until the deadline; after the deadline, unused escrow can be reclaimed
     Closed // unused escrow was reclaimed
   }
 
-  /// After `dueAt`, anyone may call the function in the last column.
+  /// In each state, one party must act before the deadline `dueAt`. After `dueAt`, anyone may call the function in the last column.
+  /// grantWindow, deliverWindow and confirmWindow are time limits from {Terms}.
   ///
   ///   state       waits for          until (dueAt)            then
   ///   Proving     owner              the offer's deadline     expire: bond back to the owner
@@ -65,34 +67,34 @@ interface ISharingMarket {
   /// @notice The commercial terms, fixed when the requirement is published.
   struct Terms {
     uint128 price; // wei per offer
-    uint128 bond; // from 1 wei up to the price. The owner pays it with {offer}, the consumer with {notDelivered}.
+    uint128 bond; // from 1 wei up to the price. The owner pays a bond when calling {offer}, and the consumer when calling {notDelivered}.
     uint64 deadline; // Unix seconds: the last second to make, prove and accept offers
-    uint32 grantWindow; // seconds from acceptance
-    uint32 deliverWindow; // seconds from the grant, and again from {notDelivered}
-    uint32 confirmWindow; // seconds from delivery or posting
+    uint32 grantWindow; // seconds that the owner has for {grant}, counted from {accept}
+    uint32 deliverWindow; // seconds allowed for the delivery, counted from {grant}; {notDelivered} restarts this period
+    uint32 confirmWindow; // seconds that the consumer has for {confirm}, counted from {acknowledge} or {post}
     address currency; // must be 0, which means the native coin
     uint64 exclusiveUntil; // must be 0, which means not exclusive
-    bytes32 arbitersHash; // reserved for identifying arbiters, or 0
+    bytes32 arbitersHash; // reserved for a hash that identifies arbiters, who would decide disputes; may be 0
   }
 
-  /// @notice The parts of a requirement that later steps check. The conditions themselves are only in the event {RequirementPublished}.
+  /// @notice The stored parts of a requirement. The conditions are not stored, and appear only in the event {RequirementPublished}.
   struct Requirement {
     RequirementState state;
     address publisher; // the consumer
     uint8 slotCount;
     uint8 width;
-    uint128 escrow; // wei not locked for any offer
+    uint128 escrow; // wei that the consumer has paid in, and that is not locked for any offer
     uint256 requirementHash; // hash of the conditions (h' in the paper)
     Terms terms;
   }
 
-  /// @notice One offer. When it reaches a final state, its amounts are credited to the parties and reset to 0.
+  /// @notice One offer. When the offer ends, the contract credits its price and bonds to the parties, and sets these fields to 0.
   struct Offer {
     OfferState state;
     address owner;
     uint64 deadline; // last second to prove and accept this offer
     uint64 dueAt; // last second for the next party to act
-    uint64 provedRows; // rows of the segments proved so far
+    uint64 provedRows; // total number of rows in the segments that are proved so far
     uint32 provedSegments; // number of segments proved so far
     bytes32 requestId;
     bytes32 datasetId;
@@ -101,7 +103,7 @@ interface ISharingMarket {
     uint256 binding;
     uint128 price; // wei locked for this offer
     uint128 ownerBond; // wei
-    uint128 consumerBond; // wei, from {notDelivered}
+    uint128 consumerBond; // wei that the consumer paid when calling {notDelivered}
   }
 
   /// @notice The re-encryption grant of an offer. All fields are zero if there is no grant.
@@ -114,7 +116,8 @@ interface ISharingMarket {
   }
 
   /// @notice The submission for one segment: the public signals, the proof and the owner's signature.
-  /// docs/version-1.md gives the order of the signals.
+  /// The signals are, in order: result, requirement hash, datasetRoot, binding, owner, datasetId, segment index, rows, partial value.
+  /// The contract stores each segment's "partial value", and later checks the proof of the whole dataset against these values.
   struct SegmentSubmission {
     uint256[9] publicSignals;
     Proof proof;
@@ -130,12 +133,12 @@ interface ISharingMarket {
     bytes32 arbitersHash;
   }
 
-  /// @notice Everything the consumer needs except the ciphertext. The contract checks only the hashes. Anyone can verify the group elements
-  /// off-chain.
+  /// @notice All that the consumer needs for decryption, except the encrypted file. The contract checks the hashes, but not the curve
+  /// points in these bytes. Anyone can verify those points off-chain.
   struct Delivery {
     bytes header; // the bytes whose SHA-256 is the record's headerHash: ctx, C1, C2, C4
     bytes grant; // the bytes whose SHA-256 is the grantHash: grantCtx, t, n, proxies, K1, W, R
-    bytes[] fragments; // at least t proved fragments
+    bytes[] fragments; // at least t fragments, each with a proof that it is correct
   }
 
   event RequirementPublished(
@@ -194,9 +197,9 @@ interface ISharingMarket {
     Delivery delivery,
     uint64 dueAt
   );
-  /// @notice The consumer confirmed; the owner was credited.
+  /// @notice The consumer confirmed the delivery, and the contract credited the price to the owner.
   event OfferConfirmed(uint256 indexed offerId, bytes32 indexed requestId, address indexed consumer, uint256 price);
-  /// @notice The consumer did not confirm the delivery in time; the owner was credited.
+  /// @notice The consumer did not confirm the delivery in time, so the contract credited the price to the owner.
   event OfferClaimed(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner, uint256 price);
   event OfferRefunded(
     uint256 indexed offerId,
@@ -206,7 +209,7 @@ interface ISharingMarket {
     uint256 forfeitedBond
   );
   event OfferExpired(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner);
-  /// @notice The owner revoked the offer before delivery. Before acceptance this costs nothing.
+  /// @notice The owner revoked the offer before delivery. Revoking costs the owner nothing if the consumer has not yet accepted.
   event OfferRevoked(
     uint256 indexed offerId,
     bytes32 indexed requestId,
@@ -214,7 +217,7 @@ interface ISharingMarket {
     uint256 price,
     uint256 forfeitedBond
   );
-  /// @notice The owner stopped future re-encryption after delivery; no money moved.
+  /// @notice After the delivery, the owner revoked the grant, so the proxies stop re-encrypting. No money moved.
   event GrantRevoked(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner);
 
   event Credited(address indexed account, uint256 amount);
@@ -232,7 +235,7 @@ interface ISharingMarket {
   error RequirementAlreadyPublished(bytes32 requestId);
   /// @notice An offer with this id already exists.
   error OfferAlreadyMade(uint256 offerId);
-  /// @notice The price, bond, window, deadline, currency or exclusivity is not allowed.
+  /// @notice One of the terms is invalid: the price, the bond, a time limit, the deadline, the currency or the exclusivity.
   error TermsInvalid();
   /// @notice The time for this step has passed.
   error TooLate(uint64 dueAt);
@@ -242,39 +245,40 @@ interface ISharingMarket {
   error WrongPayment(uint256 given, uint256 expected);
   /// @notice The requirement's JSON description (`words`) is too long.
   error WordsTooLong(uint256 length, uint256 max);
-  /// @notice The requirement's escrow does not cover the price of another offer.
+  /// @notice The requirement's remaining escrow is less than the price of one offer.
   error EscrowTooSmall(uint256 escrow, uint256 price);
   /// @notice The caller has not recorded this dataset.
   error DatasetNotRecorded(bytes32 datasetId);
-  /// @notice The circuit template does not match the requirement's columns and width.
+  /// @notice The chosen circuit (`templateId`) does not support the requirement's number of columns and bits per value.
   error WrongTemplate(bytes32 templateId);
   /// @notice The offer's deadline has passed already, or is later than the requirement's deadline.
   error DeadlineInvalid(uint64 deadline);
 
-  /// @notice The owner did not sign these public signals and this deadline, on this chain, for this market.
+  /// @notice The signature is not the owner's, or it was made for other public signals or another deadline, chain or market.
   error SignatureInvalid();
   /// @notice The proof is not valid for these public signals.
   error ProofInvalid();
   /// @notice The proof is for another requirement, or the data does not meet the requirement (h != h' or R != 1 in the paper).
   error RequirementMismatch();
-  /// @notice datasetRoot or datasetId belongs to another dataset.
+  /// @notice The proof's datasetRoot or datasetId belongs to another dataset.
   error WrongDataset();
   /// @notice The proof is bound to another offer, market, chain, template or deadline.
   error WrongBinding();
   /// @notice The proof is for another owner.
   error WrongOwner();
-  /// @notice The segment was accepted before.
+  /// @notice The contract has already accepted a proof for this segment.
   error SegmentAlreadyProved(uint256 segmentIndex);
   /// @notice The segment index or the number of segments exceeds the capacity of the circuit template.
   error SegmentOutOfRange(uint256 segmentIndex);
-  /// @notice The proved segments are not exactly the first segmentCount segments.
+  /// @notice One of the dataset's segments is not proved, or a segment beyond the dataset's last segment is proved.
   error SegmentsIncomplete(uint256 segmentIndex);
-  /// @notice The segments' rows do not add up to totalRows.
+  /// @notice The rows of the proved segments do not add up to the dataset's number of rows.
   error RowsMismatch(uint256 proved, uint256 total);
-  /// @notice The challenge or evaluation does not match the partial values stored for the segments.
+  /// @notice The proof of the whole dataset has a wrong public signal `challenge` or `evaluation`.
+  /// The contract computes the correct values from the segments' partial values (see {SegmentSubmission}).
   error PartialsMismatch();
 
-  /// @notice The acceptance differs from the chain in its record, header, ciphertext, price or arbiters.
+  /// @notice A field of the consumer's {Acceptance} differs from the value that is stored on the chain.
   error AcceptanceMismatch();
   /// @notice The grant's threshold, number of proxies, hash or lifetime is out of range.
   error GrantInvalid();
@@ -287,10 +291,10 @@ interface ISharingMarket {
   /// @notice The grant is revoked already.
   error AlreadyRevoked();
 
-  /// @notice Publishes a requirement with its proof. `msg.value` becomes the escrow, and must cover the price of at least one offer. The
-  /// contract derives the proof's public signals itself.
+  /// @notice Publishes a requirement with its proof. `msg.value` becomes the escrow, and must be at least the price of one offer.
+  /// The contract derives the proof's public signals itself.
   /// @param requirementHash the Poseidon hash of the fields (h' in the paper)
-  /// @param words the requirement as readable JSON. The contract does not interpret it. Readers must check it against the fields.
+  /// @param words the requirement as readable JSON. The contract does not read this JSON, so clients must compare it with `fields`.
   /// @return requestId keccak256(abi.encode(publisher, salt))
   function publish(
     bytes32 salt,
@@ -301,13 +305,13 @@ interface ISharingMarket {
     string calldata words
   ) external payable returns (bytes32 requestId);
 
-  /// @notice Adds escrow, so that more offers can be accepted. Publisher only.
+  /// @notice Adds escrow, so that more offers can be accepted. Only the requirement's publisher may call this.
   function fund(bytes32 requestId) external payable;
 
   /// @notice Closes the requirement and credits the unused escrow to the publisher. Anyone may call this after the deadline.
   function reclaim(bytes32 requestId) external;
 
-  /// @notice Offers the caller's recorded dataset. `msg.value` must equal the bond.
+  /// @notice Offers a dataset that the caller has recorded. `msg.value` must equal the bond.
   /// @return offerId uint256(keccak256(abi.encode(requestId, datasetId, owner, salt)))
   function offer(
     bytes32 requestId,
@@ -317,12 +321,12 @@ interface ISharingMarket {
     uint64 deadline
   ) external payable returns (uint256 offerId);
 
-  /// @notice Submits the proofs of one or more segments. Anyone may call this, but only the signer can be paid.
+  /// @notice Submits the proofs of one or more segments. Anyone may call this, but only the owner who signed the proofs can be paid.
   /// The checks run in this order: the owner's signature, the proof, the result and the requirement hash, the remaining signals.
   function submitSegments(uint256 offerId, SegmentSubmission[] calldata submissions) external;
 
-  /// @notice Submits the proof of the whole dataset, with the same checks as {submitSegments}. All segments must be proved first, because
-  /// the challenge depends on them.
+  /// @notice Submits the proof of the whole dataset, with the same checks as {submitSegments}.
+  /// All segments must be proved first, because the public signal `challenge` is computed from their partial values.
   function submitAggregate(
     uint256 offerId,
     uint256[11] calldata publicSignals,
@@ -346,15 +350,15 @@ interface ISharingMarket {
   /// @notice The consumer acknowledges the delivery. This starts confirmWindow.
   function acknowledge(uint256 offerId) external;
 
-  /// @notice The consumer reports that nothing was delivered, and pays the bond. This is allowed once per offer. It restarts deliverWindow,
-  /// so the owner has time to call {post}.
+  /// @notice The consumer reports that nothing was delivered, and pays a bond. The consumer may do this once per offer.
+  /// The call restarts deliverWindow, so the owner has time to call {post}.
   function notDelivered(uint256 offerId) external payable;
 
-  /// @notice The owner or a live proxy posts the delivery on the chain. This starts confirmWindow. Posting again, for example to correct a
-  /// fragment, does not change the deadline.
+  /// @notice The owner, or a proxy with a valid enrolment, posts the delivery on the chain. This starts confirmWindow.
+  /// Posting again, for example to correct a fragment, does not change the deadline.
   function post(uint256 offerId, Delivery calldata delivery) external;
 
-  /// @notice The consumer confirms the data. The owner is credited the price, and both parties get their bonds back.
+  /// @notice The consumer confirms the data. The contract credits the price to the owner, and both parties get their bonds back.
   function confirm(uint256 offerId) external;
 
   /// @notice Credits the price and both bonds to the owner. Anyone may call this once confirmWindow has passed without a confirmation.
@@ -362,17 +366,17 @@ interface ISharingMarket {
 
   /// @notice Credits the price and the consumer's bond to the consumer. Anyone may call this once grantWindow or deliverWindow has expired.
   /// The consumer also gets the owner's bond if the owner recorded no grant or did not answer {notDelivered}.
-  /// Otherwise that bond returns to the owner.
+  /// In all other cases, the owner gets that bond back.
   function refund(uint256 offerId) external;
 
-  /// @notice Credits the bond to the owner of an offer that was not accepted. Anyone may call this after the offer's deadline.
+  /// @notice Returns the owner's bond if the consumer has not accepted the offer. Anyone may call this after the offer's deadline.
   function expire(uint256 offerId) external;
 
   /// @notice The owner revokes the offer. Before acceptance, the owner gets the bond back. Between acceptance and delivery, the consumer
   /// gets the price and both bonds. After delivery, re-encryption stops and no money moves.
   function revoke(uint256 offerId) external;
 
-  /// @notice Pays out everything credited to the caller, to any address.
+  /// @notice Sends the caller's whole credit to the address `to`.
   function withdraw(address payable to) external;
 
   function requirementOf(bytes32 requestId) external view returns (Requirement memory);
@@ -381,7 +385,8 @@ interface ISharingMarket {
 
   function grantOf(uint256 offerId) external view returns (Grant memory);
 
-  /// @notice Returns whether proxies may re-encrypt now. They may if the grant is neither revoked nor expired, and no refund is under way.
+  /// @notice Returns whether proxies may re-encrypt now. The grant must be neither revoked nor expired.
+  /// The result is also false once the consumer has received a refund or can claim one.
   function isGrantLive(uint256 offerId) external view returns (bool);
 
   /// @notice Returns a bitmap of the proved segments. Bit i of `bitmap[w]` is set if segment 256 * w + i is proved.

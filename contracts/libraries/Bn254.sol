@@ -7,7 +7,7 @@ pragma solidity 0.8.37;
 library Bn254 {
   /// @notice The order r of the groups and of the scalar field.
   uint256 internal constant SCALAR_FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
-  /// @notice The order of the base field, which holds the coordinates.
+  /// @notice The order of the base field. The coordinates of a point are elements of this field.
   uint256 internal constant BASE_FIELD = 21888242871839275222246405745257275088696311157297823662689037894645226208583;
 
   /// @notice Returns whether (x, y) is a canonical point of G1 other than infinity. No subgroup check is needed, because the curve has
@@ -18,10 +18,11 @@ library Bn254 {
     return mulmod(y, y, BASE_FIELD) == addmod(mulmod(mulmod(x, x, BASE_FIELD), x, BASE_FIELD), 3, BASE_FIELD);
   }
 
-  /// @notice Returns whether `point` (x then y, imaginary parts first) is a canonical point of G2 other than infinity.
+  /// @notice Returns whether `point` is a canonical point of G2 other than infinity.
+  /// `point` is [x, y], and each coordinate has the imaginary part first.
   function isTwistPoint(uint256[2][2] calldata point) internal view returns (bool valid) {
     if (point[0][0] | point[0][1] | point[1][0] | point[1][1] == 0) return false;
-    // Pair the point with infinity. The precompile returns 1 for a valid point and fails for an invalid point.
+    // Compute the pairing of infinity and this point. The precompile returns 1 for a valid point and fails for an invalid point.
     uint256[6] memory input;
     (input[2], input[3], input[4], input[5]) = (point[0][0], point[0][1], point[1][0], point[1][1]);
     uint256[1] memory output;

@@ -18,7 +18,7 @@ contract AuthoritiesTest is Majority {
     payment = IAuthorities.Call(PAYEE, 1 ether, '', uint64(block.timestamp) + 1 days);
   }
 
-  /// @dev Tries to collect the payment a second time.
+  /// @dev When this contract receives the payment, it re-enters `make` to collect the same payment again.
   receive() external payable {
     tryMake(payment, signedBy(THREE, payment));
   }
@@ -204,7 +204,7 @@ contract AuthoritiesTest is Majority {
   }
 }
 
-/// @notice Makes random payments and random changes to the list of authorities, and compares each outcome with a model.
+/// @notice Makes random payments and random changes to the list of authorities, and compares each outcome with the expected outcome.
 /// The authorities are drawn from five companies.
 contract AuthoritiesWalker is Majority {
   uint256 private members = THREE;

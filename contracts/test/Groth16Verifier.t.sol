@@ -48,7 +48,7 @@ contract Groth16VerifierTest {
     vm.assertFalse(verifier.verify(CIRCUIT, signals, proof));
   }
 
-  /// @dev Groth16 proofs are malleable, so no code may identify a proof by its bytes.
+  /// @dev Groth16 proofs are malleable, so no code may use a proof's bytes as a unique id.
   function testAcceptsTheNegatedProof() public view {
     uint256[] memory signals = countUp(9);
     Proof memory proof = Trapdoor.prove(signals, 11);

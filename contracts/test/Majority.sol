@@ -5,7 +5,8 @@ import {Authorities} from '../Authorities.sol';
 import {IAuthorities} from '../interfaces/IAuthorities.sol';
 import {vm} from './Cheatcodes.sol';
 
-/// @notice Signs for 16 companies, sorted by account. A `set` is a bit mask of companies.
+/// @notice Signs calls with the keys of 16 companies. The companies are numbered in ascending order of their addresses.
+/// Each parameter `set` is a bit mask, in which bit i selects company i.
 abstract contract Majority {
   uint256 internal constant COMPANIES = 16;
   uint256 internal constant THREE = 0x07;

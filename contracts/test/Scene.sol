@@ -8,8 +8,9 @@ import {IEntityRegistry} from '../interfaces/IEntityRegistry.sol';
 import {vm} from './Cheatcodes.sol';
 import {IdealVerifier} from './IdealVerifier.sol';
 
-/// @notice One network with one owner, one consumer and one proxy. The helpers compute digests as docs/formats-contracts.md specifies.
-/// They do not use the contracts' libraries, so the tests can detect mistakes in those libraries.
+/// @notice Sets up a network with one owner, one consumer and one proxy.
+/// The helper functions compute digests as docs/formats-contracts.md specifies, without using the contracts' libraries.
+/// The tests can therefore detect mistakes in those libraries.
 abstract contract Scene {
   uint256 internal constant FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;
   uint256 internal constant PKG_KEY = 0xa1;
@@ -27,8 +28,8 @@ abstract contract Scene {
   IEntityRegistry internal constant NO_REGISTRY = IEntityRegistry(address(0));
   IDataRecords internal constant NO_RECORDS = IDataRecords(address(0));
 
-  // This hash is computed in advance. sha256 is an external call, so inside a test it could use up an expectRevert that is meant for the
-  // next call.
+  // These hashes are computed in advance, because sha256 is an external call and `expectRevert` applies to the next external call.
+  // Inside a test, `expectRevert` could otherwise apply to sha256 instead of the call under test.
   bytes32 internal immutable headerHash = sha256(HEADER);
   bytes32 internal immutable ciphertextHash = sha256('ciphertext');
   bytes32 internal immutable grantHash = sha256(GRANT);

@@ -32,7 +32,7 @@ contract SplitTest is TradeScene, Majority {
     adopt(consumer);
   }
 
-  /// @dev Makes the helpers of Scene.sol use the old contracts.
+  /// @dev While a function with this modifier runs, the helpers of Scene.sol use the old contracts.
   modifier inOldContracts() {
     (EntityRegistry newRegistry, DataRecords newRecords) = (registry, records);
     (registry, records) = (oldRegistry, oldRecords);

@@ -1,9 +1,9 @@
-/** A worker thread of arithmetic.ts. Each thread has its own instance of circuits/groth16/ceremony.wasm. */
+/** The code of the worker threads that arithmetic.ts starts. Each thread has its own instance of circuits/groth16/ceremony.wasm. */
 import { readFileSync } from 'node:fs';
 import { parentPort } from 'node:worker_threads';
 import type { GroupName } from './points.ts';
 
-/** A call of one function in ceremony.cpp. The reply is the result, or null if this processor cannot run the module. */
+/** A call of one function in ceremony.cpp. The thread replies with the result, or with null if this processor cannot run the module. */
 export interface ModuleCall {
   readonly name: `${'combine' | 'sum' | 'onCurve'}${GroupName}`;
   readonly count: number;
@@ -16,7 +16,7 @@ type CeremonyModule = Record<ModuleCall['name'], (...values: number[]) => void> 
   usable(): number;
 };
 
-/** 32 MiB, which is enough for the inputs, result and scratch memory of the largest call. */
+/** 512 WebAssembly pages are 32 MiB. That is enough for the inputs, result and scratch memory of the largest call. */
 const PAGES = 512;
 
 const memory = new WebAssembly.Memory({ initial: PAGES, maximum: PAGES, shared: true });

@@ -13,8 +13,8 @@ const THREADS_MAX = 4;
 const TERMS_PER_BATCH = 4096;
 const POINTS_PER_BATCH = 65_536;
 /**
- * One round of the subgroup check misses a point outside G2 with a probability of about 1/10069, because 10069 is the smallest prime factor
- * of G2's cofactor. Ten rounds reduce that probability to less than 2^-128.
+ * The number of rounds in the random test that all points are in the subgroup G2. One round misses a point outside G2 with a probability
+ * of about 1/10069. (10069 is the smallest prime factor of G2's cofactor.) Ten rounds reduce that probability to less than 2^-128.
  */
 const SUBGROUP_ROUNDS = 10;
 
@@ -30,7 +30,7 @@ export class Arithmetic {
   #fraction = 0;
   #fractionPerCost = 0;
 
-  /** The caller runs one operation at a time, and calls {@link close} at the end. */
+  /** The caller must run only one operation at a time, and must call {@link close} at the end. */
   constructor(curve: Curve, onProgress: (fraction: number) => void = () => undefined) {
     this.curve = curve;
     this.#onProgress = onProgress;
@@ -38,20 +38,21 @@ export class Arithmetic {
     this.#threads = Array.from({ length: Math.min(availableParallelism(), THREADS_MAX) }, () => new Worker(program));
   }
 
-  /** Sets the scale of the progress reports. `cost` is the cost of the whole job, in units of {@link TERM_COST}. */
+  /** Sets the cost of the whole job, in units of {@link TERM_COST}. Progress is reported as a fraction of this cost. */
   expectCost(cost: number): void {
     this.#fractionPerCost = 1 / cost;
   }
 
   /**
-   * Returns `count` points. Point i is the sum of (scalar * point) over all terms in `termsOf(i)`. All input points must be in the group.
+   * Returns `count` points. Point i is the sum of (scalar * point) over all terms in `termsOf(i)`. All input points must be in `group`.
    */
   async combine(group: GroupName, count: number, termsOf: (index: number) => Iterable<Term>): Promise<Uint8Array> {
     const sums = new Uint8Array(count * POINT_BYTES[group]);
     await this.#run(termBatches(group, count, termsOf), (result, { call, targets }) => {
       for (const [index, target] of targets.entries()) {
         const [sum, part] = [pointsAt(group, sums, target), pointsAt(group, result, index)];
-        // The first and the last sum of a batch can have more terms in other batches, so these two sums are added to the result so far.
+        // The first and the last sum of a batch may be partial, because other batches can contain more of their terms.
+        // So add these two sums to the earlier results instead of overwriting those results.
         sum.set(index === 0 || index === targets.length - 1 ? this.#add(group, sum, part) : part);
       }
       this.#fraction += call.count * TERM_COST[group] * this.#fractionPerCost;
@@ -138,7 +139,7 @@ function* termBatches(group: GroupName, count: number, termsOf: (index: number) 
 
 /** Collects terms in the layout of circuits/groth16/linear-combinations.h. */
 class TermBatch {
-  /** Entry i is the position of this batch's sum i in the list that `combine` returns. */
+  /** `targets[i]` says where sum i of this batch belongs in the list that `combine` returns. */
   readonly targets: number[] = [];
   readonly call;
   readonly #sumOf = new Uint32Array(TERMS_PER_BATCH);

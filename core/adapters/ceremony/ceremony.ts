@@ -1,7 +1,7 @@
 /**
- * The ceremony's computations on files (docs/proving-keys.md). Files are given as paths, and `out` is written atomically.
+ * Runs the ceremony's computations (docs/proving-keys.md). Each function takes file paths, and writes the file `out` atomically.
  * A failed call throws an error from errors.ts, or `DISK_FULL` or `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
- * Invariant: each call has its own process, which exits before the call returns. A contribution's secret exists only in that process.
+ * Invariant: each call runs in a new process, which exits before the call returns. A contribution's secret exists only in that process.
  */
 import { AppError } from '../../base/app-error.ts';
 import { startOwnProcess } from '../system/own-process.ts';
@@ -19,22 +19,25 @@ export interface JobOptions {
   readonly onProgress?: ((fraction: number) => void) | undefined;
 }
 
-/** Starts a phase 1 that the members run themselves. The new file is large enough for the circuits in the given r1cs files. */
+/**
+ * Writes the initial phase 1 file, for members who run phase 1 of the ceremony themselves.
+ * The file is large enough for the circuits in the given r1cs files.
+ */
 export const beginPowers = inOwnProcess('beginPowers');
 /** Checks a phase 1 file, then appends a contribution. */
 export const contributeToPowers = inOwnProcess('contributeToPowers');
-/** Ends the members' phase 1. The result can be used instead of the public phase 1 file (Powers of Tau). */
+/** Prepares the members' phase 1 file for phase 2. The prepared file can be used instead of the public phase 1 file (Powers of Tau). */
 export const preparePowers = inOwnProcess('preparePowers');
 /** Checks that a phase 1 file is either the public Powers of Tau file or a valid file that members made. */
 export const checkPowers = inOwnProcess('checkPowers');
 /**
- * Checks a prepared phase 1 file, then writes each circuit's first key: the proving key before any contribution. The result is
- * deterministic.
+ * Checks a prepared phase 1 file, then writes each circuit's "first key", which is its proving key before any contribution.
+ * The same input files always produce the same keys.
  */
 export const computeFirstKeys = inOwnProcess('computeFirstKeys');
 /** Like {@link computeFirstKeys}, but computes only the hashes that `checkTranscript` needs. */
 export const computeFixedParts = inOwnProcess('computeFixedParts');
-/** Checks every byte of the latest key against the first key and the contributions. */
+/** Checks that the latest proving key is exactly the result of applying its listed contributions to the first key. */
 export const checkKey = inOwnProcess('checkKey');
 /** Runs {@link checkKey}, then appends a contribution. */
 export const contribute = inOwnProcess('contribute');

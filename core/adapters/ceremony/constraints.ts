@@ -12,11 +12,11 @@ export type Side = 0 | 1 | 2;
 
 export class Constraints {
   readonly wires: number;
-  /** The number of public signals, plus one for the constant 1. These wires come first. */
+  /** The number of public wires: one for each public signal, and one for the constant 1. The public wires have the lowest numbers. */
   readonly publicWires: number;
   /** The circuit has at most 2^power rows. Each row is one constraint. */
   readonly power: number;
-  /** The total number of entries in a, b and c, respectively. */
+  /** For each of the sides a, b and c: the number of entries on that side, summed over all constraints. */
   readonly sizes: [number, number, number] = [0, 0, 0];
   readonly #rows: Buffer;
   /**

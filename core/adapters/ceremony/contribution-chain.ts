@@ -1,6 +1,7 @@
 /**
  * A chain of contributions to one secret, in the format of section 10 of a zkey file (docs/proving-keys.md).
- * Each contribution is one link of the chain. It multiplies a point by a factor, and proves that the contributor knows the factor.
+ * Each contribution is one link of the chain. A link multiplies the previous link's point by the contributor's secret factor.
+ * The link also contains a proof that the contributor knows this factor.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { blake2b } from '@noble/hashes/blake2.js';
@@ -15,23 +16,23 @@ import { words } from './section-file.ts';
 const CONTRIBUTIONS_MAX = 256;
 const NAME_BYTES_MAX = 255;
 const SEED_BYTES = 64;
-/** The length of an encoded link, excluding the contributor's name. The last of these bytes holds the length of that name. */
+/** The number of bytes in an encoded link before the contributor's name. The last of these bytes is the length of the name. */
 const LINK_BYTES = 394;
 
 export interface Contribution {
-  /** The name that the contributor chose. Nobody else can change the name, but it does not prove who contributed. */
+  /** The name that the contributor chose. Nobody else can change the name, but the name does not prove who contributed. */
   readonly name: string;
-  /** SHA-256 of the contribution. It depends on all earlier contributions. */
+  /** SHA-256 of the contribution. This hash also depends on all earlier contributions. */
   readonly hash: Hex;
 }
 
 interface Link {
-  /** The generator of G1, multiplied by all factors so far. */
+  /** The generator of G1, multiplied by the factors of this link and of all earlier links. */
   readonly product: Uint8Array;
   /** A point of G1 that is derived from the contributor's name. */
   readonly base: Uint8Array;
   readonly scaledBase: Uint8Array;
-  /** The challenge's point in G2, times the factor. */
+  /** A point of G2 that is derived from `challenge`, multiplied by the contributor's factor. */
   readonly response: Uint8Array;
   readonly challenge: Uint8Array;
   readonly name: string;
@@ -80,8 +81,8 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
 
 async function follows(curve: Curve, earlier: Chain, { product, base, scaledBase, response, challenge, name }: Link): Promise<boolean> {
   if (!isGenerator(curve, 'G1', product) || !isGenerator(curve, 'G1', scaledBase) || !isGenerator(curve, 'G2', response)) return false;
-  // Refuse a factor of 1, which adds no secret. Also refuse factors whose product is 1.
-  // They would make delta equal to gamma, and anyone could then forge proofs.
+  // Refuse a factor of 1, which adds no secret. Also refuse a link if the product of all factors so far is 1.
+  // With that product, the key's delta would equal its gamma, and anyone could forge proofs.
   if (equalBytes(base, scaledBase) || equalBytes(product, curve.G1.gAffine)) return false;
   if (!equalBytes(base, baseOf(curve, name)) || !equalBytes(challenge, challengeOf(curve, earlier, base, scaledBase))) return false;
   const factor = [challengePoint(curve, challenge), response] as const;
@@ -93,8 +94,8 @@ function isName(name: string): boolean {
 }
 
 /**
- * Derives a link's base point from the contributor's name. The challenge is a hash that covers the base but not the name.
- * Changing the name changes the base, and so still invalidates the link.
+ * Derives a link's base point from the contributor's name. This protects the name, although the name is not an input of the challenge hash.
+ * The base point is an input of that hash, so changing the name makes the link invalid.
  */
 function baseOf(curve: Curve, name: string): Uint8Array {
   return multiply(curve, 'G1', curve.G1.gAffine, fromBigEndian(blake2b(utf8(`vouchsafe/v3/contributor/${name}`))) % curve.r);
@@ -116,7 +117,7 @@ function challengePoint({ G2 }: Curve, challenge: Uint8Array): Uint8Array {
 
 function encodeLink({ product, base, scaledBase, response, challenge, name }: Link): Uint8Array {
   const text = utf8(name);
-  // In snarkjs, type 0 is an ordinary contribution, and parameter 1 is its name.
+  // The constants come from snarkjs: 0 marks an ordinary contribution, and 1 marks the field that contains the name.
   return Buffer.concat([product, base, scaledBase, response, challenge, words(0, text.length + 2), Uint8Array.of(1, text.length), text]);
 }
 
@@ -136,6 +137,6 @@ function decodeChain(bytes: Uint8Array): Chain | null {
     rest = rest.subarray(end);
   }
   const chain = { seed: bytes.subarray(0, SEED_BYTES), links };
-  // Encode the result again and compare it with the input. This checks the count, the lengths and all constant bytes.
+  // Encode the result again and compare it with the input. This checks the number of links, the length fields and all constant bytes.
   return links.every(({ name }) => isName(name)) && equalBytes(encodeChain(chain), bytes) ? chain : null;
 }

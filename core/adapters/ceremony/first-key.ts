@@ -22,7 +22,7 @@ const MATRIX_ENTRY_BYTES = 12 + SCALAR_BYTES;
 const SNARKJS_CHUNK = 2 ** 14;
 
 export interface FirstKey extends FileFacts {
-  /** The hash of alpha, beta, gamma and IC, for `checkTranscript`. */
+  /** The hash of alpha, beta, gamma and IC, which are the points that no contribution changes. `checkTranscript` needs this hash. */
   readonly fixedPart: Hex;
 }
 
@@ -31,7 +31,7 @@ export function costOfFirstKey({ sizes: [a, b, c] }: Constraints): number {
   return (2 * a + 2 * b + c) * TERM_COST.G1 + b * TERM_COST.G2;
 }
 
-/** Refuses a phase 1 file that cannot yield a key for the circuit. */
+/** Throws unless the phase 1 file has a contribution, is prepared for phase 2, and is large enough for the circuit. */
 export function requireFit(powers: Powers, circuit: Constraints): void {
   requireContribution(powers);
   if (!isPrepared(powers.sections)) throw powersInvalid(say`The phase 1 file has not been prepared for phase 2.`);
@@ -93,7 +93,7 @@ function wirePoints(arithmetic: Arithmetic, powers: Sections, circuit: Constrain
   });
 }
 
-/** Encodes a and b of each constraint a * b = c. A key stores each coefficient multiplied by 2^512. */
+/** Encodes the sides a and b of each constraint a * b = c. A proving key stores each coefficient multiplied by 2^512. */
 function matricesOf({ Fr, r }: Curve, circuit: Constraints): Uint8Array {
   const count = circuit.sizes[0] + circuit.sizes[1];
   const factor = Fr.e(2n ** 512n % r);
@@ -129,8 +129,8 @@ async function circuitHash(curve: Curve, powers: Sections, key: Sections, size: 
 
 /** Returns the points (tau^size - 1) * tau^i that snarkjs hashes. */
 function vanishingPoints({ G1 }: Curve, powers: Sections, size: number): Promise<Uint8Array> {
-  // For large circuits, snarkjs reads one point too many. If the series lacks that point, snarkjs reads the start of the next section. We
-  // do the same to get the same hash.
+  // For large circuits, snarkjs reads one more point of the series `tau1` than it needs. If the series has no such point, snarkjs reads
+  // the first bytes of the file's next section instead. This function does the same, to get the same hash.
   const length = size > SNARKJS_CHUNK ? size : size - 1;
   const next = sectionOf(powers, series.tau2.section);
   const file = [sectionOf(powers, series.tau1.section), words(series.tau2.section, next.length, 0), next];

@@ -37,7 +37,7 @@ export const jobs = {
     for (const { constraints, out } of input.circuits) {
       const circuit = await Constraints.read(constraints);
       requireFit(powers, circuit);
-      // Each circuit counts equally towards the progress.
+      // Give each circuit an equal part of the total progress.
       arithmetic.expectCost(costOfFirstKey(circuit) * input.circuits.length);
       keys.push(await writeFirstKey(arithmetic, powers.sections, circuit, out));
     }

@@ -17,7 +17,7 @@ export const keySection = {
   chain: 10,
 } as const;
 
-/** The offsets of the points in the header. The digit in each name stands for the group G1 or G2. */
+/** The offsets of the points in the header. A name that ends in 1 is a point of G1, and a name that ends in 2 is a point of G2. */
 export const headerOffset = { alpha1: 84, beta1: 148, beta2: 212, gamma2: 340, delta1: 468, delta2: 532 } as const;
 
 /** Reads the verifying key from two sections of a proving key. */

@@ -1,6 +1,6 @@
 /**
- * A phase 1 that the members run themselves.
- * These functions start a phase 1 file, contribute to its secrets tau, alpha and beta, and prepare the file for phase 2.
+ * Phase 1 of the ceremony, for members who run this phase themselves instead of using the public Powers of Tau file.
+ * These functions create a phase 1 file, add contributions to its secrets tau, alpha and beta, and prepare the file for phase 2.
  */
 import { invert } from '@noble/curves/abstract/modular.js';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -29,7 +29,7 @@ import {
 import { type FileFacts, fileFactsOf, sectionOf, words, writeSections } from './section-file.ts';
 
 export interface PowersFacts extends FileFacts {
-  /** The file fits circuits of up to 2^power rows. */
+  /** The file supports circuits with up to 2^power constraints. */
   readonly power: number;
   readonly isPublic: boolean;
   readonly isPrepared: boolean;
@@ -40,7 +40,7 @@ export interface PowersFacts extends FileFacts {
   readonly contributions: readonly Contribution[];
 }
 
-/** Returns a file in which all secrets are 1. */
+/** Returns the content of a new phase 1 file, in which all secrets are 1. */
 export function initialPowers(curve: Curve, power: number): Powers {
   const chains = forEachSecret((secret) => ({ seed: seedOf(secret, power), links: [] }));
   const sections = new Map<number, Uint8Array>([
@@ -78,7 +78,7 @@ export async function extendPowers(
   return { power, sections, chains };
 }
 
-/** Adds the Lagrange bases to a checked file, like `snarkjs powersoftau prepare phase2`. */
+/** Adds the Lagrange bases to a phase 1 file, as `snarkjs powersoftau prepare phase2` does. The caller must have checked `powers`. */
 export async function withBases(arithmetic: Arithmetic, powers: Powers): Promise<Powers> {
   requireContribution(powers);
   if (isPrepared(powers.sections)) return powers;
@@ -97,7 +97,7 @@ export async function withBases(arithmetic: Arithmetic, powers: Powers): Promise
   return { ...powers, sections };
 }
 
-/** Refuses a file whose secrets are still 1. */
+/** Throws if members started the phase 1 file but nobody has contributed to it. The file's secrets are then still 1. */
 export function requireContribution({ chains }: Powers): void {
   if (chains?.tau.links.length === 0) throw powersInvalid(say`No member has contributed to the phase 1 file.`);
 }
@@ -118,8 +118,8 @@ export function powersFactsOf({ power, sections, chains }: Powers): PowersFacts 
 }
 
 /**
- * Stockham's inverse Fourier transform, which needs no reordering.
- * If the input is too short, each missing point counts as the point at infinity.
+ * Computes the inverse Fourier transform with Stockham's algorithm, which needs no extra step to reorder the points.
+ * If the input has fewer than `size` points, it is padded with the point at infinity.
  */
 async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input: Uint8Array, size: number): Promise<Uint8Array> {
   const { Fr, r } = arithmetic.curve;
@@ -128,7 +128,7 @@ async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input:
   const points = new Uint8Array(size * POINT_BYTES[group]);
   points.set(input);
   for (let stride = 1; stride < size; stride *= 2) {
-    // Each block of the input yields `stride` sums, then `stride` differences.
+    // The output consists of blocks. Each block has `stride` sums of two points, followed by the `stride` differences of the same points.
     const blockOf = (index: number) => Math.floor(index / (2 * stride)) * stride;
     const pairs = await arithmetic.combine(group, size, (index) => {
       const source = blockOf(index) + (index % stride);
@@ -137,7 +137,7 @@ async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input:
         [pointsAt(group, points, source + size / 2), index & stride ? minus : plus],
       ];
     });
-    // The first round also divides by the size.
+    // An inverse transform must divide every point by `size`. The first round includes that division.
     const factor = stride === 1 ? invert(BigInt(size), r) : 1n;
     const scalarOf = (index: number) => scalarBytes(index & stride ? (factor * (roots[blockOf(index)] as bigint)) % r : factor);
     points.set(await arithmetic.scale(group, pairs, scalarOf));

@@ -1,6 +1,6 @@
 /**
- * Phase 2 of the ceremony. These functions check a whole proving key against the first key (the key before any contribution), and add a
- * contribution to the secret delta.
+ * Phase 2 of the ceremony, in which members contribute to the secret delta of a proving key.
+ * These functions add a contribution. They also check a whole proving key against the "first key", the key before any contribution.
  */
 import { invert } from '@noble/curves/abstract/modular.js';
 import type { Curve } from 'ffjavascript';
@@ -14,7 +14,7 @@ import { headerOffset, keySection, verifyingKeyIn } from './key-file.ts';
 import { haveSameRatio, isGenerator, multiply, POINT_BYTES, randomWeights, scalarBytes } from './points.ts';
 import { type FileFacts, fileFactsOf, readSections, type Sections, sectionOf } from './section-file.ts';
 
-/** The points of these sections are divided by delta. */
+/** In these sections of a proving key, each point equals the first key's point divided by delta. */
 const dividedSections: readonly number[] = [keySection.privateWires, keySection.quotient];
 
 export interface KeyFacts extends FileFacts {
@@ -35,7 +35,7 @@ interface Key {
   readonly chain: Chain;
 }
 
-/** Reads the latest key. It may differ from the first key only by the contributions that it lists. */
+/** Reads the latest proving key. Throws unless this key is exactly the result of applying its listed contributions to the first key. */
 export async function readCheckedKey(arithmetic: Arithmetic, paths: KeyPaths): Promise<Key> {
   const first = await readKey(arithmetic.curve, paths.first);
   const latest = await readKey(arithmetic.curve, paths.latest);
@@ -91,7 +91,10 @@ function haveSameFixedBytes(first: Sections, latest: Sections): boolean {
   });
 }
 
-/** Checks delta, then uses one random linear combination to compare all points of `dividedSections` with the first key. */
+/**
+ * Checks that the key's delta is the product of the contributors' factors. Also checks that each point in `dividedSections` equals the
+ * first key's point divided by delta. One random linear combination checks all these points at once.
+ */
 async function matchesChain(arithmetic: Arithmetic, first: Sections, { sections, chain }: Key): Promise<boolean> {
   const { curve } = arithmetic;
   const header = sectionOf(sections, keySection.header);

@@ -1,6 +1,7 @@
 /**
- * Provides each circuit's constraints and the pinned hashes of its first key (the proving key before any contribution).
- * circuits/pin-first-keys.ts computes these hashes from the public phase 1 file.
+ * Provides each circuit's constraints, and the hashes of its "first key" (the proving key before any contribution).
+ * These hashes are "pinned", which means that they are shipped with Vouchsafe.
+ * circuits/pin-first-keys.ts computes them from the public phase 1 file.
  */
 import pins from '../../../circuits/first-keys.json' with { type: 'json' };
 import type { Hex } from '../../base/bytes.ts';
@@ -16,7 +17,7 @@ export async function constraintsOf(circuit: string): Promise<ArtifactFile> {
 
 /**
  * Looks up a first key's pinned hashes by the SHA-256 of the circuit's r1cs file.
- * If no hashes are pinned, the caller computes the first key from the public phase 1 file.
+ * Returns undefined if no hashes are pinned. The caller must then compute the first key from the public phase 1 file.
  */
 export function pinnedFirstKey(constraints: Hex): FirstKey | undefined {
   return (pins as Record<string, unknown>)[constraints] as FirstKey | undefined;

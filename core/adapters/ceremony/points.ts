@@ -1,6 +1,6 @@
 /**
- * Single points and scalars of BN254, in the formats of snarkjs. Points are affine and in Montgomery form. The point at infinity is encoded
- * as all zeros.
+ * Operations on single points and scalars of the curve BN254, in the formats of snarkjs.
+ * Points are affine and in Montgomery form. The point at infinity is encoded as all zeros.
  */
 import { randomBytes } from 'node:crypto';
 import type { Curve } from 'ffjavascript';
@@ -29,12 +29,12 @@ export function geometricSeries({ r }: Curve, first: bigint, ratio: bigint, coun
   return series;
 }
 
-/** Draws a secret that is neither 0 nor 1. */
+/** Returns a random scalar that is neither 0 nor 1. */
 export function randomSecret({ r }: Curve): bigint {
   return 2n + (fromBigEndian(randomBytes(64)) % (r - 2n));
 }
 
-/** Draws the scalars of a random linear combination. Each has `bytes` random bytes. */
+/** Returns `count` scalars for a random linear combination. In each scalar, the lowest `bytes` bytes are random and the rest are 0. */
 export function randomWeights(count: number, bytes = 16): Uint8Array {
   const weights = new Uint8Array(randomBytes(count * SCALAR_BYTES));
   for (let at = 0; at < weights.length; at += SCALAR_BYTES) weights.fill(0, at + bytes, at + SCALAR_BYTES);
@@ -53,7 +53,7 @@ export function isGenerator(curve: Curve, group: GroupName, point: Uint8Array): 
   return group === 'G1' || curve.G2.isZero(curve.G2.timesScalar(point, curve.r));
 }
 
-/** Whether there is one factor f with b = f * a in G1 and d = f * c in G2. False if any point is the point at infinity. */
+/** Whether the same factor f gives both b = f * a in G1 and d = f * c in G2. Returns false if any of the four points is infinity. */
 export async function haveSameRatio(curve: Curve, [a, b]: Pair, [c, d]: Pair): Promise<boolean> {
   const { G1, G2 } = curve;
   if (G1.isZero(a) || G1.isZero(b) || G2.isZero(c) || G2.isZero(d)) return false;

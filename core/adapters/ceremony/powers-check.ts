@@ -26,14 +26,14 @@ import {
 } from './powers-file.ts';
 import { piecesOf, readSections, type Sections, sectionOf, words } from './section-file.ts';
 
-/** powersOfTau28_hez_final_17.ptau. The README of snarkjs lists this BLAKE2b-512 hash. */
+/** Describes the public phase 1 file, powersOfTau28_hez_final_17.ptau. Its BLAKE2b-512 hash comes from the README of snarkjs. */
 export const publicFile = {
   power: 17,
   blake2b:
     '6247a3433948b35fbfae414fa5a9355bfb45f56efa7ab4929e669264a0258976741dfbe3288bfb49828e5df02c2e633df38d2245e30162ae7e3bcca5b8b49345',
 };
 
-/** The offset of `power` in the file's header. The file fits circuits of up to 2^power constraints. */
+/** The offset of `power` in the file's header. The file supports circuits with up to 2^power constraints. */
 const POWER_OFFSET = 36;
 
 /** @throws AppError `CEREMONY_POWERS_INVALID` */

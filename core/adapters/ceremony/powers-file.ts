@@ -1,4 +1,4 @@
-/** The layout of a phase 1 file (ptau) of snarkjs. A file that members made has three more sections, with their contributions. */
+/** The layout of a phase 1 file (ptau) of snarkjs. If members made the file, three extra sections list their contributions. */
 import { blake2b } from '@noble/hashes/blake2.js';
 import type { Curve } from 'ffjavascript';
 import { utf8 } from '../../base/bytes.ts';
@@ -9,8 +9,9 @@ import { type Sections, sectionOf, words } from './section-file.ts';
 export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as const;
 
 /**
- * Point i of a series is the group's generator times (factor * tau^i).
- * A file that is prepared for phase 2 also has each series in the Lagrange bases of sizes 1, 2, 4 and so on.
+ * A phase 1 file contains these four lists of points, called series. Point i of a series is the group's generator times (factor * tau^i).
+ * A factor of null means 1. A file that is prepared for phase 2 also stores each series converted to Lagrange bases.
+ * The file has one basis for each of the sizes 1, 2, 4 and so on.
  */
 export const series = {
   tau1: { group: 'G1', factor: null, section: 2, basesSection: 12 },
@@ -26,7 +27,7 @@ export type SecretName = (typeof secretNames)[number];
 export const chainSection = { tau: 101, alpha: 102, beta: 103 } as const;
 
 export interface Powers {
-  /** The file fits circuits of up to 2^power rows. */
+  /** The file supports circuits with up to 2^power constraints. */
   readonly power: number;
   readonly sections: Sections;
   /** The members' contributions to each secret. Null for the public file. */
@@ -51,7 +52,7 @@ export function isPrepared(sections: Sections): boolean {
 
 /**
  * Returns the number of points in a series.
- * `tau1` is about twice as long as the other series, because the quotient polynomial needs higher powers.
+ * `tau1` is about twice as long as the other series, because the quotient polynomial needs higher powers of tau.
  */
 export function lengthOf(one: Series, power: number): number {
   return one === series.tau1 ? 2 ** (power + 1) - 1 : 2 ** power;

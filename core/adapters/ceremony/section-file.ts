@@ -1,4 +1,4 @@
-/** The container format of r1cs, ptau and zkey files: a four-letter type, version 1, and numbered sections. */
+/** The container format of r1cs, ptau and zkey files: a four-letter file type, the version number 1, and then numbered sections. */
 import { createHash } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { assert } from '../../base/assert.ts';
@@ -13,7 +13,7 @@ const HEAD_BYTES = 12;
 
 type FileType = 'r1cs' | 'ptau' | 'zkey';
 
-/** Sections by number, in the order of the file. */
+/** Maps each section's number to its bytes. The entries have the same order as in the file. */
 export type Sections = ReadonlyMap<number, Uint8Array>;
 
 export interface FileFacts {
@@ -35,7 +35,10 @@ export function sectionOf(sections: Sections, id: number): Buffer {
   return Buffer.from(section.buffer, section.byteOffset, section.length);
 }
 
-/** Reads a file's sections. Returns null if the file is too large, truncated, padded or of another type, or if it repeats a section. */
+/**
+ * Reads a file's sections. Returns null if the file is too large, is truncated or has another type.
+ * Also returns null if the file has extra bytes at its end, or contains a section twice.
+ */
 export async function readSections(path: string, type: FileType): Promise<Sections | null> {
   const file = await readBounded(path);
   if (file === null || file.length < HEAD_BYTES || file.toString('latin1', 0, 8) !== `${type}\x01\0\0\0`) return null;
@@ -60,7 +63,7 @@ async function readBounded(path: string): Promise<Buffer | null> {
   }
 }
 
-/** Returns the bytes of the file, in pieces. */
+/** Encodes the sections as a file. The file's content is the concatenation of the returned pieces. */
 export function piecesOf(type: FileType, sections: Sections): Uint8Array[] {
   return [Buffer.from(type), words(1, sections.size), ...[...sections].flatMap(([id, bytes]) => [words(id, bytes.length, 0), bytes])];
 }

@@ -1,4 +1,4 @@
-/** A client's check of a ceremony. It needs the verifying key and the contributions, but no proving key. */
+/** Lets a client check the result of a ceremony. The check needs the verifying key and the contributions, but no proving key. */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
@@ -9,7 +9,7 @@ import { haveSameRatio, isGenerator } from './points.ts';
 interface CeremonyResult {
   /**
    * The result of {@link fixedPartOf} for the first key, which is the key before any contribution.
-   * The caller must compute this hash itself, or use a pinned hash.
+   * The caller must compute this hash itself, or use a hash that is shipped with Vouchsafe (see pinned-keys.ts).
    */
   readonly fixedPart: Hex;
   readonly transcript: Hex;
@@ -21,7 +21,10 @@ export function fixedPartOf(key: VerifyingKey): Hex {
   return toHex(sha256(utf8(JSON.stringify([key.vk_alpha_1, key.vk_beta_2, key.vk_gamma_2, key.IC]))));
 }
 
-/** Returns the contributions that turned the first key into the verifying key. Returns null if they are invalid or missing. */
+/**
+ * Checks that the verifying key is the result of applying the transcript's contributions to the first key.
+ * Returns these contributions. Returns null if the check fails, or if the transcript has no contribution.
+ */
 export async function checkTranscript({ fixedPart, transcript, verifyingKey }: CeremonyResult): Promise<Contribution[] | null> {
   if (!isHex(transcript) || fixedPartOf(verifyingKey) !== fixedPart) return null;
   const curve = await singleThreadedCurve();

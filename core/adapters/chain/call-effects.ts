@@ -1,4 +1,7 @@
-/** Encodes and recognises the calls that operators propose. The contract `Authorities` runs such a call once a majority has signed it. */
+/**
+ * Encodes and decodes the contract calls that operators propose.
+ * The contract `Authorities` runs such a call once a majority of the authorities have signed it.
+ */
 import { ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
@@ -29,8 +32,8 @@ export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
 }
 
 /**
- * Returns the hexadecimal arguments if `call` invokes `method` at `target`, and null otherwise.
- * Also returns null if the call carries coins or extra bytes. An operator who sees only the arguments would not notice these additions.
+ * Returns the call's arguments in hexadecimal if `call` invokes `method` on the contract at `target`. Otherwise returns null.
+ * Also returns null if the call sends coins or has extra bytes, because an operator who reviews only the arguments would miss them.
  */
 export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
   if (call.target !== target) return null;

@@ -1,4 +1,4 @@
-/** Reads a pseudonym's history from events and calldata, to rebuild a lost home. */
+/** Reads a pseudonym's history from the chain's events and calldata. A member needs this history to rebuild a lost home folder. */
 
 import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -8,7 +8,7 @@ import { loadContractArtifact } from './contract-artifacts.ts';
 import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
-/** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. Direct calls to the contracts are far smaller. */
+/** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. A direct call to one of our contracts is far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
 
 /** A published requirement of version 1. */
@@ -39,15 +39,15 @@ export interface ChainHistory {
   publications(publisher: Hex): Promise<Publication[]>;
   records(owner: Hex): Promise<RecordedDataset[]>;
   offersMade(owner: Hex): Promise<bigint[]>;
-  /** Returns the ids of the offers whose price the consumer has locked. */
+  /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
   acceptances(consumer: Hex): Promise<bigint[]>;
   /** `requests`, `sales` and `bought` read the markets of version 2. They return empty lists if the network has no such market. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;
   /**
-   * Searches a transaction's calldata for 32 bytes that satisfy `fits`. Returns null if there are none.
-   * This recovers the salt from which a dataset id or request id was derived. Only the calldata contains that salt.
+   * Searches a transaction's calldata for 32 consecutive bytes for which `fits` returns true. Returns null if there are no such bytes.
+   * Callers use this to recover the salt from which a dataset id or request id was derived. The chain has that salt only in the calldata.
    */
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }
@@ -108,7 +108,7 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
   };
 }
 
-/** Removes duplicates, because an unsold offer can be made again. */
+/** Returns each offer id only once. An id can occur in several events, because an unsold offer can be made again. */
 function offerIds(events: readonly ContractEvent[]): bigint[] {
   return [...new Set(events.map(({ args }) => BigInt(args.offerId)))];
 }

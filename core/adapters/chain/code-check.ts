@@ -1,4 +1,4 @@
-/** Checks that a contract was deployed from code that this program knows. The caller must check the constructor's arguments. */
+/** Checks that a contract was deployed from the bytecode that ships with Vouchsafe. The caller must check the constructor's arguments. */
 import { getCreateAddress, type TransactionResponse } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { ContractName } from '../../sharing/chain.ts';
@@ -7,14 +7,14 @@ import { hex, logsUpTo } from './contract-events.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 /**
- * Compares the known creation code with the creation code in the transaction that deployed the contract. Comparing the deployed code is not
- * enough, because a modified constructor could return the expected code and still forge balances or members.
+ * Returns whether the transaction that deployed the contract used the creation code that ships with Vouchsafe.
+ * Comparing the deployed code is not enough. A modified constructor could return the expected code and still forge balances or members.
  */
 export async function isKnownCode(provider: ChainProvider, name: ContractName, address: Hex): Promise<boolean> {
   return (await creationOf(provider, name, address))?.data.startsWith(loadContractArtifact(name).bytecode) ?? false;
 }
 
-/** Returns the transaction that deployed a contract. Returns null unless an account deployed the contract directly. */
+/** Returns the transaction that deployed a contract. Returns null if none is found, or if another contract created the contract. */
 export async function creationOf(provider: ChainProvider, name: ContractName, address: Hex): Promise<TransactionResponse | null> {
   const { abi } = loadContractArtifact(name);
   const [log] = await logsUpTo(provider, { address, topics: abi.encodeFilterTopics('Deployed', []) }, await provider.getBlockNumber());

@@ -11,7 +11,7 @@ interface ContractArtifact {
   readonly deployedBytecode: string;
 }
 
-/** Contracts in the genesis state of our own chain, which need no deployment. */
+/** Contracts that need no deployment, because a network's own blockchain has them in its genesis state. */
 export type GenesisContractName = 'misbehaviourRecords';
 
 const fileNames: Record<ContractName | GenesisContractName, string> = {

@@ -31,12 +31,12 @@ interface Deployment {
 
 export type Deployer = Pick<Deployment, 'provider' | 'deployerKey' | 'onStep' | 'confirmations'>;
 
-/** Deploys `Authorities` with these accounts. The new contract holds no shares yet. */
+/** Deploys the contract `Authorities`, with `accounts` as the authorities. The new contract stores no encrypted shares yet. */
 export function deployAuthorities(deployer: Deployer, accounts: readonly Hex[]): Promise<Hex> {
   return deployerOf(deployer)('authorities', accounts);
 }
 
-/** Deploys the contracts of a new network and returns their addresses. A failure leaves only unused contracts behind. */
+/** Deploys the contracts of a new network and returns their addresses. After a failure, the contracts deployed so far stay unused. */
 export async function deployContracts(deployment: Deployment): Promise<Registers & Record<'groth16Verifier' | 'tradeMarket', Hex>> {
   const registers = await deployRegisters(deployment);
   return { ...registers, ...(await deployNextMarket(deployment, registers)) };
@@ -44,7 +44,7 @@ export async function deployContracts(deployment: Deployment): Promise<Registers
 
 /**
  * Deploys `EntityRegistry` and `DataRecords`.
- * When a PKG is split among authorities, `earlier` holds the addresses of the contracts that are being replaced.
+ * When a PKG is split among authorities, `earlier` has the addresses of the two contracts that the new ones replace.
  */
 export async function deployRegisters(
   deployment: Deployer & Pick<Deployment, 'enrolmentAccount' | 'parametersHash' | 'development'>,
@@ -56,7 +56,7 @@ export async function deployRegisters(
   return { entityRegistry, dataRecords: await deploy('dataRecords', entityRegistry, earlier.dataRecords) };
 }
 
-/** Deploys a verifier and a market for the existing registry and records. */
+/** Deploys a new verifier and a new market. The market uses the existing contracts `EntityRegistry` and `DataRecords`. */
 export async function deployNextMarket(
   deployment: Deployer & Pick<Deployment, 'verifyingKeys' | 'proxies' | 'threshold'>,
   known: Registers,

@@ -6,10 +6,10 @@ import { systemClock } from '../system/system-clock.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { chainFailure } from './ethers-transaction-sender.ts';
 
-/** The initial block range of a log query. */
+/** The maximum number of blocks in one log query. {@link logsUpTo} uses fewer blocks if the node refuses this many. */
 const LOG_BLOCKS_MAX = 10_000;
 /**
- * Matches the errors for a query with too many blocks or events.
+ * Matches the error messages with which nodes refuse a query that has too many blocks or events.
  * We match the message text, because nodes have no common error code for such a query.
  */
 const tooWide =
@@ -32,7 +32,7 @@ export async function finalBlock(provider: JsonRpcProvider, confirmations: numbe
 }
 
 /**
- * Estimates the block time, in Unix seconds, of a transaction that is sent now.
+ * Estimates the timestamp of the block that would include a transaction that is sent now. The result is in Unix seconds.
  * The estimate is the later of two times: the time of the newest block, and the local clock. The local clock is later if the chain is idle.
  */
 export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> {
@@ -40,7 +40,7 @@ export async function newestSeconds(provider: JsonRpcProvider): Promise<bigint> 
   return BigInt(Math.max(newest, Math.floor(systemClock.nowMs() / 1000)));
 }
 
-/** Returns a contract's events in final blocks that match `topics`, oldest first. */
+/** Returns a contract's events that match `topics`, oldest first. Only final blocks are searched. */
 export async function finalEvents(
   provider: ChainProvider,
   contract: Contract,
@@ -56,7 +56,7 @@ export async function finalEvents(
   });
 }
 
-/** Reads the logs in ranges of blocks, and halves a range that the node refuses. */
+/** Reads the logs up to block `last`, one range of blocks at a time. If the node refuses a range as too large, the range is halved. */
 export async function logsUpTo(provider: ChainProvider, filter: Filter, last: number): Promise<Log[]> {
   const found: Log[][] = [];
   let blocksMax = LOG_BLOCKS_MAX;
@@ -66,7 +66,7 @@ export async function logsUpTo(provider: ChainProvider, filter: Filter, last: nu
       found.push(await provider.getLogs({ ...filter, fromBlock, toBlock: fromBlock + blocks - 1 }));
       fromBlock += blocks;
     } catch (error) {
-      // Look for the reason in two places. Hosted nodes put it in the body of an HTTP error, and other nodes in a JSON-RPC error.
+      // Hosted nodes put the reason for a refusal in the body of an HTTP error. Other nodes put the reason in a JSON-RPC error.
       const { error: refusal, info } = error as { error?: { message?: unknown }; info?: { responseBody?: unknown } };
       if (blocks === 1 || !tooWide.test(String(refusal?.message ?? info?.responseBody).slice(0, 500))) throw error;
       blocksMax = Math.ceil(blocks / 2);
