@@ -17,14 +17,14 @@ export function useTrader(): ProfileView | null {
   return useContext(TraderState);
 }
 
-/** Computes the value of {@link TraderState} for a route. Opening the settings keeps the current mode. */
+/** Computes the value of {@link TraderState} for a route. The settings screen belongs to both modes, so it does not change the mode. */
 export function useTraderAt(path: string): ProfileView | null {
   const profile = useProfile();
   const [wasOperating, setOperating] = useState(false);
   const group = screenOf(path)?.group ?? 'bottom';
   const isOperating = group === 'bottom' ? wasOperating : group === 'operate';
   if (isOperating !== wasOperating) setOperating(isOperating);
-  // Without a profile, the window is in operator mode. Go to Home once the first profile is created.
+  // The window is in operator mode until a profile exists. When the user creates the first profile, this effect opens Home.
   const [, navigate] = useLocation();
   const before = useRef(profile);
   useEffect(() => {
@@ -34,14 +34,14 @@ export function useTraderAt(path: string): ProfileView | null {
   return isOperating ? null : profile;
 }
 
-/** Returns the names of the networks that this computer hosts. Also includes networks for which this computer runs only a validator. */
+/** Returns the names of the networks that this computer hosts, and of the networks for which it runs a validator. */
 export function useOperated(): readonly string[] {
   const { networks } = useApp();
   const validators = useCall('validator.list', {});
   return [...new Set([...networks.map(({ name }) => name), ...(validators.data ?? []).map(({ networkName }) => networkName)])];
 }
 
-/** Switches to a profile and shows its Home. */
+/** Returns the function `to`, which switches to a profile and opens the Home screen. */
 export function useSwitch(): { readonly to: (profileId: string) => void; readonly running: boolean } {
   const { activeProfile } = useApp();
   const [, navigate] = useLocation();

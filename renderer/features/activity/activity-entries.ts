@@ -50,7 +50,7 @@ export function activityKind(event: string): ActivityKind {
   return kindOf[event] ?? 'trade';
 }
 
-/** Returns the entries, newest first. `activity` need not be sorted. */
+/** Returns the timeline entries, newest first. The events in `activity` may be in any order. */
 export function activityEntries(activity: readonly ActivityView[]): ActivityEntry[] {
   const newestFirst = activity
     .map((event, index) => ({ event, index }))
@@ -80,8 +80,8 @@ export function activityText(entry: ActivityEntry, names: readonly string[]): st
 }
 
 /**
- * Returns the address in an event field, or null if the field holds no address.
- * Events use mixed-case checksum addresses. The result is in lower case, to match the addresses in the list of people.
+ * Returns the address in an event field, or null if the field's value is not an account's address.
+ * Events use mixed-case checksum addresses. The result is in lower case, because the People screen uses lower-case addresses.
  */
 export function accountIn(name: string, value: string | undefined): string | null {
   const account = value?.toLowerCase() ?? '';

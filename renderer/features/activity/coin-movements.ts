@@ -1,4 +1,4 @@
-/** Computes how each step of a trade moves a profile's coins. The rules are in docs/trade.md, "States". */
+/** Computes the coins that a profile pays, locks or receives in each step of a trade. The rules are in docs/trade.md, "States". */
 import { saleStates } from '../../../core/sharing/trade/market.ts';
 import type { ActivityView, OfferView } from '../../../electron/views.ts';
 
@@ -27,7 +27,7 @@ export function coinMovement(step: Step, trade: Omit<Trade, 'chainState'>): Move
     'Ended.at-fault': { consumer: { how: 'compensated', wei: price + deposit }, owner: { how: 'forfeited', wei: deposit } },
     'Ended.no-verdict': { ...returned, owner: { how: 'returned', wei: deposit } },
     'Ended.unsold': { owner: { how: 'returned', wei: deposit } },
-    // Events of version 1.
+    // The market contract of the first release (version 1) emits these events.
     OfferAccepted: locked,
     OfferConfirmed: paid,
     OfferClaimed: paid,

@@ -22,7 +22,10 @@ export function Coins() {
   return <Figures label={t('kind.money')} items={items} />;
 }
 
-/** Returns a function that describes an event's subject and its effect on the balance. Either text may be empty. */
+/**
+ * Returns a function that gives two texts for an event. Either text may be empty.
+ * `subject` says which request, dataset or person the event is about. `effect` says how the event changed the balance.
+ */
 export function useEventWords(): (event: ActivityView) => readonly [subject: string, effect: string] {
   const t = useTexts('activity');
   const language = useLanguage();

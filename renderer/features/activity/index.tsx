@@ -1,4 +1,4 @@
-/** A profile's coins, and everything that was recorded about its trades. The history can be searched, and saved as a file. */
+/** The Activity screen: a profile's balance and the chain events of its trades. The user can search the events and save them to a file. */
 
 import { Banknote, Database, FileDown, FileSearch, Handshake, History, IdCard, ListChecks } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -50,7 +50,7 @@ const icons: Record<ActivityKind, ReactNode> = {
   money: <Banknote />,
   identity: <IdCard />,
 };
-/** The number of entries shown at first, and added each time the user asks for more. */
+/** The screen shows this many entries at first. It adds as many again each time the user asks for older entries. */
 const PAGE = 100;
 
 export default function Activity() {

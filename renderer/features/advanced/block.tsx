@@ -1,6 +1,8 @@
 /**
- * Shows one block of a network hosted here: header, transactions and finality certificate. The app verifies the certificate itself,
- * starting from the genesis document. So the app does not have to trust the validator that sends the certificate.
+ * Shows one block of a network that this computer hosts: header, transactions and finality certificate.
+ * The finality certificate consists of the validators' signatures that make the block final.
+ * The app verifies the certificate itself, starting from the chain's genesis document.
+ * So the app does not have to trust the validator that sends the certificate.
  */
 import { ChevronLeft, ChevronRight, ShieldCheck } from 'lucide-react';
 import type { BlockDetailView, BlockProofView } from '../../../electron/views.ts';
@@ -142,7 +144,7 @@ function TransactionEntry({
   );
 }
 
-/** Returns a function that describes a transaction. Calls to known contracts get a specific description. */
+/** Returns a function that describes a transaction. If a called contract method has its own UI text, the function uses that text. */
 function useCallWords(): (call: Pick<Transaction, 'kind' | 'contract' | 'method'>) => string {
   const t = useTexts('network');
   return ({ kind, contract, method }) => {

@@ -1,4 +1,4 @@
-/** Lists the blocks of a network hosted here, page by page, newest first. */
+/** Lists the blocks of a network that this computer hosts, page by page, newest first. */
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { BlockView } from '../../../electron/views.ts';

@@ -1,4 +1,7 @@
-/** The operator's advanced screen: blocks, throughput, services and logs, funding, and new validators and networks. */
+/**
+ * The operator's Advanced screen. Its tabs show blocks, throughput, and services with their logs.
+ * In further tabs, the operator can send coins, set up a validator or create a network.
+ */
 
 import type { ReactNode } from 'react';
 import { useLocation, useRoute } from 'wouter';

@@ -1,4 +1,4 @@
-/** Lists the validators that this computer has set up to join existing networks, with a form to add another. */
+/** Lists this computer's validators that were set up to join existing networks. A form lets the operator set up another validator. */
 import { FileDown, Play, Server, Square, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import type { JoinedValidatorView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Shows the service logs of a network hosted here, oldest line first, and saves them to a file. */
+/** Shows the service logs of a network that this computer hosts, oldest line first. The operator can save the logs to a file. */
 import { FileDown } from 'lucide-react';
 import { useState } from 'react';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';

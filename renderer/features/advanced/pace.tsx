@@ -1,4 +1,4 @@
-/** Charts the throughput and transaction latency of a network hosted here. */
+/** Shows charts of throughput and transaction latency for a network that this computer hosts. */
 import { Gauge } from 'lucide-react';
 import { useState } from 'react';
 import type { PaceView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Shows the address and the invitations of an authority that has not joined a network. */
+/** The view for an authority that has not joined a network yet. It shows the authority's address and the invitations it has received. */
 import { Check, Copy } from 'lucide-react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';

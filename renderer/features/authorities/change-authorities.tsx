@@ -10,7 +10,7 @@ import { AddressesField, addressesIn } from './addresses-field.tsx';
 
 export interface WantedChange {
   readonly kind: 'invite' | 'remove' | 'replace' | 'renew';
-  /** The company that leaves. */
+  /** The name of the company to remove or replace. */
   readonly name?: string;
 }
 
@@ -28,8 +28,8 @@ export function ChangeAuthorities({ networkId, seen, change: { kind, name }, onC
   const changing = useTask('ownNetwork.changeAuthorities');
   const add = addressesIn(typed);
   const added = kind === 'invite' || kind === 'replace' ? finding.value : [];
-  // While a network has only one authority, that authority has a default name. So the operator enters the name of their own company when
-  // they invite a second company.
+  // A network's first authority has a default name instead of a company name.
+  // So an operator who invites a second company must also enter the name of their own company.
   const [ownName, setOwnName] = useState(kind === 'invite' && seen.members.length === 1 ? '' : null);
   const staying = ownName === null ? seen.members.map((member) => member.name).filter((each) => each !== name) : [ownName];
   const change = { add, remove: name === undefined ? [] : [name], renew: kind === 'renew', ...(ownName !== null && { name: ownName }) };

@@ -1,4 +1,4 @@
-/** Lists the companies that run a network's authorities, and shows how many more authority failures the network tolerates. */
+/** Lists the companies that run a network's authorities. Also shows how many more authorities can fail before too few are left. */
 import { Replace, Trash2, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import { authoritiesMax } from '../../../core/base/limits.ts';

@@ -1,4 +1,4 @@
-/** The operator's Authorities screen: open proposals, the companies and their health, and the proving keys. */
+/** The operator's Authorities screen: open proposals, the status of each company's authority, and the proving keys. */
 
 import { useTexts } from '../../app/texts.ts';
 import { Page, PageHeader, Stack } from '../../ui/index.ts';

@@ -1,4 +1,7 @@
-/** Lets a company choose the node from which its authority reads the chain. Warns if the authority relies on another company's nodes. */
+/**
+ * Lets a company choose the blockchain node from which its authority reads the chain.
+ * Shows a warning if the authority relies on another company's nodes.
+ */
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
@@ -21,8 +24,8 @@ export function OwnNode({ network: { id: networkId, groups } }: { readonly netwo
     },
   });
   const own = seen?.members.find(({ isOwn }) => isOwn);
-  // Only the company that created the network has validator groups. That company needs no extra node, because it runs the nodes in the
-  // network file.
+  // `groups` lists validators only on the computer of the company that created the network.
+  // That company needs no extra node, because it already runs the nodes that the network file lists.
   if (seen === undefined || groups.length > 0) return null;
   const { ownNode } = seen;
   return (

@@ -1,4 +1,4 @@
-/** Lists the proposals that need a majority of the authorities, and lets the operator decide on them. */
+/** Lists the proposals that a majority of the authorities must approve. The operator can approve or refuse each proposal. */
 
 import { useState } from 'react';
 import type { ProposalView } from '../../../electron/views.ts';

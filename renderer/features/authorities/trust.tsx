@@ -1,4 +1,7 @@
-/** Tells a member which companies may check traded data, who made the proving keys, and which company misbehaved. */
+/**
+ * Tells a member which companies may check the data of a sale, and who made the proving keys.
+ * Also warns about companies whose authorities have misbehaved.
+ */
 
 import type { TrustView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
@@ -14,8 +17,9 @@ export function Judges({ trust: { authorities, needed, days } }: { readonly trus
 }
 
 /**
- * A collapsible section above the buttons for offering and buying. It starts collapsed once the user has completed a trade.
- * It also starts collapsed if the network has only one authority and has not held a ceremony.
+ * A collapsible section that tells the user whom they must trust. It appears above the buttons for offering and buying.
+ * It starts collapsed if the user has already completed a trade.
+ * It also starts collapsed if the network has only one authority and still uses development keys.
  */
 export function BeforeTrade() {
   const t = useTexts('authorities');

@@ -8,7 +8,10 @@ import { Button, Dialog, ErrorPanel, Stack } from '../../ui/index.ts';
 interface DecisionProps {
   readonly title: string;
   readonly confirmLabel: string;
-  /** Null disables the confirm button. The dialog closes if the function succeeds, and shows the error otherwise. */
+  /**
+   * Runs when the user confirms. If this function succeeds, the dialog closes. If it fails, the dialog shows the error.
+   * Pass null to disable the confirm button.
+   */
   readonly onConfirm: (() => unknown) | null;
   readonly onClose: () => void;
   readonly children: ReactNode;

@@ -1,4 +1,4 @@
-/** The catalogue screen. Buyers browse the datasets that owners have listed, and can start a request from an entry. */
+/** The catalogue screen. Buyers browse the datasets that owners have listed, and can create a request based on a catalogue entry. */
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';

@@ -1,4 +1,4 @@
-/** Shows the outcomes of earlier sales under an owner's pseudonym. */
+/** Shows the outcomes of the earlier sales that an owner made under one pseudonym. */
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Text } from '../../ui/index.ts';

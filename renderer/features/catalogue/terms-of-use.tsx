@@ -11,7 +11,7 @@ export function useTermsName(): (terms: TermsOfUseView) => string {
   return (terms) => (terms === null ? t('terms.none') : (terms.licence ?? t('terms.owners')));
 }
 
-/** Shows the full text. A standard licence also gets a summary. */
+/** Shows the full text of the terms. If the terms are a standard licence, a summary appears above the text. */
 export function TermsText({ terms: { hash, licence } }: { readonly terms: NonNullable<TermsOfUseView> }) {
   const t = useTexts('catalogue');
   return (
@@ -19,7 +19,7 @@ export function TermsText({ terms: { hash, licence } }: { readonly terms: NonNul
       {licence !== null && <Text>{t('terms.inShort', { summary: t(`licence.${licence}`) })}</Text>}
       <Query result={useCall('terms.text', { hash })}>
         {({ text }) => (
-          // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard scrolls a long text once it has the focus.
+          // biome-ignore lint/a11y/noNoninteractiveTabindex: the text needs the focus, so that the user can scroll it by keyboard.
           <article className={styles.terms} tabIndex={0} aria-label={t('terms.title')}>
             {text}
           </article>

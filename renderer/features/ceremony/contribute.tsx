@@ -9,7 +9,7 @@ import { Button, Card, ErrorPanel, formatTime, LinkButton, Notice, Row, Section,
 import { TaskRow } from '../tasks/index.tsx';
 import { CheckedKeys, Contributors } from './contributors.tsx';
 
-/** Polls, because no event announces a ceremony. Only enrolled members may contribute. */
+/** Polls the ceremony's state, because no event announces a ceremony. Only enrolled members poll, because only they may contribute. */
 function useCeremony(everyMs: number) {
   const enabled = useCall('identity.get', {}).data?.state === 'enrolled';
   const { data, error } = useCall('ceremony.get', {}, { enabled, everyMs });
@@ -69,7 +69,7 @@ function Contribute({ ceremony: { busyUntilMs, isRehearsal } }: { readonly cerem
   const language = useLanguage();
   const [name, setName] = useState('');
   const contributing = useTask('ceremony.contribute');
-  // Look in the app's task list, because the contribution keeps running if the user leaves this screen and comes back.
+  // A contribution keeps running if the user leaves this screen. When the user returns, the app's task list still has the running task.
   const task = useCall('app.tasks', {}).data?.find(({ kind, state }) => kind === contributing.channel && state === 'running');
   if (task !== undefined)
     return (

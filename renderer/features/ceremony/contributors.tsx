@@ -56,7 +56,7 @@ export function Keys(props: ContributorsProps) {
 /** Like {@link Keys}, but lists the contributors only after this computer has verified their contributions. */
 export function CheckedKeys(props: ContributorsProps) {
   const t = useTexts('ceremony');
-  // The contributors are part of the cache key, so a check of earlier proving keys does not count for new proving keys.
+  // New proving keys have other contributors. The cache key includes the contributors, so new proving keys are checked again.
   const check = useQuery({
     queryKey: ['network.checkKeys', props.contributors],
     queryFn: () => call('network.checkKeys', {}),

@@ -1,4 +1,4 @@
-/** Labels the type of a cell or column with an icon and a word, because colour alone is not accessible. */
+/** Shows the type of a cell or column as an icon and a word, because some users cannot tell colours apart. */
 import { CalendarClock, CircleSlash, Hash, TriangleAlert, Type } from 'lucide-react';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';

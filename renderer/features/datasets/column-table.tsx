@@ -10,13 +10,13 @@ import { WideTable } from './parts.tsx';
 
 export interface ColumnChoice {
   readonly isRecorded: boolean;
-  /** Null keeps the unit found in the file. */
+  /** The unit that the user chose for the column. Null means that the import uses the unit found in the file. */
   readonly unit: string | null;
 }
 export type OnKind = (column: string, kind: 'number' | 'text') => void;
 type FoundColumn = InspectionView['columns'][number];
 
-/** The number of columns listed at first. A file may have thousands. */
+/** The number of columns that the table lists at first. A file may have thousands of columns. */
 const shownAtFirst = 40;
 /** Columns are rendered in batches of this size to keep the window responsive. */
 const drawnAtOnce = 5;

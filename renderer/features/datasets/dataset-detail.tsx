@@ -123,7 +123,10 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
   );
 }
 
-/** Shows why recording has stopped. If `passes` is true, the problem is temporary and appears as a warning instead of an error. */
+/**
+ * Shows why the recording of a dataset has stopped. `passes` is true if the problem is temporary.
+ * A temporary problem appears as a warning instead of an error.
+ */
 function Obstacle({
   error,
   obstacle,

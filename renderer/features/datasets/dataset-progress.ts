@@ -1,4 +1,4 @@
-/** Computes the progress of recording a dataset, and the user's next action. */
+/** Computes the progress of recording a dataset on the chain, and determines what the user can do next. */
 import { passingErrors } from '../../../core/sharing/service-ports.ts';
 import { type DatasetView, datasetStateName } from '../../../electron/views.ts';
 
@@ -24,14 +24,17 @@ export interface DatasetStep {
 type Progressing = Pick<DatasetView, 'state' | 'publishing' | 'obstacle'>;
 
 /**
- * Returns whether recording continues without the user.
- * It also returns true during a pause after a temporary error, such as a network outage.
+ * Returns whether the app continues to record the dataset without any action by the user.
+ * The result is also true while the app waits to retry after a temporary error, such as a network outage.
  */
 export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publishing' | 'obstacle'>): boolean {
   return publishing && (obstacle === null || passingErrors.includes(obstacle.code));
 }
 
-/** Returns all steps with their states. A blocked step is `waiting` if it will resume automatically, and `failed` otherwise. */
+/**
+ * Returns all steps with their states.
+ * If an error blocks a step, the step is `failed`. But if the app will retry the step automatically, the step is `waiting`.
+ */
 export function datasetSteps({ state, publishing, obstacle }: Progressing): readonly DatasetStep[] {
   const reached = datasetStates.indexOf(state);
   return datasetStates.map((id, index): DatasetStep => {

@@ -1,4 +1,4 @@
-/** Previews the first rows of a file and the rows with problems. Each cell shows its original text and its detected type. */
+/** Shows the first rows of a file, and also the rows that have problems. Each cell shows its original text and its detected type. */
 import { VisuallyHidden } from 'react-aria-components';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

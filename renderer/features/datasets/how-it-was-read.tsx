@@ -1,4 +1,7 @@
-/** Shows how a file was parsed. The user can resolve ambiguities and choose a time zone for timestamps that have none. */
+/**
+ * Shows how a file was parsed. If the file can be read in several ways, the user chooses one.
+ * If the file's timestamps have no time zone, the user can also choose the zone.
+ */
 
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
@@ -16,7 +19,7 @@ const zones = [
   ]),
 ];
 
-/** Formats a UTC offset as core expects it, such as `+02:00`. */
+/** Formats a UTC offset, such as `+02:00`, for the import code in `core/`. */
 function fixedZone(hours: number): string {
   return hours === 0 ? 'UTC' : `${hours < 0 ? '-' : '+'}${String(Math.abs(hours)).padStart(2, '0')}:00`;
 }

@@ -60,9 +60,9 @@ export function ImportForm({
 }: {
   readonly inspection: InspectionView;
   readonly known: KnownOfFile;
-  /** Further files to import into the same dataset. Each is a token that stands for a file's path. */
+  /** Further files to import into the same dataset. Each string is a token that stands for a file's path. */
   readonly more: readonly string[];
-  /** True if `inspection` does not reflect the current import settings. */
+  /** True if `inspection` is out of date: the file is being read again, or the latest attempt to read it has failed. */
   readonly isStale: boolean;
   readonly onKind: OnKind;
   readonly onDone: (dataset: DatasetView) => void;
@@ -148,8 +148,10 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
 }
 
 /**
- * Builds a preset from the user's choices. The preset stores only the units that the user changed, so later files keep their other units.
- * It lists columns only if the user excluded some. Otherwise it would drop the extra columns of later files.
+ * Builds a preset (saved import settings) from the user's choices.
+ * The preset stores only the units that the user changed. For all other columns, a later import uses the units found in its own file.
+ * The preset lists the columns to import only if the user excluded some.
+ * The reason is that a later import skips every column that is not on this list, including new columns.
  */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {

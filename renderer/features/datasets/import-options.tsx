@@ -21,7 +21,10 @@ const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
 const columnId = (place: number) => `(column ${place + 1})`;
 
-/** `layout` is null if the file could not be read. `asked` lists options to hide, because the screen already asks a question about them. */
+/**
+ * `layout` is null if the file could not be read.
+ * `asked` lists the options that the screen already asks about in a separate question. This component hides the fields for those options.
+ */
 export function ImportOptions({
   layout,
   asked,
@@ -136,7 +139,10 @@ function Typed({
   );
 }
 
-/** Selects columns that belong together, such as a date and a time of day. The last dropdown is empty and lets the user add a column. */
+/**
+ * Lets the user select columns that belong together, such as a date and a time of day.
+ * Each selected column has a dropdown. An extra, empty dropdown lets the user add a column.
+ */
 function Columns({
   name,
   found,
@@ -145,14 +151,14 @@ function Columns({
   onChange,
 }: Answering & { readonly name: 'time' | 'sensor'; readonly found: readonly number[]; readonly options: readonly SelectOption[] }) {
   const t = useTexts('datasets');
-  // A preset (saved import settings) from the command line refers to columns by name or by number.
+  // The options may come from a preset that was saved on the command line. Such a preset refers to columns by name or by number.
   const idOf = (told: string) => (options.find(({ label }) => label === told) ?? options[Number(told) - 1])?.id ?? told;
   const chosen = answers[name]?.map(idOf) ?? found.map(columnId);
   return (
     <Stack gap={2}>
       {[...chosen, none].map((id, place) => (
         <Select
-          // biome-ignore lint/suspicious/noArrayIndexKey: a field keeps the focus when its column changes
+          // biome-ignore lint/suspicious/noArrayIndexKey: the dropdown must keep the focus when the user picks another column
           key={place}
           label={place === 0 ? t(`option.${name}`) : t('option.further', { option: t(`option.${name}`), number: place + 1 })}
           hideLabel={place > 0}

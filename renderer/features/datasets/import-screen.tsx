@@ -11,8 +11,8 @@ import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**
- * `requestId` is the request that the files are imported for, if any. The parent component stores `batch`, so the files stay
- * selected if the user opens the dataset list and comes back.
+ * If the user imports the files to make an offer for a request, `requestId` identifies that request.
+ * The parent component stores `batch`, so the files stay selected if the user opens the dataset list and comes back.
  */
 export function ImportScreen({
   batch,

@@ -1,4 +1,4 @@
-/** Routes to the owner's dataset screens: the list with its detail pane, the import and the watched folder. */
+/** Selects one of the owner's dataset screens by route: the list with its detail pane, the import, or the watched folder. */
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import { DatasetList } from './dataset-list.tsx';

@@ -1,4 +1,4 @@
-/** Inspects the files of one dataset, lets the user resolve ambiguities, and shows the import form. */
+/** Reads the files for one dataset and shows the import form. If the files can be read in several ways, the user chooses one. */
 
 import { startTransition, useEffect, useRef, useState } from 'react';
 import { placeAnswers, type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
@@ -12,7 +12,7 @@ import { ImportForm } from './import-form.tsx';
 import type { Changed } from './import-options.tsx';
 import { PresetNotice } from './presets.tsx';
 
-/** Files to import: as one dataset, or one after another. */
+/** The files to import. If `isTogether` is true, they become one dataset. Otherwise each file becomes a separate dataset. */
 export interface Batch {
   readonly files: readonly [FileView, ...FileView[]];
   readonly isTogether: boolean;
@@ -24,7 +24,7 @@ export function batchOf([first, ...others]: readonly FileView[]): Batch | null {
   return first === undefined ? null : { files: [first, ...others], isTogether: others.length > 0, hasBegun: false };
 }
 
-/** Returns the files that remain after the current import, or null if none remain. */
+/** Returns the files that are still to be imported after the current import, or null if there are none. */
 export function afterFirst({ files: [, next, ...others], isTogether }: Batch): Batch | null {
   return next === undefined || isTogether ? null : { files: [next, ...others], isTogether, hasBegun: true };
 }
@@ -48,8 +48,8 @@ function answersOf(said: Said): ReadingAnswers {
 }
 
 /**
- * Applies a change of options. If the change selects another part of the file, such as another sheet, earlier choices about columns are
- * reset.
+ * Applies a change to the import options. Some changes, such as selecting another sheet, can give the table different columns.
+ * Such a change resets the user's earlier choices about columns.
  */
 function withChange(said: Said, change: Changed): Said {
   const moved = placeAnswers.findIndex((name) => name in change);
@@ -59,7 +59,7 @@ function withChange(said: Said, change: Changed): Said {
   return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
 }
 
-/** Appends the inspection's new questions. Answered questions stay in the list, so that the user can change the answers. */
+/** Adds the inspection's new questions to the `known` questions. Answered questions stay, so that the user can change the answers. */
 function withNewQuestions(known: readonly OpenQuestion[], { questions }: InspectionView): readonly OpenQuestion[] {
   const found = questions.map((question) => ({
     ...question,
@@ -81,7 +81,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
     try {
       const found = await inspect.run({ file, more, answers: answersOf(next) });
       if (newest.current !== next) return;
-      // For every file of a batch except the first, apply a matching preset (saved import settings) without asking the user.
+      // From the second file of a batch onwards, the app applies a matching preset (saved import settings) without asking the user.
       const preset = hasBegun && next === nothingSaid ? presetFor(await call('preset.list', {}), found.header) : undefined;
       if (preset !== undefined) return await read({ preset, questions: [] });
       // A React transition keeps the window responsive while a form with many columns renders.
@@ -96,7 +96,7 @@ function useReading(file: string, more: string[], hasBegun: boolean) {
   const latest = useRef(read);
   const begun = useRef(false);
   useEffect(() => {
-    // Read only once, although React's strict mode runs effects twice.
+    // React's strict mode runs effects twice. This flag prevents a second inspection of the files.
     if (begun.current) return;
     begun.current = true;
     void latest.current(nothingSaid);

@@ -1,4 +1,7 @@
-/** Suggests, saves and lists import presets. A preset reuses the import settings of an earlier file with the same columns. */
+/**
+ * Suggests, saves and lists presets.
+ * A preset stores the import settings of a file, for reuse with later files that have the same columns.
+ */
 import { useState } from 'react';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { useAction, useCall } from '../../api/client.ts';
@@ -16,7 +19,10 @@ export function newPresetName(file: string, header: readonly string[], known: re
   }
 }
 
-/** Offers a matching preset, or says that the preset is in use. */
+/**
+ * Suggests a preset that was saved for a file with the same columns.
+ * Once the user applies the preset, the notice says that it is in use.
+ */
 export function PresetNotice({
   preset: { name },
   isUsed,
@@ -52,7 +58,7 @@ export function PresetNotice({
   );
 }
 
-/** Lets the user save the import settings as a preset. `name` is null if the user declines. */
+/** Lets the user save the import settings as a preset. `name` is null if the user chooses not to save a preset. */
 export function KeepAsPreset({ name, onChange }: { readonly name: string | null; readonly onChange: (name: string | null) => void }) {
   const t = useTexts('datasets');
   const [typed, setTyped] = useState(name ?? '');

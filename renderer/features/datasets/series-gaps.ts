@@ -1,4 +1,4 @@
-/** Breaks a chart's line at gaps in the data. A continuous line would suggest readings that were never taken. */
+/** Interrupts a chart's line where the data has gaps. A continuous line would wrongly suggest that there are readings in the gaps. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 
 type Series = ResponseOf<'table.series'>;

@@ -1,6 +1,6 @@
 /**
- * Shows the saved import settings, and the status of each file in the watched folder.
- * The app imports that folder's new files automatically.
+ * The screen for the watched folder. The app automatically imports each new file in that folder.
+ * The screen shows the status of each file, and lists the presets (saved import settings).
  */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';

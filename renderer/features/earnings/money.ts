@@ -2,8 +2,9 @@
 import type { IdentityView, PaymentView } from '../../../electron/views.ts';
 
 /**
- * Returns the pseudonyms' total balance in wei, or null while the network is offline. The total includes their credit at the market
- * contract, because that credit can also be spent on deposits and purchases.
+ * Returns the total balance of the pseudonyms in wei, or null while the network is offline.
+ * The total includes each pseudonym's `credit`: coins that the market contract keeps for the pseudonym.
+ * The user can spend those coins on deposits and purchases too.
  */
 export function balanceOf(pseudonyms: IdentityView['pseudonyms']): string | null {
   const parts = pseudonyms.flatMap(({ balance, credit }) => [balance, credit]);
@@ -26,7 +27,7 @@ export function paidIn(period: string, payments: readonly PaymentView[]): readon
   return payments.filter(({ atSeconds }) => monthOf(atSeconds).startsWith(period));
 }
 
-/** Returns the months that have payments, newest first. A year with several such months is also listed, after its months. */
+/** Returns the months that have payments, newest first. If several of these months are in one year, that year follows them in the list. */
 export function periodsOf(payments: readonly PaymentView[]): readonly string[] {
   const months = [...new Set(payments.map(({ atSeconds }) => monthOf(atSeconds)))];
   const years = months.map((month) => month.slice(0, 4)).filter((year, place, all) => all.indexOf(year) !== place);

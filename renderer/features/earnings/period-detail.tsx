@@ -53,7 +53,7 @@ export function PeriodDetail({
       offer.datasetName ?? '',
       titleOf(offer.words),
       nameOf(offer.consumer, 'consumer'),
-      // The `#` keeps a spreadsheet from rounding the id as a number.
+      // Without the `#`, a spreadsheet would treat the id as a number and round it.
       `#${offer.offerId.slice(0, 12)}`,
       { wei: offer.price },
     ]),

@@ -1,6 +1,7 @@
 /**
- * The setup screen for the first start and for each further profile. The user can try the sample, run a network, join a network or
- * restore a profile. Key protection is set up first, because later steps store encrypted data.
+ * The setup screen. It appears at the first start of the app, and when the user adds a profile.
+ * The user can try the sample data, run a network, join a network or restore a profile.
+ * At the first start, the user first chooses how to protect the encryption key, because the later steps store encrypted data.
  */
 
 import { ArchiveRestore, ArrowLeft, FlaskConical, type LucideIcon, Network, Waypoints } from 'lucide-react';
@@ -39,7 +40,7 @@ export default function FirstStart({ onWay }: { readonly onWay?: (isTaken: boole
   useEffect(() => {
     if (invitation !== null) setWay('join');
   }, [invitation]);
-  // Back is disabled while an action runs. Otherwise the user could start the setup again and create a second network.
+  // The Back button is disabled while an action runs. Otherwise the user could start the setup again and create a second network.
   const isActing = useIsActing();
   const isTaken = way !== null;
   useEffect(() => onWay?.(isTaken), [onWay, isTaken]);

@@ -8,7 +8,7 @@ import { keychainName } from '../../model/keychain.ts';
 import { Button, Card, ErrorPanel, Notice, RadioCards, Stack, Text } from '../../ui/index.ts';
 import styles from './first-start.module.css';
 
-/** Confirming the choice unlocks the app, and setup continues. */
+/** When the user confirms the choice, the app unlocks and the setup continues. */
 export function KeepKeys() {
   const t = useTexts('first-start');
   const { keychain } = useApp();

@@ -1,4 +1,7 @@
-/** Lets the user choose a network file, and shows the file's contents and its verified signer before the user accepts the file. */
+/**
+ * Lets the user choose a network file. The app verifies the file's signature.
+ * The user sees the file's contents and its signer, and then decides whether to accept the file.
+ */
 
 import { useState } from 'react';
 import { signerCode } from '../../../core/sharing/signer-code.ts';

@@ -29,11 +29,14 @@ export interface NetworkDraft {
   readonly name: string;
   readonly users: 'local' | 'others';
   readonly host: string;
-  /** Set only if several companies create the network together. `founders` holds the other companies' addresses, as typed. */
+  /**
+   * Null unless several companies create the network together.
+   * `founders` is the text that the user typed into the field for the other companies' addresses.
+   */
   readonly founding: { readonly company: string; readonly founders: string } | null;
   readonly proxies: number;
   readonly threshold: number;
-  /** Null if the network creates its own certificate authority. */
+  /** The operator's own TLS certificate and private key. Null means that the app creates a certificate authority (CA) for the network. */
   readonly tls: { readonly certificate?: FileView; readonly privateKey?: FileView } | null;
 }
 

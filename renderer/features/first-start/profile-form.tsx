@@ -1,4 +1,7 @@
-/** The form for a new profile: its local name and its roles, plus the user's real name and contact details, which the operator sees. */
+/**
+ * The form for a new profile. It asks for a name to show on this computer, and for the profile's roles.
+ * It also asks for the user's real name and contact details. The operator sees the real name and the contact details.
+ */
 import { Database, FileSearch } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';

@@ -1,4 +1,7 @@
-/** Restores a profile from a backup or a recovery phrase. With the phrase, the history is rebuilt from the chain and the storage nodes. */
+/**
+ * Restores a profile from a backup or a recovery phrase.
+ * If the user enters a phrase, the app rebuilds the profile's history from the chain and the storage nodes.
+ */
 import { Archive, ScrollText } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';

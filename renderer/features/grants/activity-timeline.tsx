@@ -1,4 +1,4 @@
-/** Shows finalized chain events as a timeline, newest first. */
+/** Shows the events of final blocks as a timeline, newest first. */
 import type { ActivityView } from '../../../electron/views.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';

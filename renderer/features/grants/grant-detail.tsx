@@ -125,7 +125,10 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
   return myTurn ? 'warning' : 'info';
 }
 
-/** Shows extra actions, such as revoking the offer. Each action needs confirmation, and destructive actions are in a menu. */
+/**
+ * Shows extra actions, such as revoking the offer.
+ * The user must confirm each action. Destructive actions are in a menu, not on buttons.
+ */
 function Steps({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('grants');
   const task = useTask('offer.step');

@@ -34,7 +34,7 @@ const reachedBy: Record<ChainState, number> = {
 };
 const ended: ReadonlySet<ChainState> = new Set([...offerOutcomes, ...marketOutcomes]);
 
-/** Returns whether the trade has ended. While the chain is unreachable, the locally stored state is used instead. */
+/** Returns whether the trade has ended. If the chain is unreachable, this function uses `workState`, which is stored on this computer. */
 export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
   return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }
@@ -60,14 +60,14 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps }: Offe
   return chainState;
 }
 
-/** Returns whether this computer has unfinished work on the offer that the user can resume. */
+/** Returns whether the user can resume work on the offer that this computer has not finished. */
 export function canContinue({ workState, chainState, waitsFor }: OfferView): boolean {
   if (workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;
   return waitsFor === 'me' || waitsFor === 'owner' || waitsFor === 'proxies' || chainState === 'none';
 }
 
-/** Returns the key of the UI text `step.<key>`. Revoking has several texts, because its consequences depend on the offer's state. */
+/** Returns the key of the UI text `step.<key>`. The step `revoke` has several texts, because its effect depends on the offer's state. */
 export function stepKey(step: OfferView['possibleSteps'][number], { chainState }: Pick<OfferView, 'chainState'>): string {
   if (step !== 'revoke') return step;
   if (chainState === 'accepted' || chainState === 'granted') return 'revoke.promised';
@@ -75,14 +75,17 @@ export function stepKey(step: OfferView['possibleSteps'][number], { chainState }
   return 'revoke.offer';
 }
 
-/** Returns whether a step is destructive. Its confirm button is then red. */
+/** Returns whether a step is destructive. A destructive step has a red confirm button. */
 export function isDangerous(step: OfferView['possibleSteps'][number]): boolean {
   return step === 'revoke';
 }
 
 export type OfferFilter = 'running' | 'my-turn' | 'ended' | 'all';
 
-/** Filters the owner's offers. Offers that need the user's action come first and ended offers last. Each group is sorted by deadline. */
+/**
+ * Filters the owner's offers and sorts them into three groups: offers that need the user's action, other running offers, and ended offers.
+ * Within each group, the earliest deadline comes first.
+ */
 export function listedOffers(offers: readonly OfferView[], filter: OfferFilter): readonly OfferView[] {
   const turn = (offer: OfferView) => (isMyTurn(offer) ? 0 : isOver(offer) ? 2 : 1);
   return offers
@@ -97,7 +100,7 @@ export function listedOffers(offers: readonly OfferView[], filter: OfferFilter):
     );
 }
 
-/** Returns whether the owner must act, or can collect money that is due. */
+/** Returns true if the owner must act, or if the owner can collect money that is due. */
 export function isMyTurn(offer: OfferView): boolean {
   if (isOver(offer)) return false;
   if (offer.waitsFor === 'me' || offer.waitsFor === 'owner') return true;

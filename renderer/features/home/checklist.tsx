@@ -21,7 +21,7 @@ export function useFirstTrade(): FirstTrade | null {
 
 const textOf = ({ isSample }: FirstTrade, { id }: FirstStep) => `first.${isSample ? 'sample.' : ''}${id}`;
 
-/** The card on Home. */
+/** Shows the checklist as a card on the Home screen. */
 export function Checklist({ trade }: { readonly trade: FirstTrade }) {
   const t = useTexts('home');
   const { steps, next } = trade;
@@ -52,7 +52,7 @@ export function Checklist({ trade }: { readonly trade: FirstTrade }) {
   );
 }
 
-/** Opens the screen of a step. If the step belongs to another profile, the button switches to that profile instead. */
+/** A button that opens the screen for a step. If another profile must do the step, the button switches to that profile instead. */
 function StepButton({
   step: { by, to },
   label,
@@ -79,7 +79,7 @@ function StepButton({
   );
 }
 
-/** Shows the next step above the screens, once the user has pressed a button in the checklist. */
+/** Shows a banner with the next step above the current screen. The banner appears after the user presses a button in the checklist. */
 export function Guide({ children }: { readonly children: ReactNode }) {
   const [isShown, setShown] = useState(false);
   return (

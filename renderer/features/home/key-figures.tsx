@@ -10,7 +10,7 @@ import { matchingRequests } from '../open-requirements/matching.ts';
 import { buyerTurn } from '../requirements/buyer-turn.ts';
 import { useUnderWay } from './under-way.ts';
 
-/** After fees, a balance has up to 18 decimals. Home rounds the balance down to four decimals. */
+/** Transaction fees can leave a balance with up to 18 decimals. Home rounds the balance down to four decimals. */
 const SHOWN_WEI = 10n ** 14n;
 
 /** An unknown figure appears as a dash, never as 0. */
@@ -23,7 +23,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const thisMonth = (side: RoleName) =>
     payments && <Amount wei={totalOf(paidIn(monthOf(nowSeconds), payments).filter(({ offer }) => offer.side === side))} />;
   const running = (side: RoleName) => offers.filter((offer) => offer.side === side && !isOver(offer));
-  // Leave out expired offers. They stay open on the chain until the owner's app settles them.
+  // The count excludes expired offers. The chain lists an expired offer as open until the owner's app sends the transaction that ends it.
   const offered = running('consumer').filter((offer) => buyerTurn(offer, nowSeconds).turn !== 'openLate');
   const balance = identity && balanceOf(identity.pseudonyms);
   const ofRole: Record<RoleName, readonly Figure[]> = {

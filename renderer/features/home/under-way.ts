@@ -1,6 +1,6 @@
 /**
- * Loads the active profile's offers, datasets, requests, outbox and identity.
- * Home, the navigation rail and the search all use the same cached results.
+ * Loads the active profile's offers, datasets, requests, identity and outbox (the queue of items that still have to be sent).
+ * The Home screen, the navigation sidebar and the search all use the same cached results.
  */
 
 import { useCall } from '../../api/client.ts';
@@ -9,7 +9,7 @@ import { useTrader } from '../../app/trader.ts';
 import { useNowSeconds } from '../requirements/now.ts';
 import type { UnderWay } from './waiting.ts';
 
-/** Returns the data loaded so far. It makes no calls in operator mode. */
+/** Returns the data that has loaded so far. In operator mode, this hook loads nothing. */
 export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
   const app = useApp();
   const trader = useTrader();

@@ -67,7 +67,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   return { forMe: forMe.toSorted(soonest), forOthers: forOthers.toSorted(soonest) };
 }
 
-/** Adds the items other than offers: membership, datasets, requests, the outbox and backup reminders. */
+/** Adds all items that are not offers to the two lists. These items are about membership, datasets, requests, the outbox and backups. */
 function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
   if (identity !== null && identity.state !== 'enrolled') {
     (identity.state === 'pending' ? forOthers : forMe).push({

@@ -104,7 +104,7 @@ export function ApplicationDetail({ networkId, application, onClose }: DetailPro
   );
 }
 
-/** Asks how many coins to send from the treasury. Zero is allowed only when approving an application. */
+/** Asks how many coins to send from the treasury. The amount may be zero only when the operator approves an application. */
 function CoinsForm({
   step,
   busy,

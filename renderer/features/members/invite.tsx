@@ -1,4 +1,7 @@
-/** The "Invite" dialog: the network file, a message to copy, and the short fingerprint with which the new member verifies the file. */
+/**
+ * The "Invite" dialog. The operator saves the network file and copies an invitation message.
+ * The dialog also shows a short fingerprint of the key that signed the file. The new member uses this fingerprint to verify the file.
+ */
 
 import { Check, Copy, FileDown, UserPlus } from 'lucide-react';
 import { useState } from 'react';

@@ -1,4 +1,4 @@
-/** The status notice on the operator's screens. It says whether the network works and how many more failures it can tolerate. */
+/** The status notice on the operator's screens. It says whether the network works, and how many more failures the network can tolerate. */
 
 import type { ReactNode } from 'react';
 import type { OwnNetworkView } from '../../../electron/views.ts';
@@ -8,7 +8,7 @@ import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { operatorHealth } from './network-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as const;
-/** Poll, because no event reports failed validators. */
+/** The notice polls, because no event reports that a validator has failed. */
 const often = { everyMs: 3_000 };
 
 /** `children` are extra lines about fault tolerance. They are hidden while the network is down. */

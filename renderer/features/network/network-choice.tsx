@@ -1,4 +1,7 @@
-/** Tracks which locally hosted network the operator's screens show. Provides placeholders for a missing or stopped network. */
+/**
+ * This computer can host several networks. This file tracks which of them the operator's screens show.
+ * It also provides the placeholders that appear if there is no network or the network is stopped.
+ */
 
 import { Network, Play } from 'lucide-react';
 import { type ReactNode, useSyncExternalStore } from 'react';
@@ -28,7 +31,7 @@ export function isUp(network: OwnNetworkView | null): boolean {
   return network?.stage === 'ready' && network.state !== 'stopped';
 }
 
-/** Returns the selected network, and a dropdown to change it if there are several networks. */
+/** Returns the selected network. If there are several networks, `choice` is a dropdown in which the user can select another network. */
 export function useOwnNetwork(): { readonly network: OwnNetworkView | null; readonly choice: ReactNode } {
   const t = useTexts('network');
   const { networks } = useApp();

@@ -1,4 +1,6 @@
-/** Assesses a network's health from its reachable services, its block production and this computer's clock. */
+/**
+ * Assesses a network's health: which services are reachable, whether the chain makes blocks, and whether this computer's clock is right.
+ */
 import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.ts';
 
 /**
@@ -24,8 +26,9 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
 }
 
 /**
- * Returns the network's health for its operator. A new offer needs receipts from `2 * threshold - 1` storage nodes. `storageToSpare` is
- * negative if fewer nodes than that are reachable.
+ * Returns the network's health for the operator's screens.
+ * An owner can make a new offer only if `2 * threshold - 1` storage nodes confirm with a receipt that they store their shares.
+ * `storageToSpare` is the number of reachable storage nodes minus that minimum, so it can be negative.
  */
 export function operatorHealth(
   { groups, resilience }: ValidatorsView,

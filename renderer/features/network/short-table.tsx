@@ -3,7 +3,7 @@ import type { CSSProperties } from 'react';
 import { DataTable, type DataTableProps } from '../../ui/index.ts';
 import styles from './network.module.css';
 
-/** The maximum number of single-line rows visible without scrolling. */
+/** The table shows at most this many lines of text without scrolling. */
 const rowsSeen = 12;
 
 /** `lines` is the number of text lines to reserve per row. */

@@ -1,4 +1,7 @@
-/** Shows which datasets fit a request, what the selected dataset lacks, and the next step towards an offer. */
+/**
+ * Shows which of the owner's datasets meet a request.
+ * For the selected dataset, it shows what is missing and what the owner must do next.
+ */
 
 import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
@@ -89,7 +92,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const t = useTexts('open-requirements');
   const { requestId } = asked.requirement;
   const { datasetId } = match;
-  // Null until the owner has chosen columns or confirmed the suggestion.
+  // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
   const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
   const offer = useCall('offer.list', {}).data?.find(

@@ -9,8 +9,9 @@ import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
 /**
- * Lists each condition with the value found in the data. When the owner picks a column, `onChoose` receives the whole selection:
- * one dataset column, or null, for each requested column (slot).
+ * Lists each condition, together with the value found in the data. A slot is a column that the request asks for.
+ * When the owner picks a dataset column for a slot, `onChoose` receives an array with an entry for every slot.
+ * Each entry is the chosen dataset column, or null if the slot has none.
  */
 export function Conditions({
   result: { slots, columns },

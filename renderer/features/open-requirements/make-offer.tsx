@@ -11,8 +11,8 @@ import { BeforeTrade } from '../authorities/trust.tsx';
 import { useTermsName } from '../catalogue/terms-of-use.tsx';
 
 /**
- * Shown once the data has passed the dry run, a local check of the conditions.
- * `answers` are the dataset columns chosen for the requested columns.
+ * The card appears once the data has passed the dry run, which checks the request's conditions on this computer.
+ * `answers` has one dataset column for each column that the request asks for.
  */
 export function MakeOffer({
   requirement: { requestId, terms },

@@ -15,7 +15,10 @@ import { type AskedRange, slotRange } from '../received/asked-range.ts';
 /** A buyer's request, with the match result for each of the user's datasets. */
 export type OpenRequirement = ResponseOf<'requirement.open'>[number];
 
-/** `nearly` means that the owner must do something first, such as record the dataset or confirm its columns. */
+/**
+ * How well a dataset fits a request. `nearly` means that the dataset's values meet the conditions, but the owner cannot offer it yet.
+ * For example, the owner must first record the dataset or confirm which columns to offer.
+ */
 export type Fit = 'fits' | 'nearly' | 'no';
 
 export function fitOf({ verdict, ready }: MatchView): Fit {
@@ -28,13 +31,13 @@ const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.op
 
 /**
  * Returns the ids of requests for which the user has made an offer.
- * An offer that ended unsold does not count, because the owner can make it again.
+ * Offers that ended unsold are ignored, because the owner can make such an offer again.
  */
 export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
   return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
 }
 
-/** Returns the requests that a dataset fits or nearly fits, and for which the user has made no offer yet. */
+/** Returns the requests that at least one dataset fits or nearly fits. Leaves out requests for which the user has already made an offer. */
 export function matchingRequests(all: readonly OpenRequirement[], offers: readonly OfferView[]): readonly OpenRequirement[] {
   const offered = offeredRequests(offers);
   return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
@@ -58,7 +61,7 @@ export function bestFit(matches: readonly MatchView[]): Fit {
 
 export type RequirementFilter = 'all' | 'can-meet' | 'offered';
 
-/** Filters the requests, and sorts them by best fit, then by earliest deadline. */
+/** Filters the requests and sorts them, best fit first. Among requests that fit equally well, the earliest deadline comes first. */
 export function listed(
   all: readonly OpenRequirement[],
   filter: RequirementFilter,

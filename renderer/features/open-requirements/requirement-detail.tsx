@@ -54,7 +54,8 @@ function Requirement({ requirement, matches }: { readonly requirement: Requireme
   const t = useTexts('open-requirements');
   const open = useCall('requirement.open', {});
   const { words } = requirement;
-  // Version 1 requests are missing from `requirement.open`, so their matches never load. Show a notice instead of loading forever.
+  // `requirement.open` does not list requests from the first release (version 1), so `matches` stays undefined for them.
+  // For such a request, the pane shows a notice instead of an endless loading indicator.
   const closed =
     closedBecause(requirement, Math.floor(Date.now() / 1000)) ?? (matches === undefined && !open.isFetching ? 'no-words' : null);
   return (

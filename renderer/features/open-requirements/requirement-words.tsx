@@ -5,8 +5,8 @@ import { requirementSentence, sentencePieces, sentenceText } from '../../model/r
 import { Sentence, Slot } from '../../ui/index.ts';
 
 /**
- * Returns a function that formats a request's description (`words`) as plain text. If there is no valid description, the text is a
- * warning.
+ * Returns a function that formats a request's description (`words`) as plain text.
+ * If the request has no valid description, the function returns a warning text instead.
  */
 export function useRequirementText(): (words: RequirementWordsView | null) => string {
   const t = useTexts('open-requirements');
@@ -20,7 +20,7 @@ export function useRequirementText(): (words: RequirementWordsView | null) => st
         );
 }
 
-/** Shows the sentence with the buyer's values highlighted. */
+/** Shows a request's conditions as a sentence, and highlights the values that the buyer entered. */
 export function RequirementWords({ words }: { readonly words: RequirementWordsView }) {
   const t = useTexts('open-requirements');
   const language = useLanguage();

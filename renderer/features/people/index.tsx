@@ -24,7 +24,7 @@ import {
 } from '../../ui/index.ts';
 import styles from './people.module.css';
 
-/** Routes: `/people`, and `/people/:address`, which lists that person first. */
+/** Routes: `/people` and `/people/:address`. With an address, the person who has that address comes first in the list. */
 export default function People() {
   const t = useTexts('people');
   const people = useCall('person.list', {});

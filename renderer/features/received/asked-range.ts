@@ -17,7 +17,10 @@ export function askedRange(
   return slotRange(slot, unit);
 }
 
-/** Returns the bounds of a requested column in `unit`. Returns undefined if there are no bounds or the units are incompatible. */
+/**
+ * Returns the bounds of a requested column (`slot`), converted to `unit`.
+ * Returns undefined if the column has no bounds, or if its unit cannot be converted to `unit`.
+ */
 export function slotRange(slot: Slot | undefined, unit: string): AskedRange | undefined {
   if (slot?.kind !== 'number') return undefined;
   const [asked, shown] = [unitInSi(slot.unit), unitInSi(unit)];

@@ -1,4 +1,7 @@
-/** Charts one column of received data by time or row. Zooming refetches the selected range at a higher resolution. */
+/**
+ * Shows a chart of one column of received data. The x axis is the time or the row number.
+ * When the user zooms in, the chart loads the selected range again at a higher resolution.
+ */
 import { LineChart } from 'lucide-react';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
@@ -11,7 +14,7 @@ import { Chart, EmptyState, formatCount, formatTime, Query, Select, Stack, Text 
 import { askedRange } from './asked-range.ts';
 import { seriesFacts } from './series-facts.ts';
 
-/** About one bucket per pixel on common screens. */
+/** The chart groups the readings into this many intervals (buckets). That is about one bucket per pixel on common screens. */
 const BUCKETS = 1200;
 
 export function ReceivedChart({ received: { columns, offerId }, place }: { readonly received: ReceivedView; readonly place: TablePlace }) {

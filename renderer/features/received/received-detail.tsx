@@ -72,7 +72,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   const confirming = useTask('purchase.confirm');
   const [isAsking, setAsking] = useState(false);
   const confirm = async () => {
-    // The call can return while the confirmation still waits for the network. So check the result before reporting success.
+    // The call can return before the confirmation has reached the network. So the app checks the result before it reports success.
     if (isDone('confirm', await confirming.run({ offerId }))) toast({ kind: 'success', text: t('confirmed') });
   };
   const progress = (

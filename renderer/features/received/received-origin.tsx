@@ -8,7 +8,7 @@ import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { useConditionsText, useRequestTitle } from '../requirements/request-words.ts';
 
-/** Warns if the delivered data differs from the offer that the buyer saw. */
+/** Warns if the row count or the period of the delivered data differs from what the offer stated. */
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const { data: origin } = useCall('market.origin', { offerId });

@@ -1,4 +1,7 @@
-/** Saves or exports received data with a note on its origin, and offers to show the file in its folder. */
+/**
+ * Saves or exports received data, together with a note that says where the data comes from.
+ * Afterwards, a button lets the user open the folder of the saved file.
+ */
 import { FileDown, FolderOpen } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { exportFormats } from '../../../core/dataset/table/exported.ts';
@@ -8,7 +11,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
 import { useConditionsText } from '../requirements/request-words.ts';
 
-/** Returns the save menu for the header, and the progress or result to show below the header. */
+/** Returns two elements for the detail pane. `menu` goes into the pane's header. `status` shows the progress or result below the header. */
 export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
   const conditions = useConditionsText();

@@ -9,7 +9,7 @@ import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 
-/** Hashes of the offer that the buyer saw, and of its terms of use if it has any. */
+/** What the buyer agreed to. `described` is the hash of the offer's description. `terms` is the hash of the terms of use, if any. */
 export interface Agreement {
   readonly described: string;
   readonly terms?: string;
@@ -30,8 +30,8 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
   // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces the terms.
   const [agreed, setAgreed] = useState<string>();
-  // Keep the hash that the offer had when the dialog opened. The purchase then fails if the owner changes the offer.
-  // The buyer would not see such a change, because the dialog covers the offer.
+  // The dialog hides the offer, so the buyer would not notice if the owner changed the offer now.
+  // The dialog therefore keeps the first hash of the offer's description that it loads. If the offer changes later, the purchase fails.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);

@@ -57,7 +57,8 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
   switch (chainState) {
     case 'none':
-      // If a purchase has begun, the offer exists on the chain. The state `none` then means that the chain is unreachable.
+      // A `workState` means that a purchase has begun, so the offer must exist on the chain.
+      // In that case, the state `none` means that the chain is unreachable.
       return waiting(workState === null ? 'proving' : 'unknown');
     case 'proving':
       return waiting('proving');
@@ -91,7 +92,10 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   }
 }
 
-/** Combines the actions that core's `turnOf` allows with the progress of the purchase on this computer. */
+/**
+ * Returns the buyer's status for an open or sold offer.
+ * `turnOf` says which actions the market allows. `workState` says how far the purchase has progressed on this computer.
+ */
 function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'sold', nowSeconds: number): BuyerTurn {
   const now = Math.floor(nowSeconds);
   const { actions } = turnOf('buyer', { state, dueAt: BigInt(dueAt ?? now) }, BigInt(now));
@@ -103,8 +107,8 @@ function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'so
 }
 
 /**
- * Returns the offer that gets the primary button.
- * Open offers have the same price and prove the same conditions, so among open offers the oldest is preferred.
+ * Returns the offer whose card shows the screen's primary button.
+ * All open offers for a request have the same price and prove the same conditions. So among open offers, this function picks the oldest.
  */
 export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {
   const due = offers.filter((offer) => buyerTurn(offer, nowSeconds).mine);
@@ -137,14 +141,14 @@ const reachedBy: Readonly<Record<'buy' | 'fetch' | 'accept' | 'receive' | 'confi
 };
 
 /**
- * Returns whether an action has completed. A successful call is not enough, because the call also succeeds when the action is still
- * waiting for the network or another party.
+ * Returns whether an action has completed. A successful call to the backend does not prove this.
+ * The call also succeeds if the action is still waiting for the network or for another party.
  */
 export function isDone(action: keyof typeof reachedBy, { workState }: Pick<OfferView, 'workState'>): boolean {
   return reachedBy[action].includes(workState);
 }
 
-/** Returns whether the user must confirm an action in a dialog. Such actions move or lock money, or cannot be undone. */
+/** Returns whether the user must confirm an action in a dialog. This applies if the action moves money, locks money or cannot be undone. */
 export function isAskedFirst(action: BuyerAction): boolean {
   return action !== 'fetch' && action !== 'receive';
 }

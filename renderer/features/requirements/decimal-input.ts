@@ -1,6 +1,6 @@
 /**
- * Parses numbers typed in the user's language into decimal strings and wei. Ambiguous input is rejected, because a wrong guess could
- * change a price or a bound by a factor of 1000.
+ * Parses numbers that the user types in the number format of their language. The results are decimal strings or amounts in wei.
+ * The functions reject ambiguous input, because a wrong guess could change a price or a bound by a factor of 1000.
  */
 import { parseCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
@@ -15,8 +15,8 @@ export function decimalMarkOf(language: string): DecimalMark {
 }
 
 /**
- * Parses a decimal number, ignoring spaces and apostrophes. The decimal separator may be a point or a comma. Input is rejected if the typed
- * point or comma could also be a thousands separator.
+ * Parses a decimal number, ignoring spaces and apostrophes. `mark` is the decimal separator of the user's language.
+ * The user may also type the other separator (point or comma), except where it could be a thousands separator.
  */
 export function readNumber(typed: string, mark: DecimalMark): NumberReading {
   const text = typed

@@ -1,4 +1,4 @@
-/** Prefills the draft of a request from a published request, a catalogue entry or an example file. */
+/** Prefills the form for a new request. The values come from a published request, a catalogue entry or an example file. */
 import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
@@ -15,13 +15,13 @@ import {
 } from './requirement-draft.ts';
 
 const DAY_SECONDS = 86_400;
-/** One of a request's columns (slots) is reserved for the time column. */
+/** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
 
 export interface Start {
   readonly draft: RequirementDraft;
   readonly source: 'request' | 'catalogue' | 'file';
-  /** False if the form cannot hold everything in the request, catalogue entry or file that the draft is copied from. */
+  /** True if the draft is a complete copy of its source. False if the source has conditions or columns that the form cannot represent. */
   readonly isWhole: boolean;
 }
 
@@ -54,7 +54,10 @@ export function startFromRequest(
   return { draft, source: 'request', isWhole: conditionsOf(readDraft(draft, mark).sketch) === conditionsOf(words) };
 }
 
-/** The catalogue does not say how many values are missing, so the draft asks for only half of the listed number of rows. */
+/**
+ * Builds a draft from a catalogue entry. The entry does not say how many of the dataset's cells are empty.
+ * So the draft asks for only half as many rows as the entry lists.
+ */
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const draft: RequirementDraft = {
@@ -68,8 +71,9 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
 }
 
 /**
- * Lower bounds are rounded down and upper bounds up, so that the example file meets the bounds.
- * The file's period is not copied, because the buyer already has data for that period.
+ * Builds a draft from an example file. Each column's minimum, rounded down, becomes its lower bound.
+ * The maximum, rounded up, becomes the upper bound. So the file's own values stay within the bounds.
+ * The draft does not ask for the file's period, because the buyer already has data for that period.
  */
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);
@@ -126,7 +130,10 @@ function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
   };
 }
 
-/** Returns the bound that a requested column sets for `fact`, or an empty string if it sets none. */
+/**
+ * Returns the bound that a requested column (`slot`) sets for a statistic (`fact`), such as `least`.
+ * Returns an empty string if the column sets no such bound.
+ */
 export function bound(slot: Slot | undefined, fact: string, side: 'atLeast' | 'atMost'): string {
   const claim = slot?.claims.find((each) => each.fact === fact && side in each);
   return claim === undefined ? '' : boundOf(claim);

@@ -1,4 +1,4 @@
-/** Routes to the buyer's request screens: the list with its detail pane, and the form for a new request. */
+/** Selects one of the buyer's request screens by route: the list with its detail pane, or the form for a new request. */
 import { useLocation, useRoute } from 'wouter';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

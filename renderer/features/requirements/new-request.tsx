@@ -1,4 +1,7 @@
-/** The page for a new request. If the route refers to a request or a catalogue entry, the form is prefilled from it. */
+/**
+ * The page for a new request.
+ * If the route refers to an existing request or a catalogue entry, the form starts with a copy of its values.
+ */
 import { useCall } from '../../api/client.ts';
 import { useLanguage } from '../../app/texts.ts';
 import { Query } from '../../ui/index.ts';

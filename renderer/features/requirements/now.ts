@@ -2,8 +2,9 @@
 import { useNow } from '../../ui/index.ts';
 
 /**
- * Returns the time in Unix seconds. The clock is read on each render, because closing a request sets its deadline to the current time.
- * With an older clock reading, the request would still look open.
+ * Returns the current time in Unix seconds. The hook reads the clock on each render, and does not rely on a timer alone.
+ * The reason is that closing a request sets the request's deadline to the current time.
+ * If the hook returned an earlier time, the closed request would still look open.
  */
 export function useNowSeconds(): number {
   return Math.floor(Math.max(useNow(), Date.now()) / 1000);

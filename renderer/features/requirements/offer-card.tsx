@@ -109,7 +109,8 @@ function useBuyerActions({ offerId }: OfferView) {
     confirm: useTask('purchase.confirm'),
   };
   const [, navigate] = useLocation();
-  // Navigate in an effect, which runs only while the card is mounted. A buyer who has left this screen is then not redirected.
+  // When the data arrives, this effect opens it. An effect runs only while the card is mounted.
+  // So the app does not redirect a buyer who has already left this screen.
   const hasArrived = purchases.buy.value?.received === true;
   useEffect(() => {
     if (hasArrived) navigate(`/received/${offerId}`);

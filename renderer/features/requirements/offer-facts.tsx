@@ -1,4 +1,4 @@
-/** Shows the facts by which a buyer compares offers. Each fact is a row that lines up across the cards. */
+/** Shows the facts that help a buyer compare offers. Each fact is a row, and the rows of neighbouring offer cards line up. */
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -34,7 +34,10 @@ export function OfferFacts({ offer }: { readonly offer: OfferView }) {
   );
 }
 
-/** Lists the proved columns with their precision, because coarse rounding can hide a small violation of a condition. */
+/**
+ * Lists the columns that the owner's proof is about, each with the precision of its values.
+ * The buyer needs to know the precision, because a coarsely rounded value can meet a condition that the exact value narrowly misses.
+ */
 function ProvedColumns({ offer }: { readonly offer: OfferView }) {
   const t = useTexts('requirements');
   const language = useLanguage();

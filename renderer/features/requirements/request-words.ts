@@ -9,7 +9,7 @@ export function useRequestTitle(): (words: RequirementWordsView | null) => strin
   return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('requirement');
 }
 
-/** Returns a function that formats the conditions as one sentence. Keywords are left out, because proofs do not cover them. */
+/** Returns a function that formats the conditions as one sentence. The sentence omits keywords, because a proof says nothing about them. */
 export function useConditionsText(): (words: RequirementWordsView) => string {
   const sentence = useRequirementText();
   return (words) => sentence({ ...words, keywords: [] });
