@@ -1,4 +1,4 @@
-/** Describes the parties that the members of a network rely on. */
+/** Lists the parties that the members of a network must trust: the authorities, and the contributors to the proving keys. */
 import { judgesOf } from '../core/sharing/authorities/judges.ts';
 import { contributorsOf } from '../core/sharing/ceremony.ts';
 import type { Network } from '../core/sharing/network-file.ts';

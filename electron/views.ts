@@ -1,6 +1,7 @@
 /**
- * Defines the schemas of the data that main and the services send to windows. No schema has a field for a secret.
- * Amounts are wei as decimal strings. Times are Unix seconds, unless the name ends in `Ms`. Ids and hashes are lower-case hexadecimal.
+ * Defines the schemas of the data that the main process and the services send to windows. No schema has a field for a secret.
+ * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
+ * Ids and hashes are lower-case hexadecimal.
  */
 
 import { z } from 'zod';
@@ -28,9 +29,9 @@ export const seconds = z.int().min(0).max(secondsMax);
 export const localId = z.string().regex(/^[a-z0-9]{8,32}$/);
 /** Returns a schema for displayed text. The text may be untrusted, so `visibleText` sanitises it. */
 export const line = (lengthMax: number) => z.string().max(lengthMax).overwrite(visibleText);
-/** The maximum length of an error's sentence, and of each value in that sentence. */
+/** The maximum length of a sentence in an error. The limit also applies to each value that is inserted into the sentence. */
 export const sentenceLengthMax = 4000;
-/** The maximum depth to which sentences can be nested. An error can quote a service's error, which can quote its own cause. */
+/** The maximum depth to which sentences can be nested. For example, an error can quote a service's error, which quotes a third error. */
 const sentenceDepth = 8;
 /** A sentence that the window translates into the user's language. */
 export const said = saidShape(line(sentenceLengthMax), sentenceDepth);
@@ -50,21 +51,27 @@ export const languageName = z.enum(['en', 'de']);
 export type Language = z.infer<typeof languageName>;
 export const roleName = z.enum(['owner', 'consumer']);
 export type RoleName = z.infer<typeof roleName>;
-/** The item that a task, notification or link refers to, and the user's side of the trade. The window chooses the screen. */
+/**
+ * The item that a task, notification or link refers to. `side` is the user's role in the trade.
+ * The window uses these fields to choose the screen that shows the item.
+ */
 export const aboutView = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'received', 'application', 'membership', 'proposal']),
-  /** The item's id. Received data uses the offer's id, and applications and proposals use the network's id. */
+  /** The item's id. For received data, this is the offer's id. For an application or a proposal, it is the network's id. */
   id: line(80),
   side: roleName,
 });
 export type AboutView = z.infer<typeof aboutView>;
-/** The content of an invitation link. The network file comes separately, and must be signed by `signer`. */
+/** The content of an invitation link. The link does not contain the network file. That file must be signed by `signer`. */
 export const invitationView = z.strictObject({ signer: id32, name: line(80).nullable() });
 export type InvitationView = z.infer<typeof invitationView>;
 export const serviceKind = z.enum(['vault', 'data', 'prover', 'operator', 'validator', 'pkg', 'proxy']);
 export type ServiceKind = z.infer<typeof serviceKind>;
 
-/** A utility process. `failing` means that it could not start or crashed too often, so it is not restarted automatically. */
+/**
+ * A utility process. The state `failing` means that the process could not start, or that it crashed too often.
+ * A failing process is not restarted automatically.
+ */
 export const serviceView = z.strictObject({
   id: line(100),
   kind: serviceKind,
@@ -81,9 +88,9 @@ export const proofEngine = z.enum(['webassembly', 'snarkjs']);
 
 /** Describes the protection of the sealing key, which encrypts this installation's secrets. */
 export const keychainView = z.strictObject({
-  /** The mode is `none` until the user chooses a protection at the first start. */
+  /** The mode is `none` until the user chooses, at the first start, how the key is protected. */
   mode: z.enum(['none', 'keychain', 'keychain-and-passphrase', 'passphrase']),
-  /** Name of the system's backend, such as gnome_libsecret. */
+  /** The name of the system's keychain backend, such as gnome_libsecret. */
   backend: line(60),
   /** Whether the system has a secure keychain. */
   available: z.boolean(),
@@ -104,7 +111,7 @@ export const profileView = z.strictObject({
 export type ProfileView = z.infer<typeof profileView>;
 /** The name of the network that "Try with sample data" makes. */
 export const sampleNetworkName = 'Sample network';
-/** A network whose services run here. If only a company's authority runs here, `groups` is empty and `proxies` is 0. */
+/** A network whose services run on this machine. If only a company's authority runs here, `groups` is empty and `proxies` is 0. */
 export const ownNetworkView = z.strictObject({
   id: localId,
   name: line(80),
@@ -130,14 +137,14 @@ export const settingsView = z.strictObject({
   notifications: z.boolean(),
   updates: z.boolean(),
   startNetworks: z.boolean(),
-  /** Whether proofs of recorded readings continue while the app is locked. Such proofs do not need the profile's keys. */
+  /** Whether the app keeps proving the readings of published datasets while it is locked. These proofs do not need the profile's keys. */
   proveWhileLocked: z.boolean(),
 });
 export type SettingsView = z.infer<typeof settingsView>;
 export const appView = z.strictObject({
   version: line(40),
   platform: line(20),
-  /** Whether this build fetches newer versions by itself. */
+  /** Whether this build of the app downloads updates automatically. */
   updatesItself: z.boolean(),
   systemLanguage: line(40),
   hasSandbox: z.boolean(),
@@ -149,7 +156,7 @@ export const appView = z.strictObject({
   settings: settingsView,
   /** The time of the active profile's last backup, or null if there is none. */
   lastBackupAtMs: z.int().nullable(),
-  /** If the installation file was unreadable at startup, the app moved it to this path. Otherwise null. */
+  /** If the installation file was unreadable at startup, the app moved the file to this path. Null if the file was readable. */
   setAside: z.string().max(4096).nullable(),
 });
 export type AppView = z.infer<typeof appView>;
@@ -163,10 +170,10 @@ export const progressView = z.strictObject({
   detail: said.optional(),
 });
 export type ProgressView = z.infer<typeof progressView>;
-/** An entry of the tasks drawer: running, waiting or recently finished work. */
+/** An entry in the window's list of tasks: work that is running, is waiting or has recently finished. */
 export const taskView = z.strictObject({
   id: localId,
-  /** The name of the channel that was called, or the kind of a vault's background work. */
+  /** The name of the IPC channel whose call started the task. For a vault's background work, this is the kind of that work. */
   kind: line(80),
   /** The name or id of the item that the task works on. */
   subject: line(300),
@@ -181,22 +188,23 @@ export const taskView = z.strictObject({
 export type TaskView = z.infer<typeof taskView>;
 export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), text: line(2000) });
 
-/** A file that the user chose or dropped. A window's calls refer to it by `token`, never by `path`. */
+/** A file that the user chose, or dropped on the window. In its calls, a window refers to the file by `token`, never by `path`. */
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
 /**
- * A contributor to the proving keys. Contributors choose their own names, so only `code`, a short fingerprint, identifies a contribution.
+ * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
+ * Only `code`, a short fingerprint of the contribution, identifies the contribution.
  */
 export const contributorView = z.object({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
 export type ContributorView = z.infer<typeof contributorView>;
-/** The parties that the members of a network rely on, according to the network file. */
+/** The parties that the members of a network must trust, according to the network file. */
 const trustView = z.strictObject({
   authorities: z.array(line(80)),
   /** The number of authorities that form a majority. */
   needed: z.int(),
-  /** If a buyer does not confirm within this many days, the authorities check the data. */
+  /** If a buyer does not confirm a purchase within this many days, the authorities check the data. */
   days: z.number(),
-  /** Empty for development keys. */
+  /** The contributors to the proving keys. The list is empty if the network has development keys. */
   contributors: z.array(contributorView),
 });
 export type TrustView = z.infer<typeof trustView>;
@@ -222,19 +230,19 @@ export const networkFileView = z.strictObject({
 /** The maximum lengths of a column's title and unit. */
 export const titleLengthMax = 300;
 export const unitLengthMax = 100;
-/** A column of a table. `source` is its index in the table. */
+/** A column of a table. `source` is the column's index in the table. */
 export const columnView = z.strictObject({
   source: z.int(),
   name: line(titleLengthMax),
   unit: line(unitLengthMax),
   type: z.enum(['number', 'time', 'text']),
-  /** Decimal places that are shown. */
+  /** The number of decimal places that are shown. */
   scale: z.int().min(0).max(SCALE_MAX),
 });
 export type ColumnView = z.infer<typeof columnView>;
 
 const figure = line(100).nullable();
-/** A row of the import preview. A cell is `odd` if it holds text in a number column, or an invalid time. */
+/** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */
 const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
@@ -247,7 +255,7 @@ export const presetView = z.strictObject({
   units: z.record(z.string(), line(unitLengthMax)).readonly(),
   columns: z.array(line(titleLengthMax)).readonly().nullable(),
 });
-/** The folder whose new files become datasets (core/services/watched-folder.ts). */
+/** The watched folder, whose new files are imported automatically as datasets (core/services/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /** A file is imported once it has not changed for `quietSeconds`. */
   folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),
@@ -263,10 +271,10 @@ export const watchedFolderView = z.strictObject({
   ),
 });
 export type WatchedFolderView = z.infer<typeof watchedFolderView>;
-/** Describes a file before it is imported. docs/data-and-proofs.md explains the decisions and questions. */
+/** Describes a file before it is imported. docs/data-and-proofs.md explains the fields `decisions` and `questions`. */
 export const inspectionView = z.strictObject({
   file: fileView,
-  /** The names of all columns. These names are used to find a matching preset. */
+  /** The names of all columns. The app uses these names to find matching saved import settings (a preset). */
   header: z.array(line(titleLengthMax)),
   rows: z.int(),
   /** The sheets, tables and columns that the user can choose from. `time` and `sensor` hold column indices. */
@@ -275,29 +283,29 @@ export const inspectionView = z.strictObject({
     tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
     /** Whether the user can select a range of lines. False for JSON and Parquet. */
     hasLines: z.boolean(),
-    /** The time zone, from a title line of the file or from the user. */
+    /** The time zone. It comes from a line above the file's table, or the user has entered it. */
     zone: line(100).nullable(),
     names: z.array(line(titleLengthMax)),
     time: z.array(z.int()),
     sensor: z.array(z.int()),
   }),
-  /** The columns of the file. If the file has one row per sensor and time, this lists the sensors instead. */
+  /** The columns of the file. Some files have one row for each combination of sensor and time. For them, this lists the sensors. */
   columns: z.array(
     z.strictObject({
       name: line(titleLengthMax),
       unit: line(unitLengthMax),
       type: columnView.shape.type,
-      /** Identifies the column in `readingAnswers`. It is never shown. */
+      /** Identifies the column in `readingAnswers`. The user never sees this id. */
       id: z.string().max(titleLengthMax),
       missing: z.int(),
       least: figure,
       greatest: figure,
       mean: figure,
-      /** The minimum and maximum of each bucket (a run of consecutive rows), for a small chart. Null for a bucket without numbers. */
+      /** The data for a small chart: the minimum and maximum of each run of consecutive rows. Null for a run that has no numbers. */
       sketch: z.array(z.tuple([z.number(), z.number()]).nullable()).max(64),
     }),
   ),
-  /** The file's first rows and its rows with problems, as raw text. */
+  /** The file's first rows, and the rows that have problems. All cells are shown as raw text. */
   preview: z.strictObject({
     columns: z.array(z.strictObject({ name: line(titleLengthMax), type: columnView.shape.type })),
     /** The number of columns that the preview omits. */
@@ -305,10 +313,10 @@ export const inspectionView = z.strictObject({
     first: z.array(previewRow),
     troubles: z.array(previewRow),
   }),
-  /** The time range in ISO 8601, with a time zone only if the file has one. Null for a table without times. */
+  /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(said),
-  /** Ambiguities in the file that the user can resolve. This inspection used the suggested choices. */
+  /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
   questions: z.array(
     z.strictObject({ about: said, suggested: said, choices: z.array(z.strictObject({ words: said, answer: readingAnswers })) }),
   ),
@@ -329,7 +337,7 @@ export const datasetView = z.strictObject({
   publishing: z.boolean(),
   /** The error that blocks the next step, if any. */
   obstacle: errorView.nullable(),
-  /** Whether the dataset can be deleted, which is true only before it is published. */
+  /** Whether the dataset can be deleted. A dataset can be deleted only before it is published. */
   removable: z.boolean(),
   owner: address,
   createdAtMs: z.int(),
@@ -380,7 +388,7 @@ export const termsView = z.strictObject({
   /** The amount that an owner must deposit with an offer. */
   deposit: wei,
   deadline: seconds,
-  /** The time until which only this buyer may buy the data, or 0 if others may buy the same data. */
+  /** No other buyer may buy the same data until this time. The value is 0 if the request is not exclusive. */
   exclusiveUntil: seconds,
 });
 export type TermsView = z.infer<typeof termsView>;
@@ -391,7 +399,10 @@ export const requirementView = z.strictObject({
   mine: z.boolean(),
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
-  /** True if the user's own request gets no more offers, because its market was closed when the PKG's master secret was split. */
+  /**
+   * True if the request is the user's own and can get no more offers, because its market is closed.
+   * The market was closed when the PKG's master secret was split among several authorities.
+   */
   marketClosed: z.boolean().optional(),
   publisher: address,
   words: requirementWordsView.nullable(),
@@ -414,7 +425,10 @@ export const matchView = z.strictObject({
   ready: z.boolean(),
 });
 export type MatchView = z.infer<typeof matchView>;
-/** With these verdicts, a dataset's values meet every condition. Its column names may still differ, or a unit may be missing. */
+/**
+ * These verdicts mean that a dataset's values meet every condition of a request.
+ * The dataset's column names may still differ from the requested names, or a unit may be missing.
+ */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
  * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Slots
@@ -428,11 +442,11 @@ export const dryRunView = z.strictObject({
       column: z.int().nullable(),
       /** Whether that column measures the requested quantity. */
       fits: z.boolean(),
-      /** `found` is the actual value, in the claim's unit. It is null for text, because only a number that stands for the text is known. */
+      /** `found` is the dataset's actual value, in the claim's unit. It is null for a text, because only the hash of the text is known. */
       claims: z.array(z.strictObject({ holds: z.boolean(), found: line(400).nullable() })),
     }),
   ),
-  /** All columns of the dataset, so the user can choose different ones. */
+  /** All columns of the dataset. The user can choose among them to replace the matched columns. */
   columns: z.array(columnView),
 });
 export type DryRunView = z.infer<typeof dryRunView>;
@@ -442,26 +456,29 @@ export type DryRunView = z.infer<typeof dryRunView>;
 export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);
 export const tradeStepName = z.enum([...tradeSteps.owner, ...tradeSteps.consumer]);
-/** One trade, from the side of this profile. */
+/** One trade, as this profile sees it. */
 export const offerView = z.strictObject({
   offerId: offerIdText,
   side: roleName,
   requestId: id32,
   datasetId: id32,
-  /** The dataset's local name, if it belongs to this profile. */
+  /** The dataset's name on this machine. Null if the dataset does not belong to this profile. */
   datasetName: line(200).nullable(),
-  /** The state of the local offer or purchase workflow, or null if none has started. */
+  /** The state of this profile's own workflow for the offer or purchase. Null if no workflow has started. */
   workState: line(40).nullable(),
   chainState: offerStateName,
   waitsFor: partyName,
-  /** The time by which the party in `waitsFor` must act, or null if there is none. */
+  /** The time by which the party in `waitsFor` must act, or null if there is no deadline. */
   dueAt: seconds.nullable(),
   owner: address,
   consumer: address,
   price: wei,
   deposit: wei,
   words: requirementWordsView.nullable(),
-  /** The offered columns with their precision. Null if the owner's description does not match the proof, and always null in version 1. */
+  /**
+   * The offered columns and their precision, as the owner describes them. Null if that description does not match the proof.
+   * Always null in version 1.
+   */
   answer: z
     .array(z.strictObject({ title: line(titleLengthMax), unit: line(unitLengthMax), decimals: z.int(), rounded: z.boolean() }))
     .nullable(),
@@ -488,7 +505,7 @@ export const receivedView = z.strictObject({
   state: line(40),
 });
 export type ReceivedView = z.infer<typeof receivedView>;
-/** Compares received data with the chain. The local values are recomputed for every call. */
+/** The result of comparing received data with the values on the chain. The local values are recomputed for every call. */
 export const checksView = z.strictObject({
   checks: z.array(z.strictObject({ what: line(80), local: line(200), chain: line(200), holds: z.boolean() })),
 });
@@ -513,7 +530,7 @@ export const personView = z.strictObject({
   trades: z.int(),
 });
 export type PersonView = z.infer<typeof personView>;
-/** A step that waits to be sent, or a sent transaction that is not final yet. */
+/** A step whose transaction has not been sent yet, or a sent transaction that is not final yet. */
 export const outboxView = z.strictObject({
   name: line(200),
   state: z.enum(['waiting', 'sent']),
@@ -535,17 +552,20 @@ export const statementView = z.strictObject({
   notes: z.array(line(1000)).max(20),
   columns: z.array(line(100)).max(20),
   rows: z.array(statementRow),
-  /** The last row of the page. The CSV omits this row, so that a spreadsheet does not count the total twice when it sums a column. */
+  /**
+   * The last row of the printed page, with the totals. The CSV omits this row.
+   * Otherwise a spreadsheet that sums a column would add the total to the sum.
+   */
   total: statementRow.nullable(),
 });
 export type StatementView = z.infer<typeof statementView>;
 
 // The catalogue, terms of use, and where data comes from
 
-/** The maximum number of sample files that a request is checked against at once. */
+/** The maximum number of sample files that a buyer can check against a draft request at the same time. */
 export const SAMPLES_MAX = 8;
 
-/** Null if there are no terms of use. `licence` is null if the owner wrote a custom text. */
+/** A dataset's terms of use, or null if it has none. `licence` is null if the owner wrote a custom text instead of choosing a licence. */
 export const termsOfUseView = z.strictObject({ hash: id32, licence: z.enum(licenceNames).nullable() }).nullable();
 export type TermsOfUseView = z.infer<typeof termsOfUseView>;
 
@@ -570,7 +590,10 @@ export const originView = z
   })
   .nullable();
 
-/** The input for the note that says where a saved file comes from. `conditions` is the request's text as the window shows it. */
+/**
+ * A note next to a saved file says where the file comes from. This schema describes the input for that note.
+ * `conditions` is the request's text as the window shows it.
+ */
 export const noteWordsView = z.strictObject({ language: languageName, conditions: line(40_000) });
 
 // Identity and network, as a profile sees them
@@ -593,14 +616,14 @@ export const networkStatusView = z.strictObject({
   blockSeconds: seconds.nullable(),
   /** This machine's time minus the chain's time. Null while the chain is unreachable. */
   clockAheadSeconds: z.int().nullable(),
-  /** Whether enough groups of validators can vote, or null if that is unknown. */
+  /** Whether enough groups of validators can vote to make new blocks. Null if that is unknown. */
   makesBlocks: z.boolean().nullable(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
   threshold: z.int(),
   contracts: z.record(z.string(), address),
   trust: trustView,
-  /** Warnings about authorities that sent an invalid key part or no key part. The list starts empty when the profile is unlocked. */
+  /** Warnings about authorities that sent an invalid key part or no key part. Each unlock of the app starts with an empty list. */
   warnings: z.array(z.strictObject({ company: line(80), warning: said, atMs: z.int() })),
 });
 export type NetworkStatusView = z.infer<typeof networkStatusView>;
@@ -619,7 +642,7 @@ export const applicationView = z.strictObject({
   address: address.nullable(),
 });
 export type ApplicationView = z.infer<typeof applicationView>;
-/** An amount that is owed to a member. It is negative if the member has to pay. */
+/** An amount that is owed to a member. The amount is negative if the member has to pay. */
 export const owedWei = z.string().regex(/^(0|-?[1-9][0-9]{0,77})$/);
 export const settlementLineView = applicationView.pick({ applicationId: true, name: true, contact: true }).extend({
   bought: wei,
@@ -698,30 +721,30 @@ export type ValidatorsView = z.infer<typeof validatorsView>;
 /** The content of `validator.json`, which the operator needs to add a validator. */
 export const listedValidatorView = z.strictObject({ key: id32, transportKey: id32, host: line(255), port: z.int().min(1).max(65_535) });
 export type ListedValidatorView = z.infer<typeof listedValidatorView>;
-/** A validator that this installation has added to an existing network. */
+/** A validator that this installation runs in order to join an existing network. */
 export const joinedValidatorView = z.strictObject({
   id: localId,
   networkName: line(80),
-  /** The network's id if it is a local network, otherwise null. */
+  /** The network's id if this installation runs that network, otherwise null. */
   networkId: localId.nullable(),
   listed: listedValidatorView,
   state: serviceView.shape.state,
   error: errorView.nullable(),
-  /** The status that the validator reports, or null while it is unreachable. */
+  /** The status that the validator reports, or null while the validator is unreachable. */
   standing: z
     .strictObject({
       height: z.int(),
-      /** The group in which the validator votes, or null while it only follows the chain. */
+      /** The group in which the validator votes. Null while the validator only follows the chain and does not vote. */
       group: z.int().nullable(),
       isMute: z.boolean(),
-      /** The number of validators that this validator is connected to. `others` is the number of all other validators. */
+      /** `connected` is the number of validators that this validator is connected to. `others` is the number of all other validators. */
       connected: z.int(),
       others: z.int(),
     })
     .nullable(),
 });
 export type JoinedValidatorView = z.infer<typeof joinedValidatorView>;
-/** A validator's violation of the consensus rules, proved and recorded on the chain. */
+/** A validator's violation of the consensus rules. The proof of the violation is recorded on the chain. */
 export const misbehaviourView = z.strictObject({
   accused: id32,
   kind: z.enum(['two-prepares', 'two-commits', 'two-proposals', 'amnesia']),
@@ -729,13 +752,16 @@ export const misbehaviourView = z.strictObject({
   /** The height of the block that was being voted on. */
   height: z.int(),
   view: z.int(),
-  /** The block that holds the record. */
+  /** The number of the block in which the violation was recorded. */
   blockNumber: z.int(),
   transactionHash: id32,
 });
 export type MisbehaviourView = z.infer<typeof misbehaviourView>;
 const waitsView = z.strictObject({ count: z.int(), totalMs: z.number(), leastMs: z.number(), greatestMs: z.number() });
-/** Throughput and time to finality, in equal intervals (core/ledger/pace.ts). Null while no validator answers. */
+/**
+ * The throughput and the time until a transaction is final, for a series of equal time intervals (core/ledger/pace.ts).
+ * Null while no validator answers.
+ */
 export const paceView = z
   .strictObject({
     fromMs: z.int(),
@@ -782,18 +808,18 @@ export const blockDetailView = z.strictObject({
     .max(1000),
 });
 export type BlockDetailView = z.infer<typeof blockDetailView>;
-/** The evidence that a block is final, verified from the genesis document. */
+/** The evidence that a block is final. The app has verified this evidence, starting from the genesis document. */
 export const blockProofView = z.strictObject({
   hash: id32,
   epoch: z.int(),
   view: z.int(),
   groups: z.int(),
-  /** The keys that signed, by group. */
+  /** The public keys of the validators that signed the block, listed by group. */
   signers: z.array(z.strictObject({ group: z.int(), members: z.int(), keys: z.array(id32).max(64) })).max(64),
 });
 export type BlockProofView = z.infer<typeof blockProofView>;
 export const proxyStorageView = z.strictObject({
-  /** Null for a node on another computer. That node's counts and sizes are unknown and reported as 0. */
+  /** Null for a node on another computer. The counts and sizes of such a node are unknown, and are reported as 0. */
   index: z.int().nullable(),
   url: line(300),
   /** A retired node serves earlier trades only. */
@@ -813,20 +839,23 @@ export type ProxyStorageView = z.infer<typeof proxyStorageView>;
 
 export const authoritiesView = z.strictObject({
   threshold: z.int(),
-  /** The number of further authorities that may fail. It is negative if fewer than a majority are working. */
+  /** How many more authorities can fail while a majority still works. The number is negative if fewer than a majority are working. */
   mayFail: z.int(),
   /** Whether the first operator still controls the treasury or the list of validators. Null if the chain does not answer. */
   handOverPending: z.boolean().nullable(),
-  /** Whether the next change to the list of authorities splits the master secret of a version 1 network. */
+  /**
+   * Whether the PKG of a version 1 network is still the network's only authority.
+   * If so, the next change to the list of authorities splits the PKG's master secret.
+   */
   needsSplit: z.boolean(),
-  /** The chain node that this company's authority reads the chain from. Null if the authority uses the nodes in the network file. */
+  /** The blockchain node from which this company's authority reads the chain. Null if the authority uses the network file's nodes. */
   ownNode: line(300).nullable(),
-  /** The paths of backups from the time when this authority held the whole master secret. */
+  /** The paths of the backups that were made while this authority still held the whole master secret. */
   wholeBackups: z.array(line(4096)),
   members: z.array(z.object({ name: line(80), url: line(300), answers: z.boolean(), hasShare: z.boolean(), isOwn: z.boolean() })),
 });
 export type AuthoritiesView = z.infer<typeof authoritiesView>;
-/** A proposal and this operator's decision (core/sharing/authorities/approvals.ts). */
+/** A proposed change that the authorities must approve, and this operator's decision on it (core/sharing/authorities/approvals.ts). */
 export const proposalView = z.object({
   id: id32,
   words: saidShape(line(20_000), sentenceDepth),

@@ -1,6 +1,6 @@
 /**
- * The entry point. With `--headless` it runs the command line. Otherwise it configures Electron, takes the single-instance lock and
- * starts app.ts.
+ * The app's entry point. With `--headless`, it runs the command-line program. Otherwise it configures Electron, takes the single-instance
+ * lock and starts app.ts.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { app, dialog, session } from 'electron';
@@ -18,7 +18,7 @@ const started = Promise.withResolvers<RunningApp>();
 /** Resolves to the running app. Only `npm run dev` uses it (scripts/dev/in-app.mjs). */
 export const running = started.promise;
 
-/** The app starts after this time even if the page has not painted, because the page may be broken or have no display. */
+/** The app waits at most this long for the page's first paint. A broken page, or a page without a display, may never paint. */
 const paintMsMax = 2_000;
 
 app.setName('Vouchsafe');
@@ -34,7 +34,8 @@ function startAgain([, ...words]: readonly string[]): void {
 }
 
 /**
- * Exits the app, which has failed to get the single-instance lock. Usually another instance holds the lock and has received our arguments.
+ * Exits the app after it has failed to get the single-instance lock.
+ * Usually another instance holds the lock, and that instance has received this instance's arguments.
  * Taking the lock also fails if the data folder is not writable. In that case the user sees an error.
  */
 function leave(): void {
@@ -51,7 +52,7 @@ async function failToStart(error: unknown): Promise<void> {
   const { code, what, consequence, remedy } = viewOfError(error);
   const textIn = (language: 'en' | 'de') =>
     [...[what, consequence, remedy].map((sentence) => inLanguage(sentence, language)), code].join('\n\n');
-  // Print the error too, because there may be no display.
+  // Also write the error to stderr, because there may be no display for the dialog.
   process.stderr.write(`${textIn('en')}\n`);
   // Use the system's language, because the settings file may be unreadable.
   const language = chosenLanguage('system', app.getPreferredSystemLanguages());
@@ -61,17 +62,17 @@ async function failToStart(error: unknown): Promise<void> {
 
 function openWindows(): void {
   keepMemoryOutOfCoreFiles();
-  // The root user on Linux needs --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes, so the sandbox must
-  // stay off.
+  // On Linux, the root user must start the app with --no-sandbox. With that switch, Chromium refuses to start sandboxed child processes. So
+  // the app enables the sandbox only if the switch is absent.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-  // Must match appId in electron-builder.yml. The Windows taskbar uses this id to group the app's window with its shortcut.
+  // This id must match appId in electron-builder.yml. The Windows taskbar uses the id to group the app's window with its shortcut.
   if (process.platform === 'win32') app.setAppUserModelId('org.vouchsafe.app');
   declareAppScheme();
   applyContentRules();
-  // On Linux the package's desktop file registers the `vouchsafe:` scheme. Calling `setAsDefaultProtocolClient` on Linux would run an
+  // On Linux, the package's .desktop file registers the `vouchsafe:` scheme. Calling `setAsDefaultProtocolClient` on Linux would run an
   // external program and delay the start.
   if (app.isPackaged && process.platform !== 'linux') app.setAsDefaultProtocolClient(linkScheme);
-  // A link may come before the app is ready to follow it.
+  // A `vouchsafe:` link may arrive before the app is ready to open it. Such links wait in this list.
   const links: string[] = [];
   let follow = (link: string): unknown => links.push(link);
   let show = (): void => undefined;

@@ -1,6 +1,6 @@
 /**
- * Reads network files and validator files for the window. A network file's signature is checked first. The module that checks signatures is
- * loaded on first use.
+ * Reads network files and validator files for the window. A network file's signature is verified before its content is used.
+ * The module that verifies signatures is loaded on first use.
  */
 import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -19,7 +19,8 @@ export async function networkOf(text: string) {
 }
 
 /**
- * Identifies a network by its public parameters and its chain. Both are the same in every version of the network file.
+ * Returns a key that identifies a network. The key consists of the hash of the PKG's public parameters, the chain id and the genesis hash.
+ * These values are the same in every version of the network file.
  * @throws AppError `NETWORK_FILE_*`
  */
 export async function networkIdentity(text: string): Promise<string> {
@@ -28,7 +29,7 @@ export async function networkIdentity(text: string): Promise<string> {
 }
 
 /**
- * Reads a network file, and stops one byte after the size limit. That extra byte tells the parser that the file is too large.
+ * Reads a network file. Reads at most one byte more than the size limit, so the parser can detect that a file is too large.
  * @throws AppError `FILE_UNREADABLE`
  */
 export async function readNetworkText(path: string): Promise<string> {
@@ -63,7 +64,10 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
   };
 }
 
-/** Returns the address at which other computers reach the services, or null if the services listen on loopback only. */
+/**
+ * Returns the host and port range at which other computers reach the network's services.
+ * Returns null if the services listen only on the loopback interface.
+ */
 function reachOf({ pkg, proxies, chain }: Network): ResponseOf<'file.readNetwork'>['reach'] {
   const { protocol, hostname } = new URL(pkg.url);
   if (protocol !== 'https:') return null;

@@ -1,6 +1,6 @@
 /**
- * Manages the networks that this installation runs. Each validator group, the PKG, each proxy and the operator has its own process. A
- * network starts when the app is unlocked, and runs until the user stops it or the app quits.
+ * Manages the networks that this installation runs. Each group of validators, the PKG, each proxy and the operator's service run in
+ * separate processes. A network starts when the app is unlocked, and runs until the user stops the network or the app quits.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,9 +28,12 @@ export interface NetworkPorts {
   readonly places: UserPlaces;
   key(): Uint8Array;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Called once a network's services use its upgraded network file. */
+  /** Called after a version 1 network has been upgraded and its services have started with the new network file. */
   onUpgraded(id: string): void;
-  /** Called when the result of {@link Networks.views} changes, although neither the installation nor a service has changed. */
+  /**
+   * Reports a change in the result of {@link Networks.views}. It is needed only for changes that neither the installation nor the
+   * supervisor reports.
+   */
   changed(): void;
   log(line: string): void;
 }
@@ -61,9 +64,9 @@ export class Networks {
   }
 
   /**
-   * Creates and starts a network. `plan.tls` holds file paths, not the file tokens that the window sent. A failed creation leaves no files,
-   * unless other companies are already invited to create the network together. In that case the files stay, and {@link start} resumes the
-   * creation.
+   * Creates and starts a network. `plan.tls` holds file paths, not the file tokens (random ids) that the window sent.
+   * A failed creation normally leaves no files. The exception is a network that several companies create together.
+   * Once the other companies are invited, the files stay after a failure, and {@link start} resumes the creation.
    */
   async create(plan: RequestOf<'ownNetwork.create'>, context: CallContext): Promise<string> {
     const { services, places } = this.#ports;
@@ -81,8 +84,8 @@ export class Networks {
   }
 
   /**
-   * Creates or completes a network's folder.
-   * Registers the network when it is complete, or as soon as the other founding companies are invited.
+   * Creates a network's folder, or finishes a folder whose creation was interrupted.
+   * Adds the network to the installation file when the folder is complete, or as soon as the other founding companies are invited.
    */
   #build(id: string, plan: RequestOf<'ownNetwork.create'>, context: CallContext, onInvited?: () => void): Promise<void> {
     const { services } = this.#ports;
@@ -99,7 +102,7 @@ export class Networks {
         await services.start(this.#operator(id, proxies));
         network = await services.call(operatorId(id), 'create', plan, { ...context, onProgress });
       } finally {
-        // The operator process now has the keys of all services in memory, so it is stopped. At its next start it loads only its own keys.
+        // Stop the operator process, because it now has the keys of all services in memory. At its next start, it loads only its own keys.
         await services.stop(operatorId(id));
         this.#builds.delete(id);
         this.#ports.changed();
@@ -133,7 +136,7 @@ export class Networks {
     return id;
   }
 
-  /** Sets the node from which the authority reads the chain, and restarts the authority. */
+  /** Sets the blockchain node from which the authority reads the chain, and restarts the authority. */
   async setNode(id: string, url: string | null): Promise<void> {
     const { services } = this.#ports;
     await services.call(await this.operatorOf(id), 'setNode', { url });
@@ -169,7 +172,7 @@ export class Networks {
       servers.filter(({ kind }) => kind === 'validator'),
       () => undefined,
     );
-    // Upgrade first, because the PKG and the proxies read the network file when they start.
+    // Upgrade the network before the PKG and the proxies start, because they read the network file at startup.
     const isNew = await this.#upgrade(id).catch((error: unknown) => {
       failures.push(error);
       return false;
@@ -188,8 +191,8 @@ export class Networks {
   }
 
   /**
-   * Marks the network as ready if this company's authority has just joined it.
-   * Then asks the operator process to apply any changes in the network file, and to send new members their starting coins.
+   * Marks the network as ready if this company's authority has just joined the network.
+   * Then asks the operator process to apply any changes in the network file. That process also sends new members their starting coins.
    */
   #catchUp(id: string): void {
     const { services, installation, places, log } = this.#ports;
@@ -220,7 +223,7 @@ export class Networks {
     return true;
   }
 
-  /** Stops a network's services, the validators last. */
+  /** Stops a network's services. The validators stop last. */
   async stop(id: string): Promise<void> {
     const { services, installation } = this.#ports;
     const servers = this.#servers(this.#record(id));
@@ -244,7 +247,7 @@ export class Networks {
   }
 
   /**
-   * Stops one group of validators, until that group or the whole network is started again.
+   * Stops one group of validators. The group stays stopped until the group or the whole network is started again.
    * @throws AppError `NETWORK_UNKNOWN`, `GROUP_UNKNOWN`
    */
   async stopGroup(id: string, group: number): Promise<void> {
@@ -266,7 +269,9 @@ export class Networks {
     return [operatorId(id), ...this.#servers(this.#record(id)).map((plan) => plan.id)];
   }
 
-  /** Starts the networks that should run. Call it after the app is unlocked. */
+  /**
+   * Starts the networks that the user has not stopped, if the setting `startNetworks` is on. Call this method after the app is unlocked.
+   */
   startWanted(): void {
     const { installation } = this.#ports;
     if (!installation.state.settings.startNetworks) {
@@ -282,7 +287,9 @@ export class Networks {
     return operatorId(id);
   }
 
-  /** Finds the running group with the most blocks, and copies its ledger to `folder`. Returns false if no group runs. */
+  /**
+   * Finds the running group of validators with the most blocks, and copies its ledger to `folder`. Returns false if no group is running.
+   */
   async copyLedger(id: string, folder: string): Promise<boolean> {
     const { services } = this.#ports;
     const running = this.#servers(this.#record(id)).filter((plan) => plan.kind === 'validator' && services.stateOf(plan.id) === 'running');
@@ -317,7 +324,7 @@ export class Networks {
       stage: 'ready',
       ...{ wanted: true, lastBackupAtMs: Date.now() },
     };
-    // Some profiles of this network may have been restored earlier. They now get the network's id.
+    // Some profiles of this network may have been restored before the network. Link those profiles to the network by setting `networkId`.
     const identity = await networkIdentity(text);
     const onIt = new Set<string>();
     for (const profile of installation.state.profiles) {
@@ -336,7 +343,7 @@ export class Networks {
     return textFile(networkFileIn(this.#ports.places.network(id)), say`the file of this network`);
   }
 
-  /** Returns the id of the local network that this file describes, or null. */
+  /** Returns the id of the network that the given network file describes. Returns null if this installation does not run that network. */
   async idOfFile(text: string): Promise<string | null> {
     const identity = await networkIdentity(text);
     for (const { id } of this.#ports.installation.state.networks) {
@@ -391,7 +398,7 @@ export class Networks {
       },
     });
     return [
-      // The validators of a group run in one process and share their verification results.
+      // The validators of a group run in one process, so each validator can reuse the verification results of the others.
       ...folders.validators.map((homes, group) => server('validator', `validator-${id}-${group + 1}`, homes)),
       server('pkg', `pkg-${id}`, [folders.pkg]),
       ...folders.proxies.map((home, position) => server('proxy', `proxy-${id}-${position + 1}`, [home])),
@@ -401,7 +408,7 @@ export class Networks {
 
 const silent: CallContext = { signal: new AbortController().signal, onProgress: () => undefined };
 
-/** Returns a context that scales progress, so that 0 is reported as `from` and 1 as `to`. */
+/** Returns a context that maps progress from the range 0 to 1 onto the range `from` to `to`. */
 export function scaled({ signal, onProgress }: CallContext, from: number, to: number): CallContext {
   return {
     signal,

@@ -1,10 +1,10 @@
-/** System notifications. A click opens the item that the notification is about. */
+/** Shows system notifications. A click on a notification opens the item that the notification is about. */
 import { Notification } from 'electron';
 import { z } from 'zod';
 import type { Said } from '../../core/base/sentence.ts';
 import { type AboutView, aboutView, said } from '../views.ts';
 
-/** A notification as a vault sends it. */
+/** The schema of the notifications that a vault (the process with a profile's keys) sends to the main process. */
 const noticeShape = z.strictObject({
   about: aboutView,
   title: said,
@@ -16,7 +16,7 @@ export interface NoticePorts {
   words(said: Said): string;
   /** True if notifications are on and the window does not have the focus. */
   isWanted(): boolean;
-  /** Shows the item in the given profile. */
+  /** Switches to the given profile, and shows the item that a notification is about. */
   open(profile: string | null, about: AboutView): void;
 }
 
@@ -24,7 +24,7 @@ export interface NoticePorts {
 const shown = new Set<Notification>();
 const shownMax = 20;
 
-/** Shows a notification for a profile, or for the operator if `profile` is null. Ignores a malformed one. */
+/** Shows a notification for a profile, or for the operator if `profile` is null. Ignores a malformed `value`. */
 export function showNotice(ports: NoticePorts, profile: string | null, value: unknown): void {
   const notice = noticeShape.safeParse(value).data;
   if (notice === undefined || !ports.isWanted() || !Notification.isSupported() || shown.size >= shownMax) return;

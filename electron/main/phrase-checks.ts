@@ -1,6 +1,6 @@
 /**
- * Checks typed recovery phrases and passphrases. Each check returns a message, or null if the input is valid. No message quotes the
- * input. The cryptography loads on first use.
+ * Checks the recovery phrases and passphrases that the user types. Each check returns an error message, or null if the input is valid.
+ * No message quotes the input. The cryptographic modules are loaded on first use.
  */
 import { isAppError } from '../../core/base/app-error.ts';
 import { listed, type Said, say } from '../../core/base/sentence.ts';
@@ -18,7 +18,10 @@ export async function phraseProblem(text: string): Promise<Said | null> {
   return problemOf(() => parsePhrase(text));
 }
 
-/** Checks the words that the user typed to confirm a phrase. They must be the phrase's words at `positions`, in that order. */
+/**
+ * The user confirms a new recovery phrase by typing some of its words.
+ * This function checks that `text` consists of the phrase's words at `positions`, in that order.
+ */
 export function confirmationProblem(phrase: string, positions: readonly number[], text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);
@@ -28,7 +31,7 @@ export function confirmationProblem(phrase: string, positions: readonly number[]
   return say`Word ${position + 1} is wrong. Look at what you wrote down, and try again.`;
 }
 
-/** Checks the user's written copy against the whole phrase. */
+/** Checks that `text` equals the whole recovery phrase. The user types `text` from their written copy of the phrase. */
 export function rehearsalProblem(phrase: string, text: string): Said | null {
   const words = phrase.split(' ');
   const given = wordsOf(text);

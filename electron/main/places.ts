@@ -5,7 +5,7 @@ import type { ServiceKind } from '../views.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** The built pages. app:// serves only this folder. */
+/** The folder with the built HTML pages. The `app://` protocol serves files only from this folder. */
 export const rendererFolder = join(root, 'build', 'app', 'renderer');
 export const sampleFile = join(root, 'resources', 'sample', 'machine-temperature.csv');
 

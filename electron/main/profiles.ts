@@ -1,7 +1,7 @@
 /**
- * Manages profiles. Each profile has a folder (its home) and, while the app is unlocked, a vault process that holds its keys. If the
- * network cannot enrol a new profile yet, the user can finish the enrolment later.
- * Invariant: main only forwards the recovery phrase between the vault and the secret window, and never keeps it.
+ * Manages profiles. Each profile has a folder, called its home. While the app is unlocked, each profile also has a vault: a process that
+ * holds the profile's keys. If the network cannot enrol a new profile yet, the user can finish the enrolment later.
+ * Invariant: the main process only forwards the recovery phrase between the vault and the secret window. It never stores the phrase.
  */
 
 import { randomInt } from 'node:crypto';
@@ -22,7 +22,7 @@ import type { ServicePlan, Services } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 import { whileForgetting, whileMaking } from './unfinished.ts';
 
-/** A new profile on a local network gets 100 coins. */
+/** A new profile gets 100 coins if this installation runs the profile's network. */
 const welcomeWei = (100n * 10n ** 18n).toString();
 
 const phraseAnswer = z.strictObject({ phrase: z.string() });
@@ -31,7 +31,7 @@ export const summaryAnswer = z.object({
   address: address.nullable(),
   roles: z.array(roleName),
   enrolled: z.boolean(),
-  /** Null until the profile has applied at the PKG. */
+  /** Null until the profile has applied to the PKG for membership. */
   applicationId: applicationIdText.nullable(),
 });
 
@@ -43,7 +43,10 @@ export interface ProfilePorts {
   key(): Uint8Array;
   ask(purpose: SecretPurpose, accept: Acceptance): Promise<boolean>;
   onEvent(service: string, event: string, value: unknown): void;
-  /** Returns the text of the network file that the user chose, exactly as the user saw it. `token` identifies that file. */
+  /**
+   * Returns the text of the network file that the user chose. `token` identifies that file.
+   * The text is the version that the user reviewed, even if the file has changed since then.
+   */
   networkText(token: string): Promise<string>;
   log(line: string): void;
   /** Shows the error in a message box. */
@@ -63,14 +66,17 @@ export interface NewProfile {
   readonly roles: readonly RoleName[];
   /** Text of the network's file. */
   readonly networkFile: string;
-  /** The network's id if this installation runs that network, or null. If the id is set, the app approves the profile at once. */
+  /**
+   * The network's id if this installation runs that network, otherwise null.
+   * If the id is set, the app approves the profile's membership application at once.
+   */
   readonly ownNetwork: string | null;
   readonly phrase: PhraseWay;
 }
 
 export class Profiles {
   readonly #ports: ProfilePorts;
-  /** Homes that another process is using. Each promise resolves when the vault may open the home again. */
+  /** One promise for each profile whose home is in use by another process. The promise resolves when the vault may open the home again. */
   readonly #closed = new Map<string, Promise<unknown>>();
 
   constructor(ports: ProfilePorts) {
@@ -125,7 +131,7 @@ export class Profiles {
           artifactFolder: places.artifacts,
           ...(making === undefined ? {} : { create: making }),
         };
-        // Only the first start creates the home. A restart opens it.
+        // Only the vault's first start creates the home. After a restart, the vault opens the existing home.
         making = undefined;
         return configuration;
       },
@@ -162,7 +168,7 @@ export class Profiles {
     return this.whileClosed(id, async () => undefined);
   }
 
-  /** Restarts the vaults of a local network's profiles, so they use the new network file. */
+  /** Restarts the running vaults of all profiles in the given network, so that these vaults use the new network file. */
   async reopenThoseOn(network: string): Promise<void> {
     const { installation, services } = this.#ports;
     for (const { id, networkId } of installation.state.profiles)
@@ -177,7 +183,8 @@ export class Profiles {
       try {
         await this.startVault(id);
       } catch (error) {
-        // Stop if the app is locked again. After any other error, go on to the next vault. The service's state shows that error.
+        // Stop if the app has been locked meanwhile. After any other error, go on to the next vault, because the failed vault's state
+        // already shows the error.
         if (isAppError(error, 'LOCKED')) return;
       }
     }
@@ -239,7 +246,7 @@ export class Profiles {
       });
       return vault;
     };
-    // A failure deletes the home. That is safe: a new profile is not on the chain yet, and a restore can be repeated.
+    // If `makeHome` fails, the home is deleted. Nothing is lost: a new profile is not on the chain yet, and the user can repeat a restore.
     const vault = await whileMaking(places.profile(id), makeHome, () => services.stop(vaultId(id)));
     if (profile.phrase !== 'entered') await this.#enrol(vault, profile, tell);
     return id;
@@ -266,11 +273,14 @@ export class Profiles {
     const { installation } = this.#ports;
     installation.profile(profileId);
     installation.update({ activeProfile: profileId });
-    // An idle vault rarely polls the chain, so it may not know what the user just did in the previous profile.
+    // An idle vault rarely polls the chain, so it may not have seen the previous profile's latest transactions. Refresh the vault now.
     await this.#ports.services.call(await this.startVault(profileId), 'refresh', {});
   }
 
-  /** Removes a local network and its profiles, which are useless without it. @throws AppError `NETWORK_UNKNOWN` */
+  /**
+   * Removes a network that this installation runs. Also removes the network's profiles, because they are useless without the network.
+   * @throws AppError `NETWORK_UNKNOWN`
+   */
   async removeWithNetwork(networkId: string): Promise<void> {
     const { installation, services, networks, places } = this.#ports;
     const isOnIt = (profile: { readonly networkId: string | null }) => profile.networkId === networkId;
@@ -301,8 +311,8 @@ export class Profiles {
   }
 
   /**
-   * Applies for membership. If this installation runs the network, it also approves, enrols and funds the profile. Failed steps can be
-   * repeated later.
+   * Sends the profile's membership application. If this installation runs the network, this method also approves the application, enrols
+   * the profile and sends it coins. If a step fails, the user can repeat that step later.
    */
   async #enrol(vault: string, profile: NewProfile, tell: (step: string, fraction: number) => void): Promise<void> {
     const { services, networks, log } = this.#ports;
@@ -318,7 +328,7 @@ export class Profiles {
       const { applicationId } = summaryAnswer.parse(await services.call(vault, 'summary', {}));
       // Select the application by its id, because anybody can apply under the same name.
       const decision = { networkId: ownNetwork, applicationId, outcome: 'approve', reason: '' };
-      // With several authorities, the enrolment and the coins follow once a majority has approved.
+      // If the network has several authorities, a majority must approve first. The profile is enrolled and gets its coins after that.
       const needsOthers = ((await networkOf(profile.networkFile)).network.authorities?.members.length ?? 1) > 1;
       await services.call(operator, 'ownNetwork.decide', { ...decision, ...(needsOthers && { startingCoins: welcomeWei }) });
       if (needsOthers) return;
@@ -331,7 +341,7 @@ export class Profiles {
       tell('fund', 1);
     } catch (error) {
       if (!isAppError(error)) throw error;
-      // The profile exists and works offline. The window offers the remaining steps.
+      // The profile already exists and works offline, so the error is only logged. The window lets the user run the remaining steps later.
       log(`the new profile is not enrolled yet: ${error.code}: ${error.text.what}`);
     }
   }
@@ -374,7 +384,7 @@ export function vaultId(profile: string): string {
   return `vault-${profile}`;
 }
 
-/** Picks three different word positions, in ascending order. */
+/** Picks three different positions in the recovery phrase, and returns them in ascending order. */
 function threePlaces(): number[] {
   const places = new Set<number>();
   while (places.size < 3) places.add(randomInt(24));

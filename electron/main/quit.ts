@@ -1,4 +1,4 @@
-/** Handles quitting. Closing the window leaves the services running, and quitting stops them first. */
+/** Handles quitting. If the user only closes the window, the services keep running. If the user quits, the app stops the services first. */
 import { app } from 'electron';
 import type { Services } from './supervisor.ts';
 
@@ -22,8 +22,8 @@ export function endWithServices(services: Services): void {
         app.quit();
       });
   });
-  // While services run, the app keeps running without a window, so that networks and proofs continue. The user can reopen the window from
-  // the tray or by launching the app again.
+  // As long as a service is running, the app keeps running without a window. Networks and proofs can then continue. The user can reopen the
+  // window from the tray icon or by launching the app again.
   app.on('window-all-closed', () => {
     if (process.platform !== 'darwin' && !services.views().some(({ state }) => state === 'running')) app.quit();
   });

@@ -6,14 +6,14 @@ import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
 import type { Answer } from '../ipc-contract.ts';
 import { isOwnPage } from './app-protocol.ts';
 
-/** One kind of window and the handler for its calls. */
+/** Describes one kind of window: its page, the currently open window, and the handler for that window's calls. */
 export interface WindowCalls {
   readonly page: 'index' | 'secret';
   readonly window: () => BrowserWindow | undefined;
   readonly perform: (channel: unknown, value: unknown, windowId: string) => Promise<Answer<unknown>>;
 }
 
-/** Answers the calls of one kind of window. Early calls wait until the app is ready. */
+/** Answers the IPC calls from one kind of window. A call that arrives during startup waits until the app is ready. */
 export function answerWindow(ipcChannel: 'call' | 'secret', calls: () => WindowCalls | Promise<WindowCalls>): void {
   ipcMain.handle(ipcChannel, async (event, channel: unknown, value: unknown): Promise<Answer<unknown>> => {
     const { page, window, perform } = await calls();

@@ -1,6 +1,6 @@
 /**
- * Sets up "Try with sample data": a local network, an owner with real readings, and a buyer. Both get coins. Their recovery phrases are
- * not shown until the user asks (`phraseUnseen`).
+ * Sets up "Try with sample data": a local network, an owner with real readings, and a buyer. The owner and the buyer both get coins.
+ * The app shows their recovery phrases only when the user asks to see them (`phraseUnseen`).
  */
 import { createReadStream } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -17,7 +17,7 @@ import type { Profiles } from './profiles.ts';
 import type { Services } from './supervisor.ts';
 import { markUnfinished } from './unfinished.ts';
 
-/** The number of sample rows that the owner gets. They are enough to look at, and can be proved in a minute. */
+/** The number of sample rows that the owner gets. This many rows are enough to explore the app, and they can be proved in a minute. */
 const sampleRows = 2000;
 
 export interface SamplePorts {
@@ -28,7 +28,10 @@ export interface SamplePorts {
   readonly places: UserPlaces;
 }
 
-/** Sets up the sample. A cancelled, failed or interrupted set-up is removed, so a retry creates no duplicates. */
+/**
+ * Sets up the sample. If the set-up is cancelled, fails or is interrupted, the app removes the partial sample.
+ * A retry therefore creates no duplicates.
+ */
 export async function trySample(ports: SamplePorts, context: CallContext): Promise<ResponseOf<'profile.trySample'>> {
   const network = await ports.networks.create({ name: sampleNetworkName, proxies: 4, threshold: 2 }, scaled(context, 0, 0.5));
   ports.installation.update({ unfinishedSample: network });
@@ -43,7 +46,10 @@ export async function trySample(ports: SamplePorts, context: CallContext): Promi
   }
 }
 
-/** If the sample's set-up was interrupted, unregisters its network and profiles and marks their folders for removal. Runs at startup. */
+/**
+ * Cleans up at startup if the sample's set-up was interrupted.
+ * Removes the sample's network and profiles from the installation file, and marks their folders for removal.
+ */
 export function forgetUnfinishedSample({ installation, places }: Pick<SamplePorts, 'installation' | 'places'>): void {
   const { unfinishedSample, networks, profiles, activeProfile } = installation.state;
   if (unfinishedSample === null) return;

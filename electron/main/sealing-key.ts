@@ -1,7 +1,7 @@
 /**
  * The sealing key: 32 random bytes that protect the secrets of every profile, network and validator in this installation. The stored
  * key is encrypted with the system's keychain, a passphrase, or both (docs/desktop-app.md).
- * Invariant: the unencrypted key exists only in memory, and a key that cannot be opened is never overwritten.
+ * Invariant: the unencrypted key exists only in memory. The app never overwrites a stored key that it cannot decrypt.
  */
 import { randomBytes } from 'node:crypto';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
@@ -9,17 +9,22 @@ import { fromHex, isHex, toHex } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
 import type { KeychainRecord } from './installation.ts';
 
-/** The operating system's keychain, through Electron's safeStorage. */
+/** The operating system's keychain, which the app accesses through Electron's `safeStorage`. */
 export interface SystemKeychain {
-  /** Whether a secure keychain exists. The Linux fallback `basic_text` does not count, because its password is public. */
+  /**
+   * Whether a secure keychain exists. The Linux fallback `basic_text` is not secure, because it encrypts with a publicly known password.
+   */
   readonly available: boolean;
   readonly backend: string;
   seal(text: string): Uint8Array;
-  /** @throws the system's error if this keychain did not seal the blob */
+  /** Decrypts `sealed`. @throws the system's error if `sealed` was not encrypted by this keychain */
   open(sealed: Uint8Array): string;
 }
 
-/** Encrypts and decrypts the key with a passphrase. This runs in another process, because Argon2id would block main for half a second. */
+/**
+ * Encrypts and decrypts the sealing key with a passphrase.
+ * The work runs in a separate process, because Argon2id would block the main process for half a second.
+ */
 export interface PassphraseSealing {
   seal(passphrase: string, key: Uint8Array): Promise<Uint8Array>;
   /** @throws AppError `SEALED_WRONG_PASSPHRASE`, `SEALED_DAMAGED` */
@@ -28,7 +33,7 @@ export interface PassphraseSealing {
 
 export type KeychainMode = Exclude<KeychainRecord['mode'], 'none'>;
 
-/** Returns the mode for a new installation. */
+/** Chooses how a new installation protects its sealing key. */
 export function modeFor(system: SystemKeychain, withPassphrase: boolean): KeychainMode {
   if (!system.available) return 'passphrase';
   return withPassphrase ? 'keychain-and-passphrase' : 'keychain';
@@ -38,7 +43,7 @@ export function createSealingKey(): Uint8Array {
   return randomBytes(32);
 }
 
-/** Encrypts the sealing key for storage. Pass `passphrase` if and only if the mode uses one. */
+/** Encrypts the sealing key for storage. `passphrase` must be null for the mode `keychain`, and must be set for the other modes. */
 export async function sealKey(
   system: SystemKeychain,
   sealing: PassphraseSealing,
@@ -53,8 +58,10 @@ export async function sealKey(
 }
 
 /**
- * @throws AppError `SEALED_WRONG_PASSPHRASE`, `KEYCHAIN_RESET` if the keychain cannot decrypt the key, `KEYCHAIN_UNAVAILABLE` if the
- * keychain is missing
+ * Decrypts the stored sealing key.
+ * @throws AppError `SEALED_WRONG_PASSPHRASE`
+ * @throws AppError `KEYCHAIN_RESET` if the keychain cannot decrypt the key
+ * @throws AppError `KEYCHAIN_UNAVAILABLE` if the keychain is missing
  */
 export async function openKey(
   system: SystemKeychain,
@@ -73,7 +80,10 @@ export async function openKey(
   }
 }
 
-/** Checks the keychain before the user is asked for a passphrase. @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE` */
+/**
+ * Checks that the keychain can decrypt the stored record. Call this function before asking the user for the passphrase.
+ * @throws AppError `KEYCHAIN_RESET`, `KEYCHAIN_UNAVAILABLE`
+ */
 export function requireSystemOpens(system: SystemKeychain, record: KeychainRecord): void {
   if (record.mode === 'keychain-and-passphrase') openBySystem(system, Buffer.from(record.sealed, 'base64'));
 }

@@ -1,6 +1,7 @@
 /**
- * The only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md). Each prompt gets its own renderer
- * process and uses an in-memory session. Screen captures omit the window on systems that can hide a window from them.
+ * The secret window is the only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md).
+ * Each prompt gets its own renderer process and uses an in-memory session.
+ * The window is hidden from screenshots and screen recordings if the operating system supports that.
  */
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
@@ -14,7 +15,7 @@ import { preloadScript, rendererFolder } from './places.ts';
 import { answerWindow, type WindowCalls } from './router.ts';
 import { backgroundColor, webPreferences, windowIcon } from './window-frame.ts';
 
-/** Checks the input. Returns the problem, or null if there is none. */
+/** Checks the text that the user typed. Returns an error message, or null if the text is acceptable. */
 export type Acceptance = (text: string) => Promise<Said | null> | Said | null;
 
 interface Question {
@@ -24,7 +25,7 @@ interface Question {
   readonly settle: (accepted: boolean) => void;
 }
 
-/** Asks questions, one at a time. */
+/** Shows prompts in the secret window, one prompt at a time. */
 export class SecretWindow {
   readonly #parent: () => BrowserWindow | undefined;
   readonly #language: () => SettingsView['language'];
@@ -82,7 +83,7 @@ export class SecretWindow {
         accepted = outcome;
         window.destroy();
       };
-      // Nothing can be typed into a page whose process is gone.
+      // Cancel the prompt if the renderer process dies, because the user can then type nothing.
       window.webContents.on('render-process-gone', () => settle(false));
       window.on('closed', () => {
         this.#question = undefined;
@@ -106,8 +107,8 @@ export class SecretWindow {
       if (channel !== 'secret.give') throw new TypeError('no such channel');
       const { text } = secretContract['secret.give'].request.parse(value);
       const problem = text === null ? null : await question.accept(text);
-      // Close the window after a short delay, so the page still receives this response. If the window closes during the delay, the
-      // prompt counts as cancelled.
+      // Close the window after a short delay, so the page still receives this response. If something else closes the window during the
+      // delay, the prompt is treated as cancelled.
       if (problem === null) setTimeout(() => this.#question === question && question.settle(text !== null), 50);
       return { problem };
     });

@@ -1,14 +1,14 @@
-/** Gives the supervisor access to Electron's utility processes and message channels. */
+/** Gives the process supervisor (supervisor.ts) access to Electron's utility processes and message channels. */
 
 import { app, MessageChannelMain, utilityProcess } from 'electron';
 import { executableVariable } from '../../core/adapters/system/own-process.ts';
 import { serviceProgram } from './places.ts';
 import type { ServicePorts, ServiceProcess } from './supervisor.ts';
 
-/** The environment for a service, without the variables that change how Node runs. */
+/** Returns the environment variables for a service. Variables that change how Node runs are left out. */
 export function environment(): Record<string, string> {
   const dropped = new Set(['NODE_OPTIONS', 'ELECTRON_RUN_AS_NODE', 'NODE_EXTRA_CA_CERTS']);
-  // A packaged app must run only code from its archive, never from a cache folder.
+  // A packaged app must run only the code in its ASAR archive. It must never run compiled code from a cache folder.
   if (app.isPackaged) dropped.add('NODE_COMPILE_CACHE');
   const variables = { ...process.env, [executableVariable]: app.isPackaged ? process.execPath : undefined };
   return Object.fromEntries(

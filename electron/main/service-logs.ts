@@ -22,7 +22,7 @@ export class ServiceLogs {
     if (this.#lines.length > 2 * linesMax) this.#lines = this.#lines.slice(-linesMax);
   }
 
-  /** Adds the lines of a stream as they come. */
+  /** Adds each line of a stream as soon as the line arrives. */
   follow(service: string, stream: NodeJS.ReadableStream | null): void {
     if (stream !== null) createInterface({ input: stream }).on('line', (line) => this.add(service, line));
   }

@@ -1,4 +1,4 @@
-/** Runs one call in a new utility process, and stops the process afterwards, even on failure. */
+/** Starts a utility process for a single call. Stops the process afterwards, even if the call fails. */
 import { utilityProcess } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -7,7 +7,7 @@ import { serviceWords } from '../service-words.ts';
 import { serviceProgram } from './places.ts';
 import { environment, utilityProcesses } from './service-forks.ts';
 
-/** `log` receives the process's log lines, and `answers` handles the process's calls to main. */
+/** `log` receives the process's log lines. `answers` handles the calls that the process makes to the main process. */
 type AskOptions = NonNullable<Parameters<Link['call']>[2]> & { readonly log?: (line: string) => void; readonly answers?: Handlers };
 
 /** @throws the process's AppError, or `SERVICE_ENDED` */

@@ -1,4 +1,4 @@
-/** Formats an account statement as CSV or as a printable page. User text is escaped in both. */
+/** Formats an account statement as CSV or as a printable HTML page. Both formats escape text that users have entered. */
 import { formatCoins } from '../../core/base/coins.ts';
 import { quoted } from '../../core/dataset/table/csv.ts';
 import type { StatementView } from '../views.ts';
@@ -15,7 +15,7 @@ function cellText(value: Cell, language: StatementView['language']): string {
   return language === 'de' ? coins.replace('.', ',') : coins;
 }
 
-/** German spreadsheets expect semicolons and a decimal comma. */
+/** Returns the statement as CSV. The German version uses semicolons and a decimal comma, because German spreadsheets expect them. */
 export function statementCsv({ language, columns, rows }: StatementView): string {
   const lines = [columns, ...rows].map((cells) =>
     cells.map((value) => (typeof value === 'string' ? quoted(value) : cellText(value, language))).join(language === 'de' ? ';' : ','),

@@ -1,6 +1,6 @@
 /**
- * Supervises the utility processes: starts, configures and connects them, and restarts them after a crash. It gives up on a service
- * that keeps crashing.
+ * The supervisor starts, configures and connects the utility processes (services), and restarts them after a crash.
+ * It stops restarting a service that keeps crashing.
  * Invariant: a call to an unavailable service fails with a clear error and never hangs.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
@@ -20,7 +20,7 @@ export interface ServiceProcess extends Port {
 
 /** The Electron functions that the supervisor needs. */
 export interface ServicePorts {
-  /** The calls that every service may make to main. */
+  /** Handlers for the calls that every service may make to the main process. */
   readonly answers?: Handlers;
   fork(kind: ServiceKind, id: string): ServiceProcess;
   /** Creates a message channel and returns its two ports. */
@@ -35,17 +35,17 @@ export interface ServicePlan {
   readonly belongsTo: string | null;
   /**
    * Returns the service's configuration.
-   * The configuration may hold a key, so the supervisor does not store it and calls this function at each start.
+   * The configuration may contain a key, so the supervisor does not store the configuration. It calls this function at each start instead.
    * @throws AppError if the service may not start now, for example while the app is locked
    */
   readonly configuration: () => unknown;
   /** The other services (peers) that this service calls directly. This service refers to each peer by `name`. */
   readonly peers: readonly { readonly id: string; readonly name: string }[];
-  /** Receives the service's events. It also receives the event `ended` whenever the service's process exits. */
+  /** Receives the service's events. The supervisor adds the event `ended` whenever the service's process exits. */
   readonly onEvent?: (event: string, value: unknown) => void;
 }
 
-/** The supervisor gives up after this many crashes within {@link deathsWindowMs}. */
+/** The supervisor stops restarting a service after this many crashes within {@link deathsWindowMs}. */
 const deathsMax = 4;
 const deathsWindowMs = 60_000;
 const restartDelayMs = { first: 250, max: 8_000 } as const;
@@ -79,7 +79,7 @@ interface Service {
   deathsAtMs: number[];
   process: ServiceProcess | undefined;
   link: Link | undefined;
-  /** Resolves when the service answers. */
+  /** Resolves when the service has started and accepts calls. */
   ready: PromiseWithResolvers<Link>;
   timer: NodeJS.Timeout | undefined;
   ended: PromiseWithResolvers<void> | undefined;
@@ -114,9 +114,9 @@ export class Services {
   }
 
   /**
-   * Starts a service if needed, and resolves when it answers. If the service reported a startup error earlier, it is started again. A
-   * service that crashed too often needs {@link restart} instead.
-   * @throws the AppError that keeps the service from running
+   * Starts a service if it is not running, and resolves when the service accepts calls.
+   * A service that reported a startup error earlier is started again. To start a service that crashed too often, use {@link restart}.
+   * @throws the AppError that prevents the service from running
    */
   async start(plan: ServicePlan): Promise<void> {
     const known = this.#services.get(plan.id);
@@ -184,11 +184,11 @@ export class Services {
   resume(code: string): void {
     for (const service of this.#services.values())
       if (service.state === 'failing' && service.error?.code === code) {
-        this.restart(service.plan.id).catch(() => undefined); // its state shows that it failed
+        this.restart(service.plan.id).catch(() => undefined); // the service's state shows the error
       }
   }
 
-  /** Stops and unregisters a service. Does nothing for an unknown one. */
+  /** Stops and unregisters a service. Does nothing if the service is unknown. */
   async stop(id: string): Promise<void> {
     const service = this.#services.get(id);
     if (service === undefined) return;
@@ -282,8 +282,8 @@ export class Services {
     this.#logs.add(service.plan.id, `ended unexpectedly with code ${code}`);
     service.deathsAtMs = [...service.deathsAtMs.filter((atMs) => nowMs - atMs < deathsWindowMs), nowMs];
     const deaths = service.deathsAtMs.length;
-    // Replace the resolved `ready` promise, so new calls wait for the restart. A pending promise is kept, because callers are already
-    // waiting on it.
+    // If the service was running, `ready` is already resolved. Replace it, so that new calls wait for the restart.
+    // If the service was still starting, keep `ready`, because callers are already waiting on it.
     if (service.state === 'running') service.ready = newReady();
     if (deaths >= deathsMax) {
       const error = failing(service.plan.kind, deaths, service.error);

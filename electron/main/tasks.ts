@@ -1,6 +1,6 @@
 /**
- * Tracks running, waiting and recent tasks for the tasks drawer, the window's list of tasks.
- * A task is a slow call from a window, or background work of a vault.
+ * Tracks running, waiting and recent tasks. The window lists them in a side panel, the tasks drawer.
+ * A task is either a slow call from a window or a piece of background work in a vault.
  */
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
@@ -8,7 +8,7 @@ import { type ChannelName, contract } from '../ipc-contract.ts';
 import { viewOfError } from '../link.ts';
 import { type AboutView, type ProgressView, progressView, type TaskView, taskView } from '../views.ts';
 
-/** Above this limit the oldest finished tasks are dropped. */
+/** If there are more tasks than this, the oldest finished tasks are dropped. */
 const tasksMax = 200;
 /** The maximum number of background tasks that are shown for one vault. */
 const workMax = 200;
@@ -24,7 +24,7 @@ export interface TaskListener {
   progress(id: string, progress: ProgressView): void;
 }
 
-/** Cancellation and progress for a running task. */
+/** A running task's id, abort signal and progress callback. */
 export interface TaskRun {
   readonly id: string;
   readonly signal: AbortSignal;
@@ -33,7 +33,7 @@ export interface TaskRun {
 
 interface Task {
   view: TaskView;
-  /** The vault that runs the task, or null if main runs it. */
+  /** The service id of the vault that runs the task, or null if the main process runs the task. */
   readonly vault: string | null;
   readonly cancel: () => void;
 }
@@ -98,13 +98,16 @@ export class Tasks {
     }
   }
 
-  /** Does nothing for a finished or unknown task. */
+  /** Cancels a task. Does nothing if the task is finished or unknown. */
   cancel(id: string): void {
     const task = this.#tasks.get(id);
     if (task?.view.cancellable) task.cancel();
   }
 
-  /** Records a vault's background task, which `cancel` can stop. Ignores malformed reports and tasks of other vaults. */
+  /**
+   * Records the background tasks that a vault reports. The callback `cancel` stops one of these tasks.
+   * Ignores malformed reports, and reports about a task that belongs to another vault.
+   */
   noteWork(vault: string, value: unknown, cancel: (id: string) => void): void {
     const records = (Array.isArray(value) ? value.slice(0, workMax) : [value]).flatMap((record) => workRecord.safeParse(record).data ?? []);
     for (const record of records) {
@@ -126,15 +129,16 @@ export class Tasks {
   }
 
   /**
-   * Cancels main's own tasks when the app locks. Some of them, such as a backup, use a process that holds a key. A vault's tasks stop and
-   * resume with the vault.
+   * Cancels the tasks that the main process runs itself. The app calls this method when it locks, because some of these tasks use a process
+   * that holds a key. A backup is one example.
+   * A vault's tasks are not cancelled. They stop when the vault stops, and resume when it starts again.
    */
   cancelOfMain(): void {
     const ofMain = (kind: string) => Object.hasOwn(contract, kind) && contract[kind as ChannelName].answeredBy === 'main';
     for (const [id, { view, vault }] of this.#tasks) if (vault === null && ofMain(view.kind)) this.cancel(id);
   }
 
-  /** Drops a vault's unfinished tasks after its process exits. The restarted vault reports them again. */
+  /** Drops a vault's unfinished tasks after the vault's process exits. The restarted vault reports these tasks again. */
   forgetWork(vault: string): void {
     for (const [id, task] of this.#tasks) if (task.vault === vault && task.view.endedAtMs === null) this.#tasks.delete(id);
     this.#listener.changed();

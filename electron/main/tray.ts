@@ -12,7 +12,7 @@ export interface TrayPorts {
   quit(): void;
 }
 
-/** Shows the tray icon if the desktop supports one. Returns a function that updates its menu. */
+/** Shows the tray icon if the desktop supports tray icons. Returns a function that updates the icon's menu. */
 export function showTray(ports: TrayPorts): () => void {
   const tray = new Tray(iconFile('tray'));
   tray.setToolTip('Vouchsafe');

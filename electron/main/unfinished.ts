@@ -1,6 +1,7 @@
 /**
- * Creates and removes the folders of profiles, networks and validators in a crash-safe way. During this work, a marker file exists beside
- * the folder. At its next start, the app removes a folder only if the folder has a marker and is not listed in the installation file.
+ * Creates and removes the folders of profiles, networks and validators in a crash-safe way.
+ * While a folder is being created or removed, a marker file exists next to the folder.
+ * At startup, the app removes each folder that still has a marker, unless the installation file lists that folder.
  */
 import { writeFileSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
@@ -8,7 +9,10 @@ import { basename, dirname, join } from 'node:path';
 
 const suffix = '.unfinished';
 
-/** Runs `work`, which creates and registers `folder`. A failure removes the folder and its marker. */
+/**
+ * Runs `work`, which creates `folder` and adds it to the installation file.
+ * If `work` fails, this function calls `undo`, and then removes the folder and its marker.
+ */
 export async function whileMaking<Result>(folder: string, work: () => Promise<Result>, undo: () => Promise<unknown>): Promise<Result> {
   const mark = `${folder}${suffix}`;
   await mkdir(dirname(folder), { recursive: true });
@@ -24,7 +28,10 @@ export async function whileMaking<Result>(folder: string, work: () => Promise<Re
   }
 }
 
-/** Unregisters a folder with `forget` and removes it. After a crash, the next start finishes the removal. */
+/**
+ * Calls `forget`, which removes `folder` from the installation file. Then deletes the folder.
+ * If the app crashes in between, it finishes the deletion at its next start.
+ */
 export async function whileForgetting(folder: string, forget: () => void): Promise<void> {
   const mark = `${folder}${suffix}`;
   await writeFile(mark, '');
@@ -33,7 +40,7 @@ export async function whileForgetting(folder: string, forget: () => void): Promi
   await rm(mark, { force: true });
 }
 
-/** Marks an unregistered folder for removal by {@link clearUnfinished}. */
+/** Marks a folder so that {@link clearUnfinished} removes it. The folder must not stay listed in the installation file. */
 export function markUnfinished(folder: string): void {
   writeFileSync(`${folder}${suffix}`, '');
 }
@@ -46,7 +53,7 @@ export async function clearUnfinished(parent: string, known: readonly string[]):
   for (const mark of await readdir(parent).catch(noFolder)) {
     if (!mark.endsWith(suffix)) continue;
     const id = basename(mark, suffix);
-    // Remove the marker last, so that after a crash the next start can finish the removal.
+    // Remove the marker last. If the app crashes before that, it finishes the removal at its next start.
     if (!known.includes(id)) await rm(join(parent, id), { recursive: true, force: true });
     await rm(join(parent, mark), { force: true });
   }

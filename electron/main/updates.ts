@@ -1,6 +1,6 @@
 /**
- * Updates the packaged app with electron-updater. It installs only signed, newer versions. If automatic updates are off, it checks only
- * when the user asks.
+ * Updates the packaged app with electron-updater. The updater installs only versions that are signed and newer than the current version.
+ * If automatic updates are off, the app checks for updates only when the user asks.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,8 +30,9 @@ export function watchForUpdates(isWanted: () => boolean, log: (line: string) => 
 }
 
 /**
- * Returns true for a signed package that knows the address of an update server. Always returns false on Linux. Linux updates are unsigned,
- * so a compromised server could deliver a .deb that is installed as root.
+ * Returns true if the app is a signed package that contains the address of an update server.
+ * Always returns false on Linux, because Linux updates are unsigned. A compromised server could otherwise deliver a .deb package, which is
+ * installed with root rights.
  */
 export function updatesItself(): boolean {
   const source = join(process.resourcesPath, 'app-update.yml');

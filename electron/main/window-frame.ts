@@ -7,7 +7,10 @@ import { pageUrl } from './app-protocol.ts';
 import { iconFile, preloadScript } from './places.ts';
 import { chosenTheme, keptPlace, smallestWindow, type WindowPlace } from './window-state-file.ts';
 
-/** Must match `--canvas` in renderer/app/tokens.css. A window needs the colour before its styles load. */
+/**
+ * These colours must match `--canvas` in renderer/app/tokens.css. They are repeated here because a window needs its background colour
+ * before its styles load.
+ */
 const backgrounds = { light: '#f9fafb', dark: '#111618' } as const;
 
 /** The security settings of every window. */
@@ -31,7 +34,7 @@ export function backgroundColor(): string {
   return nativeTheme.shouldUseDarkColors ? backgrounds.dark : backgrounds.light;
 }
 
-/** Only Linux needs a window icon. Other systems use the program's icon. */
+/** Only Linux needs an icon for the window. Other systems use the icon of the executable. */
 export const windowIcon = process.platform === 'linux' ? { icon: iconFile('window') } : {};
 
 /** The main window while its page loads. */

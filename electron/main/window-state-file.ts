@@ -1,13 +1,13 @@
 /**
- * Stores the window's position. The saved position is only a convenience, so read and write errors are ignored. This file imports no
- * library, because it runs before the window opens and must load quickly.
+ * Stores the window's position. The saved position is only a convenience, so read and write errors are ignored.
+ * This file imports only Node's built-in modules, because it runs before the window opens and must load quickly.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 export const smallestWindow = { width: 1024, height: 700 } as const;
 
-/** Outer bounds of the window when it is not maximized, in the screen's points. */
+/** The window's outer position and size when it is not maximized, in device-independent pixels. */
 export interface WindowPlace {
   readonly x: number;
   readonly y: number;
@@ -18,7 +18,7 @@ export interface WindowPlace {
 
 const fileIn = (userData: string): string => join(userData, 'window.json');
 
-/** Returns the window's last position, or undefined if it is missing or invalid. */
+/** Returns the window's last saved position, or undefined if that position is missing or invalid. */
 export function keptPlace(userData: string): WindowPlace | undefined {
   const kept = jsonIn<{ main?: Partial<WindowPlace> }>(fileIn(userData))?.main;
   const { x, y, width, height, maximized } = kept ?? {};

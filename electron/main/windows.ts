@@ -1,11 +1,11 @@
-/** Manages the single main window: saves its position, sends it events, and reloads its page after a crash. */
+/** Manages the single main window: saves the window's position, sends events to its page, and reloads the page after a crash. */
 import { type BrowserWindow, dialog, nativeTheme } from 'electron';
 import { type Said, say } from '../../core/base/sentence.ts';
 import { type EventName, type EventOf, events } from '../ipc-contract.ts';
 import { backgroundColor, openFrame, type WindowFrame } from './window-frame.ts';
 import { keepPlace, smallestWindow } from './window-state-file.ts';
 
-/** After this many page crashes within {@link pageEndsWindowMs}, the user is asked before the next reload. */
+/** After this many page crashes within {@link pageEndsWindowMs}, the app shows a warning before it reloads the page. */
 const pageEndsMax = 3;
 const pageEndsWindowMs = 60_000;
 
@@ -16,7 +16,7 @@ export class MainWindow {
   /** The window that main.ts opened at startup. The first call of `show` uses it instead of opening a new window. */
   #frame: WindowFrame | null;
   #window: BrowserWindow | undefined;
-  /** Events that are queued until the page listens. An example is the link that started the app. */
+  /** Events that wait until the page has registered its listeners. One example is the event for a link that started the app. */
   #early: [EventName, unknown][] = [];
   #isPageThere = false;
   #pageEndsAtMs: number[] = [];
@@ -62,7 +62,7 @@ export class MainWindow {
     this.#early = [];
   }
 
-  /** Reloads the same screen after the page's process has crashed. No saved data is lost, because the page stores none. */
+  /** Reloads the current screen after the page's process has crashed. No saved data is lost, because the page itself stores no data. */
   async #loadAgain(window: BrowserWindow): Promise<void> {
     this.#isPageThere = false;
     const nowMs = Date.now();

@@ -10,7 +10,10 @@ contextBridge.exposeInMainWorld('vouchsafe', {
     if (!Object.hasOwn(contract, channel) || channel === 'file.dropped') throw new TypeError(`no channel ${channel}`);
     return ipcRenderer.invoke('call', channel, value);
   },
-  /** Registers a dropped file. This is safe to expose, because a page cannot construct a `File` for a path of its choice. */
+  /**
+   * Tells the main process about a file that the user dropped on the window.
+   * The page cannot misuse this function to read other files, because a page cannot construct a `File` for a path of its choice.
+   */
   dropped: (file: File) => ipcRenderer.invoke('call', 'file.dropped', { path: webUtils.getPathForFile(file) }),
   listen: (listener: (event: string, value: unknown) => void) => {
     ipcRenderer.on('event', (_, event: string, value: unknown) => {

@@ -1,4 +1,7 @@
-/** The bridge of the secret window, which handles recovery phrases and passphrases. It exposes only that window's two channels. */
+/**
+ * The bridge between the secret window's page and the main process. The secret window handles recovery phrases and passphrases.
+ * The bridge exposes only that window's two channels.
+ */
 import { contextBridge, ipcRenderer } from 'electron';
 import { secretContract } from '../ipc-contract.ts';
 

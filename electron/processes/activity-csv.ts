@@ -21,7 +21,10 @@ export function activityCsv(network: { readonly name: string; readonly chainId: 
   return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
 }
 
-/** Escapes a cell. A spreadsheet would run text that starts with `=`, `+`, `-` or `@` as a formula, even in quotes. */
+/**
+ * Escapes a cell. Text that starts with `=`, `+`, `-` or `@` gets a leading apostrophe.
+ * Otherwise a spreadsheet would run the text as a formula, even if the text is in quotes.
+ */
 function cellOf(text: string): string {
   const inert = /^[=+\-@\t\r\n]/.test(text) ? `'${text}` : text;
   return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;

@@ -1,6 +1,6 @@
 /**
- * A short-lived process that saves a backup, restores one, or rebuilds a profile's history from its recovery phrase. The profile or
- * network can stay in use during a backup.
+ * A short-lived process that saves a backup, restores a backup, or rebuilds a profile's history from the profile's recovery phrase.
+ * The user can keep using a profile or network while its backup is being saved.
  */
 import { z } from 'zod';
 import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
@@ -15,7 +15,7 @@ import { runService } from './service-process.ts';
 const path = z.string().min(1).max(4096);
 const homeRequest = z.strictObject({ home: path, key: z.instanceof(Uint8Array), artifactFolder: path });
 const backupRequest = homeRequest.extend({ file: path, passphrase: z.string() });
-/** A profile's backup is restored to `home`, and a network's backup to `network`. */
+/** A profile's backup is restored into the folder `home`. A network's backup is restored into the folder `network`. */
 const restoreRequest = backupRequest.extend({ network: path });
 
 type Progress = { readonly step: string; readonly done: number; readonly total: number };
@@ -25,7 +25,7 @@ function tellOf({ onProgress }: CallContext) {
   return ({ step, done, total }: Progress) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }
 
-/** Puts the value of `work` before the step's name, to match the window's translation keys. */
+/** Prefixes the step's name with `work`, for example with `backup`. The window uses the prefixed name as a translation key. */
 function named(work: string, progress: Progress): Progress {
   return { ...progress, step: `${work}-${progress.step}` };
 }
@@ -37,11 +37,11 @@ runService(async (_, { main }) => ({
       const tell = tellOf(context);
       const watch = { signal: context.signal, onProgress: (progress: Progress) => tell(named('backup', progress)) };
       const opened = await openForBackup(home, { key }, (folder) => main.call<boolean>('copyLedger', { folder }));
-      // A profile's backup may overwrite an existing file, because the user confirmed that in the save dialog. A network's backup never
-      // overwrites a file, because the file could be another network's only backup.
+      // A profile's backup may overwrite an existing file, because the user confirmed the overwrite in the save dialog. A network's backup
+      // never overwrites a file, because the file could be another network's only backup.
       const replaces = !('homes' in opened);
       const { bytes } = await saveBackup(opened, file, passphrase, { ...watch, replaces });
-      // Read the backup back to verify it.
+      // Verify the backup by reading the saved file.
       await rehearseBackup(file, passphrase, watch);
       return { bytes };
     },

@@ -1,4 +1,7 @@
-/** Lets a call cancel its ceremony step, and reports the step's progress to the window's list of tasks. */
+/**
+ * Connects a step of the ceremony to the IPC call that started the step.
+ * Cancelling the call cancels the step, and the step's progress appears in the window's list of tasks.
+ */
 import type { CeremonyWatch } from '../../core/sharing/ceremony.ts';
 import type { CallContext } from '../link.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Runs file operations for vaults (table-work.ts, file-work.ts), with validation, progress and cancellation.
- * Invariant: writes to one dataset run one at a time, in request order.
+ * Runs, in the data process, the file operations that vaults request. table-work.ts and file-work.ts list these operations.
+ * Each operation validates its arguments, reports its progress and can be cancelled.
+ * Invariant: writes to one dataset run one at a time, in the order in which they were requested.
  */
 
 import { settleFolders } from '../../core/adapters/datasets/home-folders.ts';
@@ -32,7 +33,7 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
 
 interface FilePorts {
   readonly hash: FieldHash;
-  /** Closes a home's open tables. They must be closed before a dataset is removed. */
+  /** Closes the open tables of one profile's home. The tables must be closed before a dataset is removed. */
   readonly closeTables: (home: string) => Promise<void>;
 }
 
@@ -57,7 +58,8 @@ export class FileWorker {
   readonly handlers = {
     'files.settle': async (value: unknown) => {
       const { home, datasetIds } = settleShape.parse(value);
-      // If the vault has restarted, operations that its previous process began may still be writing files.
+      // The vault may have restarted. Wait for the operations that it requested before the restart, because they may still be writing
+      // files.
       await Promise.all(this.#turns.values());
       await settleFolders(home, datasetIds);
       return {};
@@ -81,7 +83,7 @@ export class FileWorker {
     await Promise.all(this.#turns.values());
   }
 
-  /** Runs one operation. Writes are queued. */
+  /** Runs one operation. An operation that writes first waits for earlier writes to the same data. */
   async #work(home: string, workshop: object, { name, checked, writes }: Piece, context: CallContext): Promise<unknown> {
     const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
@@ -94,7 +96,7 @@ export class FileWorker {
     return place === undefined ? begin() : this.#inTurn(`${home} ${place}`, begin);
   }
 
-  /** Runs `perform` after all earlier operations on `place`. */
+  /** Runs `perform` after all earlier operations with the same `place` have ended. `place` identifies the data that is written. */
   #inTurn<Result>(place: string, perform: () => Promise<Result>): Promise<Result> {
     const result = (this.#turns.get(place) ?? Promise.resolve()).then(perform);
     const ended = result.then(

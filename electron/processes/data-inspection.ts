@@ -13,14 +13,20 @@ import { COLUMNS_MAX } from '../../core/dataset/table/constants.ts';
 import { type InspectionView, titleLengthMax, unitLengthMax } from '../views.ts';
 import { clipped } from './data-columns.ts';
 
-/** The significant digits shown for a mean. More digits would suggest a precision that the mean does not have. */
+/** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
 
-/** An inspection without the token, the id by which a window refers to the file. Only main knows the token, and adds it later. */
+/**
+ * An `InspectionView` without the file's token. The token is the id by which a window refers to the file.
+ * Only the main process knows the token, so the main process adds it later.
+ */
 type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
 
-/** Converts the result of `inspectTable` for the import screen. To preview a faulty row far from the start, it reads the file again. */
+/**
+ * Converts the result of `inspectTable` for the import screen.
+ * If a faulty row lies far from the start of the file, this function reads the file again to show that row in the preview.
+ */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
   const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
@@ -55,7 +61,8 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    // Skip the questions about time zone, sheet and table, because these three have their own fields in `layout`.
+    // Skip the questions that have no `answers`. They are about the time zone, the sheet and the table, and `layout` has fields for these
+    // three.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []
@@ -68,7 +75,7 @@ function layoutView({ source, plan: { layout, time, series, zone } }: Reading['r
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
-    // If several files are imported as one table, the title lines of the first file apply.
+    // If several files are imported as one table, the title lines (lines above the data) of the first file apply to all files.
     hasLines: source.header === undefined || source.header.titles !== undefined,
     zone: zone?.name ?? null,
     names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),
@@ -90,7 +97,7 @@ function meanOf({ count, sum }: NumberSummary): string | null {
   return Number.isFinite(mean) ? String(Number(mean.toPrecision(MEAN_DIGITS))) : null;
 }
 
-/** Replaces infinite ranges with null, because a chart cannot show them. */
+/** Replaces each range that has an infinite bound with null, because a chart cannot show such a range. */
 function rangesOf({ ranges }: Sketch): InspectionView['columns'][number]['sketch'] {
   return ranges.map((range) => (range?.every(Number.isFinite) ? [...range] : null));
 }

@@ -1,6 +1,6 @@
-/** Throttles progress reports, because each one passes through several processes. */
+/** Throttles progress reports, because each report passes through several processes. */
 
-/** Minimum interval between reports. */
+/** The minimum interval between two reports. */
 const PACE_MS = 100;
 
 /** Drops reports that come too quickly, but always forwards the first and the last report. */

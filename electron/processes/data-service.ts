@@ -1,6 +1,6 @@
 /**
  * The data process parses untrusted files. It imports, encrypts, decrypts and checks data, prepares proofs, and serves rows and charts.
- * It never gets a profile's keys. Instead, each call includes the file key or seed that it needs.
+ * The process never gets a profile's keys. Instead, each call includes only the file key or dataset seed that is needed for that call.
  */
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import { inspectTable } from '../../core/adapters/import/inspect.ts';
@@ -18,7 +18,10 @@ import { ReadingsLeft } from './readings-left.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { morePaths, path } from './work-shapes.ts';
 
-/** Requests from windows, as main forwards them. Main has replaced each file token with the file's path, and has added its own fields. */
+/**
+ * The schemas of the window requests that the main process forwards.
+ * The main process has replaced each file token (a random id) with the file's path, and has added fields such as `home`.
+ */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'table.rows': contract['table.rows'].request.extend({ home: path }),

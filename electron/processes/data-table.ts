@@ -25,10 +25,13 @@ export interface OpenCells {
   close(): Promise<void>;
 }
 
-/** The column and range to draw. The range is divided into `buckets` equal parts. */
+/** The column and the range of the x axis to draw. The range is divided into equal parts, and `buckets` is the number of parts. */
 export interface SeriesRequest {
   readonly source: number;
-  /** Milliseconds, or row numbers from 1 if there is no time column. Null means no bound. */
+  /**
+   * `from` and `to` are times in milliseconds. If the table has no time column, they are row numbers, starting at 1.
+   * Null means that the range has no limit on that side.
+   */
   readonly from: number | null;
   readonly to: number | null;
   readonly buckets: number;
@@ -92,7 +95,7 @@ export class DataTable {
     return series;
   }
 
-  /** Returns a column's statistics and its gaps in time. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
+  /** Returns a column's statistics, including the periods that have no readings. @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */
   async statistics(source: number, signal: AbortSignal): Promise<Statistics> {
     const cells = this.#cells;
     const column = cells.columns.find((each) => each.source === source);
@@ -119,7 +122,10 @@ function widen({ minimum, maximum }: SeriesView, value: number | null): void {
   maximum[last] = Math.max(maximum[last] ?? value, value);
 }
 
-/** Finds the first row for which `holds` is true, or returns `totalRows`. `holds` must also be true for all later rows. */
+/**
+ * Finds, by binary search, the first row for which `holds` is true. Returns `totalRows` if there is no such row.
+ * Once `holds` is true for a row, it must be true for all later rows.
+ */
 async function firstRow(totalRows: number, at: (row: number) => Promise<number>, holds: (place: number) => boolean): Promise<number> {
   let [low, high] = [0, totalRows];
   while (low < high) {

@@ -1,7 +1,7 @@
 /**
- * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, with their argument schemas.
- * Invariant: both sides parse the arguments. In the vault, parsing strips extra fields such as keys. In the data process, parsing rejects
- * malformed paths and ids before any file is touched.
+ * Lists the methods of `FirstDatasets` (version 1) that a vault calls in the data process, and the schemas of their arguments.
+ * Invariant: both processes parse the arguments. In the vault, parsing strips extra fields, such as secret keys.
+ * In the data process, parsing rejects malformed paths and ids before any file is touched.
  */
 import { z } from 'zod';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';
@@ -23,7 +23,7 @@ type GivenTo<Name extends FileWorkName> =
 
 interface FileWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
-  /** Returns the id of the received data that the method writes. Writes to the same data run in request order. */
+  /** Returns the offer id of the received data that the method writes to. Writes to the same data run one at a time, in order. */
   readonly writes?: (...given: Given) => string;
 }
 
@@ -44,9 +44,9 @@ export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>
 
 export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0) });
 
-/** A vault's first request. It asks the data process to clean up the files that a crash left in the vault's home. */
+/** The schema of a vault's first request. The request asks the data process to clean up the files that a crash left in the vault's home. */
 export const settleShape = z.strictObject({ home: path, datasetIds: z.array(id).max(100_000) });
-/** A vault's call of one method in `fileWork`. {@link givenTo} validates the method's arguments. */
+/** The schema of a vault's call to one method in `fileWork`. {@link givenTo} validates the method's arguments. */
 export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),

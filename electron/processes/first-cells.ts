@@ -38,7 +38,7 @@ export class FirstCells implements OpenCells {
     return this.#folder.document.schema.columns.map(columnView);
   }
 
-  /** If there are text columns, the first call is slow, because it indexes the whole original file. */
+  /** Returns rows as text. If the dataset has text columns, the first call is slow, because that call indexes the whole original file. */
   async texts(firstRow: number, count: number, options: TransferOptions): Promise<string[][]> {
     const { schema } = this.#folder.document;
     const promised = promisedColumns(schema);
@@ -79,7 +79,7 @@ export class FirstCells implements OpenCells {
         onProgress: ({ bytesRead, bytesTotal }) => onProgress?.(bytesRead, bytesTotal),
       });
     this.#index = index;
-    // If building the index fails, this caller gets the error and the next one retries.
+    // If building the index fails, the current caller gets the error. The next call builds the index again.
     index.catch(() => {
       if (this.#index === index) this.#index = undefined;
     });

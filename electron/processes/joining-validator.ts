@@ -1,4 +1,4 @@
-/** Creates a validator for an existing network, and reads its status. */
+/** Creates a validator for an existing network, and reads that validator's status. */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,13 +9,13 @@ import { createValidator, genesisOf } from '../../core/services/validator-creati
 import { type NetworkAuthority, readNetworkFile } from '../../core/sharing/network-file.ts';
 import type { JoinedValidatorView } from '../views.ts';
 
-/** A short timeout is enough, because the validator runs in this process. */
+/** The timeout for a status request. It can be short, because the validator runs in this process. */
 const answerMs = 5_000;
 
-/** The text of the network file, and the host at which other validators reach this one. */
+/** The text of the network file, and the host name or address at which other validators reach the new validator. */
 export const joiningSchema = z.strictObject({ networkFile: z.string(), host: z.string().max(255) });
 
-/** Creates the validator's home unless it exists. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
+/** Creates the validator's home if it does not exist yet. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
 export async function makeJoiningValidator(home: string, key: Uint8Array, joining: z.infer<typeof joiningSchema>): Promise<void> {
   if (existsSync(join(home, 'service.json'))) return;
   const { networkFile, host } = joining;
@@ -25,7 +25,8 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
     genesis: await genesisOf(readNetworkFile(networkFile).network),
     host,
     port: 0,
-    // The port must stay the same after a restart, because the company's authority may read the chain from this validator.
+    // Choose a fixed RPC port, because the company's authority may read the chain from this validator. The authority would lose that
+    // connection if the port changed after a restart.
     rpcPort: (await freePorts(1))[0] as number,
   });
 }

@@ -16,7 +16,7 @@ const configSchema = z.strictObject({
   joining: z.unknown().optional(),
 });
 
-/** The events of the PKG that main and the operator's screens react to. */
+/** The PKG's events that this process forwards. The main process and the operator's screens react to them. */
 const operatorEvents = ['application-received', 'pseudonyms-enrolled', 'approval-needed', 'network-joined', 'network-file-renewed'];
 
 export function runNetworkService(kind: ServiceName): void {
@@ -32,7 +32,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
   };
   const giveUp = async (error: unknown): Promise<void> => {
     main.tell('failed', viewOfError(error));
-    // Main already has the original error, so a failure to stop is only logged.
+    // The main process already has the original error, so a further error while stopping is only logged.
     await stop().catch((after: unknown) => log(`stopping failed too: ${after instanceof Error ? after.message : String(after)}`));
     setImmediate(() => process.exit(1));
   };
@@ -82,7 +82,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
         copyLedger: async ({ folder }: { readonly folder: string }) => first?.copyLedger?.(folder),
       }),
     },
-    // The operator's process asks proxies for their storage use.
+    // The operator's process calls `status` to ask a proxy how much storage the proxy uses.
     peerHandlers: handlers,
     stop,
   };

@@ -1,4 +1,4 @@
-/** The operator's handlers for the company's authority, the list of authorities and the ceremony. */
+/** Handles the operator's calls about the company's own authority, the list of authorities and the ceremony. */
 
 import { join } from 'node:path';
 import type { AuthorityOperatorClient } from '../../core/adapters/http/authority-client.ts';
@@ -21,7 +21,7 @@ import type { AuthoritiesView } from '../views.ts';
 import { ceremonyWatch } from './ceremony-watch.ts';
 import { type Operating, retried } from './operator-context.ts';
 
-/** These handlers also work before the authority has joined a network. */
+/** Returns the handlers for the company's own authority. They also work before the authority has joined a network. */
 export function ownAuthorityHandlers({ home, lock, operator, changed }: Operating) {
   let client: AuthorityOperatorClient | undefined;
   const own = async () => {
@@ -44,7 +44,10 @@ export function ownAuthorityHandlers({ home, lock, operator, changed }: Operatin
   };
 }
 
-/** Main calls `followNetwork` after each start or unlock, and when the authority has a new network file. */
+/**
+ * Returns the handlers for the list of authorities. The main process calls `followNetwork` after the network starts and after the app is
+ * unlocked. It also calls `followNetwork` when the authority has a new network file.
+ */
 export function authoritiesHandlers(operating: Operating) {
   const { home, lock, operator, changed, signal } = operating;
   const mustSplit = async () => needsSplit((await networkIn(home)).network);
@@ -69,8 +72,8 @@ export function authoritiesHandlers(operating: Operating) {
       const apply: typeof changeAuthorities = (await mustSplit()) ? splitPkg : changeAuthorities;
       const propose = () => operator.whileClosed(() => apply(home, lock, change, signal)).finally(changed);
       const first = await propose();
-      // An earlier renewal of the authorities' shares may have finished in the background. The first call then only reports the result of
-      // that renewal, and a second call proposes the new renewal.
+      // An earlier renewal of the authorities' shares may have finished in the background. In that case, the first `propose` only reports
+      // the result of the earlier renewal. A second `propose` is then needed to start the new renewal.
       const { faulty } = change.renew && !first.isNew ? await propose() : first;
       return { faulty };
     },

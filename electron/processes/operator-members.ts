@@ -1,4 +1,4 @@
-/** The operator's handlers for membership applications, the coins that new members start with, and the monthly settlement. */
+/** Handles the operator's calls about membership applications, the starting coins of new members, and the monthly settlement. */
 
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Member } from '../../core/services/network-operator.ts';
@@ -8,7 +8,10 @@ import type { RequestOf, ResponseOf } from '../ipc-contract.ts';
 import type { ApplicationView, SettlementLineView } from '../views.ts';
 import { type Operating, retried } from './operator-context.ts';
 
-/** Main calls `sendStartingCoins` after each start or unlock, and when a member has enrolled. */
+/**
+ * Returns the handlers. The main process calls `sendStartingCoins` after the network starts and after the app is unlocked.
+ * It also calls `sendStartingCoins` when a member has enrolled.
+ */
 export function memberHandlers(operating: Operating) {
   const { operator, changed, signal } = operating;
   const sendStartingCoins = retried(operating, 'sending the starting coins', async () => {

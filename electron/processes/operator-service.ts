@@ -30,15 +30,18 @@ import type { StartedService, Surroundings } from './service-process.ts';
 import { SharedResource } from './shared-resource.ts';
 import { path } from './work-shapes.ts';
 
-/** If proving keys must be created first, that step takes this fraction of the progress bar. */
+/** If the proving keys must be created before the network, their creation fills this fraction of the progress bar. */
 const provingKeysPart = 0.7;
 /** The number of blocks per page. */
 const blocksPage = 50;
-/** The number of points in the charts of throughput and time to finality. */
+/** The number of points in each of two charts: the throughput, and the time until a transaction is final. */
 const paceParts = 120;
 
 const configSchema = z.strictObject({ home: z.string().min(1).max(4096), key: z.instanceof(Uint8Array) });
-/** The window refers to the TLS files by tokens (random ids). Main replaces the tokens with paths before it forwards the request. */
+/**
+ * The window refers to the TLS files by tokens (random ids).
+ * The main process replaces the tokens with paths before it forwards the request.
+ */
 const createSchema = contract['ownNetwork.create'].request.extend({
   tls: z.strictObject({ certificate: path, privateKey: path }).exactOptional(),
 });
@@ -118,7 +121,10 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
   };
 }
 
-/** Returns the genesis document. `home` may lack `genesis.json` if the company runs only an authority. */
+/**
+ * Reads the genesis document from `home`. If the company runs only an authority, `home` may have no `genesis.json`.
+ * In that case, this function fetches the document from a validator.
+ */
 function genesisIn(home: string, network: Network): Promise<GenesisDocument> {
   const file = join(home, 'genesis.json');
   return existsSync(file) ? readGenesisFile(file) : genesisOf(network);

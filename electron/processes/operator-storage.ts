@@ -1,4 +1,4 @@
-/** Reports the status of a network's storage nodes to its operator. Storage use is known only for nodes on this computer. */
+/** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
 import type { ProxyStorage } from '../../core/services/proxy.ts';
 import { proxyClients } from '../../core/services/proxy-clients.ts';
 import type { Network, NetworkProxy } from '../../core/sharing/network-file.ts';
@@ -10,12 +10,15 @@ import type { Surroundings } from './service-process.ts';
 const ANSWER_MS = 5000;
 const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
 
-/** Lists the nodes of the newest market, then the retired nodes. `peer` is null if no node runs on this computer. */
+/**
+ * Lists the storage nodes of the newest market, then the retired nodes, which serve only earlier trades.
+ * `peer` is null if no storage node runs on this computer.
+ */
 export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
-      // Each market numbers its nodes from 1. The process of a local node is named after the node's number in the first market, so look up
-      // that number.
+      // Each market numbers its nodes from 1, so a node can have different numbers in different markets. The name of a local node's process
+      // contains the node's number in the first market. Look up that number.
       const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
       const state =
         peer === null || index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);

@@ -1,4 +1,7 @@
-/** The prover service makes and verifies proofs for other services. If it crashes, only the running jobs fail, and main restarts it. */
+/**
+ * The prover service makes and verifies proofs for other services.
+ * If the service crashes, only the running jobs fail, and the main process restarts the service.
+ */
 import { z } from 'zod';
 import { type ProofJob, ProofJobs } from '../../core/adapters/proving/proof-jobs.ts';
 import { hexOfLength } from '../../core/sharing/enrolment.ts';

@@ -1,6 +1,6 @@
 /**
- * Keeps proving datasets' readings while the app is locked (docs/desktop-app.md). This is possible because a proof needs only the
- * readings and the dataset's seed, not the profile's keys.
+ * Continues the proofs of datasets' readings while the app is locked (docs/desktop-app.md).
+ * A proof needs only the readings and the dataset's seed. It does not need the profile's keys, which are unavailable in a locked app.
  */
 import { z } from 'zod';
 import { proveAhead } from '../../core/adapters/datasets/readings-ahead.ts';
@@ -45,7 +45,7 @@ export class ReadingsLeft {
       this.#work = this.#work.then(async () => {
         for (const facts of datasets)
           await proveAhead(tools, facts, this.#hash, signal).catch((error: unknown) => {
-            // The vault makes the missing proofs after the unlock.
+            // After the user unlocks the app, the vault makes the missing proofs.
             if (!signal.aborted) this.#log(`could not prove the readings, will retry after unlocking: ${String(error)}`);
           });
       });
@@ -53,7 +53,7 @@ export class ReadingsLeft {
     },
   } satisfies Handlers;
 
-  /** Calls from main. */
+  /** Calls from the main process. */
   readonly handlers = {
     'readings.ended': async () => {
       await this.#work;

@@ -1,6 +1,6 @@
 /**
- * A utility process waits for the `start` call, then answers calls until main stops the process. Main sends the configuration, which
- * includes the service's keys, only once.
+ * Runs a service in a utility process. The process waits for the `start` call, then answers calls until the main process stops it.
+ * The main process sends the configuration only once, with the `start` call. The configuration includes the service's keys.
  */
 import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
 import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
@@ -9,19 +9,22 @@ import { say } from '../../core/base/sentence.ts';
 import { type Handlers, Link, type Port } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 
-/** A service's connections to main and to other services of the app (its peers). */
+/** A service's connections to the main process and to other services of the app. Those other services are called its peers. */
 export interface Surroundings {
   readonly main: Link;
-  /** Resolves to the current connection to a peer, and waits while that peer starts or restarts. */
+  /** Resolves to the current connection to a peer. If the peer is starting or restarting, the promise waits for it. */
   readonly peer: (kind: string) => Promise<Link>;
   /** Writes one line to this service's log. The line must not contain a secret. */
   readonly log: (line: string) => void;
 }
 
 export interface StartedService {
-  /** Calls from main. */
+  /** Handlers for calls from the main process. */
   readonly handlers: Handlers;
-  /** Calls from peers. By default, no calls are allowed, because a peer that parses untrusted files could be compromised. */
+  /**
+   * Handlers for calls from peers. By default, a service accepts no calls from peers.
+   * The reason is that a peer that parses untrusted files could be compromised.
+   */
   readonly peerHandlers?: Handlers;
   /** Stops all work and releases resources before the process exits. */
   stop(): Promise<void>;
@@ -37,7 +40,7 @@ interface ParentPort extends Port {
   on(event: 'message', listener: (event: { readonly data: unknown; readonly ports: readonly ConnectedPort[] }) => void): unknown;
 }
 
-/** Runs the service of this process. `start` receives the configuration from main and must validate it. */
+/** Runs the service of this process. `start` receives the configuration from the main process and must validate that configuration. */
 export function runService(start: (config: unknown, surroundings: Surroundings) => Promise<StartedService>): void {
   keepMemoryOutOfCoreFiles();
   const parent = (process as unknown as { readonly parentPort: ParentPort }).parentPort;
@@ -55,7 +58,8 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     const kind = (event.data as { readonly connect?: unknown } | null)?.connect;
     if (port === undefined || typeof kind !== 'string') return;
     const link = new Link(port, service?.peerHandlers ?? {}, log);
-    // Callers that are already waiting get this connection. Later callers get the newest connection, because the peer may restart.
+    // Callers that are already waiting get this connection. Also store the connection for later callers.
+    // It replaces any older connection, which is dead if the peer has restarted.
     expected(kind).resolve(link);
     const newest = Promise.withResolvers<Link>();
     newest.resolve(link);
@@ -84,8 +88,8 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     main.answer({ ...service.handlers, stop });
   };
   const stop = async () => {
-    // If the service is still starting, wait for it. Otherwise the resources that it opens would not be closed.
-    await starting?.catch(() => undefined); // a failed start has cleaned up and reported its error
+    // If the service is still starting, wait until the start ends. Otherwise the resources that the start opens would stay open.
+    await starting?.catch(() => undefined); // a failed start has already cleaned up and reported its error
     await service?.stop();
     setImmediate(() => process.exit(0));
   };

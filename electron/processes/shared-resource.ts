@@ -1,4 +1,4 @@
-/** Lets concurrent calls use one open resource, and closes the resource for work that needs exclusive access. */
+/** Lets concurrent calls use the same open resource. If some work needs exclusive access, the resource is closed before that work runs. */
 import { takeTurns } from '../../core/base/in-turn.ts';
 
 export class SharedResource<Resource extends { close(): Promise<void> }> {
@@ -22,7 +22,10 @@ export class SharedResource<Resource extends { close(): Promise<void> }> {
     return result;
   }
 
-  /** Waits until the resource is unused, closes it, and runs `work`. Other calls wait only while `work` runs. */
+  /**
+   * Waits until the resource is unused, closes it, and runs `work`.
+   * New calls of `use` are blocked while `work` runs, but not while this method is still waiting.
+   */
   async whileClosed<Result>(work: () => Promise<Result>): Promise<Result> {
     while (this.#uses.size > 0) await Promise.allSettled(this.#uses);
     return this.#inTurn(() => this.#close().then(work));

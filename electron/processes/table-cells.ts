@@ -9,7 +9,7 @@ import { clipped, tableColumnView } from './data-columns.ts';
 import type { OpenCells } from './data-table.ts';
 import { CELL_LENGTH_MAX } from './first-cells.ts';
 
-/** The cache holds enough blocks for all columns that fit on a screen. */
+/** The maximum number of cached blocks. A block holds cells of one column, and this number is enough for all columns on a screen. */
 const BLOCKS_MAX = 64;
 
 type Block = BigInt64Array | readonly string[];

@@ -77,7 +77,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   export: { takes: [offerIdText, z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() })] },
 };
 
-/** A vault's call of one method. {@link givenToTable} validates the method's arguments. */
+/** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */
 export const tableWorkShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(tableWork) as [TableWorkName, ...TableWorkName[]]),

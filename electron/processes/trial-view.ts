@@ -1,4 +1,4 @@
-/** Builds the view of a dry run, which shows whether a table meets a request. */
+/** Builds the view of a dry run. A dry run checks locally whether a table meets the conditions of a request. */
 import type { Column } from '../../core/dataset/table/table.ts';
 import { isMet, type TriedSlot } from '../../core/proofs/conditions/trial.ts';
 import type { DryRunView } from '../views.ts';

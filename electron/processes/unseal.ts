@@ -1,6 +1,7 @@
 /**
- * A short-lived process that uses a passphrase to encrypt or decrypt the sealing key, which protects the app's secrets.
- * The process is separate because Argon2id would block main for half a second. When the process exits, its copy of the passphrase is freed.
+ * A short-lived process that encrypts or decrypts the sealing key with a passphrase. The sealing key protects the app's secrets.
+ * The process is separate because Argon2id would block the main process for half a second.
+ * When this process exits, the memory with its copy of the passphrase is freed.
  */
 import { z } from 'zod';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';

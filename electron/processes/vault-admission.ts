@@ -1,4 +1,7 @@
-/** Polls a profile's membership application. Once the operator approves it, the vault enrols the profile and notifies the user. */
+/**
+ * Polls the status of a profile's membership application.
+ * Once the operator approves the application, the vault enrols the profile and notifies the user.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import { isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -18,8 +21,8 @@ export async function enrolFirst({ participant, changed }: Vault): Promise<boole
 }
 
 /**
- * Polls until the profile has pseudonyms or `signal` aborts.
- * If the profile is already enrolled, this function only sends its application to any new authorities.
+ * Polls the application's status until the profile has pseudonyms or `signal` aborts.
+ * If the profile is already enrolled, this function only sends the profile's application to any new authorities.
  */
 export async function awaitAdmission(vault: Vault, main: Link, log: (line: string) => void, signal: AbortSignal): Promise<void> {
   const { participant } = vault;
@@ -48,11 +51,14 @@ export async function awaitAdmission(vault: Vault, main: Link, log: (line: strin
   }
 }
 
-/** Asks for the application's status. That request also sends the application to authorities that joined the network later. */
+/**
+ * Sends the profile's application to the authorities that joined the network after the profile had applied.
+ * Asking for the application's status is enough, because that query also sends the application to those authorities.
+ */
 async function applyToNewAuthorities({ participant }: Vault, log: (line: string) => void, signal: AbortSignal): Promise<void> {
   if (participant.network.serial === 1 || participant.applied.applicationId === null) return;
   try {
-    // A new authority needs a moment to start serving.
+    // Wait first, because a new authority needs a moment before it answers requests.
     await delay(LOOK_MS, undefined, { signal });
     await participant.application();
   } catch (error) {

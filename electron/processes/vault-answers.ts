@@ -55,7 +55,7 @@ import type { Answers } from './vault-service.ts';
 
 type TradeAnswers = Pick<Answers, Extract<keyof Answers, `${'requirement' | 'offer' | 'purchase' | 'received'}.${string}`>>;
 
-/** Returns the handlers for all trade channels. */
+/** Returns the handlers for all IPC channels that concern trades. */
 export function tradeAnswers(vault: Vault): TradeAnswers {
   const { participant } = vault;
   const { documents } = participant;
@@ -90,7 +90,7 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     },
     'requirement.close': ({ requestId }) => requestClose(vault, requestId as Hex),
     'requirement.reclaim': async ({ requestId }) => {
-      // Only requests of version 1 lock money. `requirementGet` throws if the id belongs to no such request.
+      // Only a version 1 request has locked money to reclaim. `requirementGet` throws if the id is not the id of a version 1 request.
       await requirementGet(vault, requestId as Hex);
       return requirementReclaim(vault, requestId as Hex);
     },

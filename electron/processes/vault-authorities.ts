@@ -1,4 +1,4 @@
-/** The vault's handlers for the ceremony, and its warnings about authorities. */
+/** Handles a vault's calls about the ceremony, and keeps the vault's warnings about authorities. */
 import type { Sentence } from '../../core/base/sentence.ts';
 import { ceremonyState, contribute } from '../../core/services/ceremony/member.ts';
 import type { Link } from '../link.ts';

@@ -14,7 +14,7 @@ import type { Vault } from './vault-context.ts';
 import { knownRequest } from './vault-requests.ts';
 import type { Answers } from './vault-service.ts';
 
-/** The maximum number of recent requests to list. Buyers use them as templates and to compare prices. */
+/** The maximum number of recent requests to list. Buyers use these requests as templates and to compare prices. */
 const PAST_REQUESTS_MAX = 200;
 
 export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answers, `${'catalogue' | 'terms' | 'market'}.${string}`>> {
@@ -22,7 +22,7 @@ export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answ
   const { trade } = participant;
   const isNew = tradesByVersion2(participant);
   const changing = async (work: Promise<unknown>) => {
-    // Reload even after a failure, because the change may have reached some storage nodes.
+    // Tell the windows to reload the catalogue even after a failure, because the change may have reached some storage nodes.
     await work.finally(() => vault.changed('catalogue'));
     return {};
   };

@@ -27,11 +27,11 @@ export interface Vault {
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the vault stops. */
   readonly closing: AbortSignal;
-  /** Tells windows which topics to reload. */
+  /** Tells the windows which kinds of data (topics) have changed, so that they reload that data. */
   readonly changed: (...topics: Topic[]) => void;
 }
 
-/** Whether an address is one of this home's pseudonyms. */
+/** Whether an address is one of this profile's pseudonyms. */
 export function isOwn({ participant }: Vault, address: Hex): boolean {
   return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
@@ -42,12 +42,12 @@ export function obstacleOf({ agenda }: Vault, name: EntryName): ErrorView | null
   return error === null ? null : viewOfError(error);
 }
 
-/** Clamps a time from the chain to the range of valid dates, because other members can publish any value. */
+/** Limits a time from the chain to the range that a `Date` can hold. Other members can publish any number as a time. */
 export function secondsView(seconds: bigint): number {
   return Number(seconds < secondsMax ? seconds : secondsMax);
 }
 
-/** Returns the result of `ask`, or `otherwise` if the chain is unreachable. */
+/** Returns the result of `ask`. If the chain is unreachable, returns the value `otherwise` instead. */
 export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, otherwise: Other): Promise<Answer | Other> {
   try {
     return await ask();

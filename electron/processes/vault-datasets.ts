@@ -63,7 +63,7 @@ export async function datasetImport(
   return viewOf(vault, work, 0);
 }
 
-/** Copies a dataset, and adds the units that a request asks for. */
+/** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
 export async function datasetCopy(vault: Vault, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
   const { participant, matcher } = vault;
   requireUpgraded(participant);
@@ -74,10 +74,13 @@ export async function datasetCopy(vault: Vault, datasetId: Hex, requestId: Hex):
   return viewOf(vault, work, 0);
 }
 
-/** Starts encrypting and recording a dataset. The agenda, the vault's queue of background work, runs the remaining steps. */
+/**
+ * Starts to encrypt a dataset and to record it on the chain.
+ * The agenda (the vault's queue of background work) runs the remaining steps.
+ */
 export async function datasetPublish(vault: Vault, datasetId: Hex, context: CallContext): Promise<DatasetView> {
   requireUpgraded(vault.participant);
-  // Data of version 1 is imported again as a new dataset.
+  // For a version 1 dataset, `tableOfDataset` imports the original file again and returns a new version 2 dataset.
   const work = await tableOfDataset(vault.participant, datasetId, { signal: context.signal });
   if (work.state !== 'ready') await vault.agenda.attend(name(work.datasetId), watchOf(context));
   return datasetGet(vault, work.datasetId);
@@ -112,8 +115,8 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // A failed download of proving keys does not block a dataset that is ready, because the download is retried when the owner makes an
-    // offer. The task list shows the failed download.
+    // Report no obstacle for a dataset that is ready, even if the download of the proving keys failed. The vault retries that download when
+    // the owner makes an offer. The task list still shows the failed download.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,

@@ -1,4 +1,4 @@
-/** The vault's client for the data process and the prover. It sends only the keys of single files, never the profile's keys. */
+/** The vault's client for the data process and the prover. The client sends only the keys of individual files, never the profile's keys. */
 
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../core/adapters/datasets/table-datasets.ts';
@@ -28,8 +28,8 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
 }
 
 /**
- * Returns a stub for each method in `work`. A stub forwards its call to the data process. The stub accepts the arguments that the method
- * lists in `takes`, followed by an options object.
+ * Returns a stub for each method in `work`. A stub forwards its call to the data process.
+ * The stub accepts the arguments that the method's `takes` list describes, followed by an options object.
  */
 function remoteMethods(
   channel: 'files.work' | 'tables.work',

@@ -1,4 +1,4 @@
-/** Views of requirements of version 1. Trades for these requirements can finish, but no new trades start. */
+/** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { requirements } from '../../core/version-1/buying.ts';
@@ -18,7 +18,7 @@ export async function ownRequirements(vault: Vault): Promise<RequirementView[]> 
   return Promise.all(works.map((work) => viewOfOwn(vault, work)));
 }
 
-/** Returns any member's requirement. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Returns a requirement, no matter which member published it. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function requirementGet(vault: Vault, requestId: Hex): Promise<RequirementView> {
   const work = await ownWork(vault, requestId);
   if (work !== undefined) return viewOfOwn(vault, work);
@@ -29,7 +29,7 @@ export async function requirementGet(vault: Vault, requestId: Hex): Promise<Requ
   return viewOfPublished(vault, requirement);
 }
 
-/** Returns a requirement's unused funds to the buyer. Money that is locked for an offer stays locked. */
+/** Gives the buyer back the unused money that was locked for a requirement. Money that is reserved for an offer stays locked. */
 export async function requirementReclaim(vault: Vault, requestId: Hex): Promise<{ blockNumber: number }> {
   const { blockNumber } = await reclaimEscrow(vault.participant, requestId);
   return { blockNumber };

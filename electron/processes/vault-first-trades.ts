@@ -80,7 +80,10 @@ export async function offerStep(vault: Vault, offerId: string, step: TradeStep):
   return { blockNumber };
 }
 
-/** Continues a purchase. The purchase stops before it accepts the offer or confirms the data, unless the user has approved that step. */
+/**
+ * Continues a purchase. Accepting the offer and confirming the data each need the user's approval, which is passed in `decided`.
+ * The purchase stops before a step that the user has not approved.
+ */
 export async function purchaseGoOn(
   vault: Vault,
   offerId: string,
@@ -117,14 +120,17 @@ export async function receivedList(vault: Vault): Promise<ReceivedView[]> {
   return found.reverse();
 }
 
-/** Returns the owner of received data. Uses the saved encryption context if there is one, and otherwise asks the chain. */
+/**
+ * Returns the owner of received data. Takes the owner from the purchase's saved encryption context.
+ * If no context is saved, asks the chain.
+ */
 async function ownerOf({ participant }: Vault, offerId: string, work: PurchaseWork): Promise<Hex> {
   if ('context' in work) return decodeSourceContext(fromHex(work.context)).owner;
   const offer = await participant.market.marketOffer(BigInt(offerId));
   return offer?.owner ?? `0x${'00'.repeat(20)}`;
 }
 
-/** Recomputes the hashes of received data and compares each with the chain. */
+/** Recomputes the hashes of received data, and compares each hash with the value on the chain. */
 export async function receivedCheck(
   vault: Vault,
   offerId: string,
@@ -153,12 +159,12 @@ export async function receivedCheck(
     ['owner', context.owner, record.owner],
     ['context-root', context.datasetRoot, toHex(toBigEndian(record.datasetRoot, 32))],
   ];
-  // Skip this check if the ciphertext has been deleted.
+  // The ciphertext's hash can be checked only if the ciphertext has not been deleted.
   if (recomputed.ciphertextSha256 !== null) lines.push(['ciphertext-hash', recomputed.ciphertextSha256, record.ciphertextHash]);
   return { checks: lines.map(([what, local, onChain]) => ({ what, local, chain: onChain, holds: local === onChain })) };
 }
 
-/** Copies a received file. An existing file is replaced only when the copy is complete. */
+/** Copies a received file to `path`. An existing file at that path is replaced only when the copy is complete. */
 export async function receivedSave(
   vault: Vault,
   offerId: string,
@@ -175,14 +181,14 @@ function hasData(work: PurchaseWork | undefined): boolean {
   return work?.state === 'received' || work?.state === 'ended';
 }
 
-/** Skips trades in which this profile is neither owner nor buyer. */
+/** Returns the views of the given trades. Skips trades in which this profile is neither the owner nor the buyer. */
 async function viewsOf(vault: Vault, offerIds: Iterable<string>): Promise<OfferView[]> {
   const own = new Map((await datasets(vault.participant)).map((work) => [work.datasetId, work]));
   const views = await Promise.all([...offerIds].map((offerId) => viewOf(vault, offerId, own)));
   return views.filter((view) => view !== undefined);
 }
 
-/** Returns undefined if the trade is unknown or this profile is neither its owner nor its buyer. */
+/** Returns the view of one trade. Returns undefined if the trade is unknown, or if this profile is neither its owner nor its buyer. */
 async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, DatasetWork>): Promise<OfferView | undefined> {
   const { participant, chain } = vault;
   const { documents } = participant;
@@ -231,7 +237,7 @@ function amountsOf(
   requirement: MarketRequirement | null,
   work: OfferWork | undefined,
 ): Pick<OfferView, 'price' | 'deposit'> {
-  // Once an offer has ended, it holds no money on the chain. So the amounts are taken from the requirement.
+  // Once an offer has ended, the chain shows no money for that offer. So the price and the deposit are taken from the requirement.
   return {
     price: String(requirement?.terms.price ?? offer?.price ?? 0n),
     deposit: work?.bond ?? String(requirement?.terms.bond ?? offer?.ownerBond ?? 0n),

@@ -1,6 +1,6 @@
 /**
- * Caches the results of reading the chain until the next block, because windows repeat their calls. Failed reads are not cached. An offer
- * that has ended cannot change, so it stays cached across blocks.
+ * Caches values that were read from the chain, because windows repeat their calls. The cache is cleared at each new block.
+ * Failed reads are not cached. An offer that has ended cannot change, so it stays in the cache even after a new block.
  */
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -75,14 +75,14 @@ export class ChainMemory {
   }
 
   /**
-   * The balance is not cached. The vault notices a new block only after some seconds, and a user who just received coins must see them
-   * at once.
+   * Reads an account's balance without using the cache. The cache can be some seconds out of date, because the vault notices a new block
+   * late. A user who has just received coins must see them at once.
    */
   balance(account: Hex): Promise<bigint> {
     return this.#participant.market.balance(account);
   }
 
-  /** Returns the events of an offer, its requirement and its dataset. */
+  /** Returns the events of an offer, together with the events of the offer's requirement and dataset. */
   timelineOfOffer({ offerId, requestId, datasetId }: MarketOffer): Promise<TimelineEntry[]> {
     return this.#timeline(offerId, requestId, datasetId);
   }

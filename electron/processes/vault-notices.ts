@@ -1,4 +1,4 @@
-/** Notifies the user of new offers, sales, payments, and requests that match the user's data. Each event is reported once. */
+/** Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once. */
 import { type Said, type Sentence, say } from '../../core/base/sentence.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import { type AboutView, matchingVerdicts, type OfferView } from '../views.ts';
@@ -8,14 +8,14 @@ import { roleNames } from './vault-people.ts';
 import { openRequests } from './vault-requests.ts';
 import { saleList } from './vault-sales.ts';
 
-/** A system notification, which main shows. */
+/** A system notification. The vault sends it to the main process, which shows it. */
 export interface Notice {
   readonly about: AboutView;
   readonly title: Said;
   readonly body: Said;
 }
 
-/** The texts of the notifications. Each key is the user's side of the trade, followed by the trade's state. */
+/** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
   'consumer open': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
   'consumer verified': [say`An offer arrived`, say`The data meets your request: the proof was checked. You can buy it.`],
@@ -39,7 +39,7 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner refunded': [say`A sale ended without payment`, say`The buyer has the price back because time ran out.`],
 };
 
-/** Detects changes by comparing each trade with its last known state. */
+/** Detects changes by comparing each trade's current state with its last known state. */
 export class VaultNotices {
   readonly #tell: (notice: Notice) => void;
   #seen: Map<string, OfferView['chainState']> | undefined;

@@ -7,8 +7,8 @@ import { offerList } from './vault-first-trades.ts';
 import { offerOnChain, saleList } from './vault-sales.ts';
 
 /**
- * While the chain is unreachable, even a paid offer has the state `none`. `paymentList` reads such offers again and throws if the chain
- * is still unreachable. An account statement therefore never omits a payment.
+ * While the chain is unreachable, even a paid offer has the state `none`. So `paymentList` also reads offers with that state from the chain
+ * again. If the chain is still unreachable, `paymentList` throws. An account statement therefore never omits a payment.
  */
 const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
 
@@ -23,7 +23,8 @@ export async function paymentList(vault: Vault): Promise<PaymentView[]> {
   for (const offer of (await offerList(vault)).filter(mayBePaid)) {
     const held = await chain.offer(offer.offerId);
     if (held?.state !== 'paid') continue;
-    // The payment is the last `Offer*` event. Other events can follow it, because the buyer's access can be revoked later.
+    // The payment is the last event whose name starts with `Offer`. Events with other names can follow, because the buyer's access can be
+    // revoked later.
     const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
     assert(paid !== undefined, 'a paid offer must have events');
     payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });

@@ -92,7 +92,7 @@ export async function activityExport(vault: Vault, path: string): Promise<{ path
   return { path };
 }
 
-/** Lists the profile's trading partners, the buyers with requests, and the profile's own pseudonyms. */
+/** Lists the profile's trading partners, all buyers who have published a request, and the profile's own pseudonyms. */
 export async function personList(vault: Vault): Promise<PersonView[]> {
   const { participant, chain } = vault;
   const names = await namesOf(vault);
@@ -132,7 +132,7 @@ function isNobody(address: string): boolean {
   return /^0x0+$/.test(address);
 }
 
-/** Sets a private name for an address. An empty `name` deletes the saved name. */
+/** Saves a name for an address. Only this profile sees the name. An empty `name` deletes the saved name. */
 export async function personName(vault: Vault, address: Hex, name: string): Promise<Record<string, never>> {
   const names = await namesOf(vault);
   if (name === '') names.delete(address);
@@ -175,10 +175,11 @@ async function areRevoked({ participant, chain }: Vault): Promise<boolean> {
   return (await Promise.all(participant.pseudonyms.map(({ address }) => chain.isRevoked(address)))).every(Boolean);
 }
 
-/** Returns the application's status, or its last known status if the PKG is unreachable. */
+/** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */
 async function applicationStatus({ participant }: Vault, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
   const known = await participant.documents.load(statusDocument, statusSchema);
-  // Once a profile is enrolled, the chain shows whether it is revoked. The vault then asks the PKG only to learn why a profile was revoked.
+  // Once a profile is enrolled, the chain shows whether the profile is revoked. So the vault needs the PKG only to learn the reason for a
+  // revocation.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {
@@ -210,13 +211,13 @@ export async function identityEnrol(vault: Vault, count: number, { onProgress }:
   return identityGet(vault);
 }
 
-/** Pays out the balance that the market holds for a pseudonym. */
+/** Withdraws the coins that the market contract holds for a pseudonym, and sends them to the address `to`. */
 export async function identityWithdraw({ participant }: Vault, index: number, to: string): Promise<{ blockNumber: number }> {
   const { blockNumber } = await participant.withdraw(participant.keysOf(index).account, to);
   return { blockNumber };
 }
 
-/** Converts a bit set of roles to their names. Omits roles that the window does not show. */
+/** Converts a bit set of roles to a list of role names. Omits roles that the window does not show. */
 export function roleNames(roles: number): RoleName[] {
   return (['owner', 'consumer'] as const).filter((role) => (roles & entityRoles[role]) !== 0);
 }
@@ -226,7 +227,7 @@ export async function networkStatus({ participant, warnings }: Vault): Promise<N
   const block = await whileOnline(() => participant.blockClock.newest(), undefined);
   const askedMs = clock.nowMs();
   const chainSeconds = block === undefined ? undefined : await whileOnline(() => participant.blockClock.nowSeconds(), undefined);
-  // Assume that the chain read its clock halfway between our request and its answer.
+  // Assume that the chain's node read its clock halfway between our request and the node's answer.
   const localSeconds = Math.round((askedMs + clock.nowMs()) / 2000);
   const [answering, makesBlocks] = await Promise.all([
     participant.servicesThatAnswer(),
@@ -253,7 +254,7 @@ export async function networkStatus({ participant, warnings }: Vault): Promise<N
 const outboxPrefix = 'outbox-';
 const outboxEntry = z.looseObject({ final: z.unknown() }).nullable();
 
-/** Lists pending transactions and the steps that wait to be sent. */
+/** Lists the sent transactions that are not final yet, and the steps whose transactions have not been sent yet. */
 export async function outboxList({ participant, agenda }: Vault): Promise<ResponseOf<'outbox.list'>> {
   const waiting = agenda
     .views()

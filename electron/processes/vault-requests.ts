@@ -1,4 +1,4 @@
-/** The vault's handlers for requests of version 2, both the profile's own and those of other members. */
+/** The vault's handlers for version 2 requests: the profile's own requests and the requests of other members. */
 
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -19,7 +19,10 @@ import { isOwn, obstacleOf, secondsView, type Vault, watchOf, whileOnline } from
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/** Reads and caches a request. Returns undefined if the request is unknown or its description does not match its conditions. */
+/**
+ * Reads and caches a request. Returns undefined if the request is unknown.
+ * Also returns undefined if the request's JSON description does not match the conditions that are recorded on the chain.
+ */
 export function knownRequest({ participant, chain }: Vault, requestId: Hex): Promise<KnownRequest | undefined> {
   return chain.once(`request ${requestId}`, () =>
     requestNamed(participant, requestId).catch((error: unknown) => {
@@ -37,7 +40,7 @@ export function offersOf({ participant, chain }: Vault, requestId: Hex): Promise
 
 /** Returns the chain's time or the local time, whichever is later. */
 export async function timeNow({ participant, chain }: Vault): Promise<bigint> {
-  // The chain's time is cached until the next block. That time can be old, because an idle chain makes no blocks.
+  // The chain's time is cached until the next block. The cached time can be old, because an idle chain makes no blocks.
   const cached = await whileOnline(() => chain.timeSeconds(), 0n);
   return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
 }
@@ -49,7 +52,7 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
     const ids = await chain.once('request ids', () => participant.trade.requestIds());
     return (await Promise.all(ids.map((requestId) => knownRequest(vault, requestId)))).filter((known) => known !== undefined).reverse();
   }, undefined);
-  // While offline, use the requests that were last seen open.
+  // While the chain is unreachable, use the requests that the vault saved when it could still read the chain.
   const all = online ?? (await requestsSeen(participant));
   const now = await timeNow(vault);
   const own = await datasets(participant);
@@ -79,7 +82,7 @@ function ownWork({ participant }: Vault, requestId: Hex): Promise<RequestWork | 
   return participant.documents.load(requestDocument(requestId), requestWorkSchema);
 }
 
-/** Returns any member's request, or undefined if it is not of version 2. */
+/** Returns a request, no matter which member published it. Returns undefined if the id is not the id of a version 2 request. */
 export async function requestGet(vault: Vault, requestId: Hex): Promise<RequirementView | undefined> {
   const work = await ownWork(vault, requestId);
   if (work !== undefined) return viewOfOwn(vault, work);
@@ -87,12 +90,12 @@ export async function requestGet(vault: Vault, requestId: Hex): Promise<Requirem
   return known && viewOfKnown(vault, known);
 }
 
-/** Reports why a requirement cannot be published, or null if it can. */
+/** Returns the reason why a requirement cannot be published. `problem` is null if the requirement can be published. */
 export async function requestCheck({ participant }: Vault, words: RequirementWordsView): Promise<{ problem: Said | null }> {
   return { problem: (await requirementProblem(participant, words))?.sentences.what ?? null };
 }
 
-/** Saves a request and starts publishing it. The agenda, the vault's queue of background work, runs the remaining steps. */
+/** Saves a request and starts publishing it. The agenda (the vault's queue of background work) runs the remaining steps. */
 export async function requestPublish(
   vault: Vault,
   asked: {
@@ -137,7 +140,7 @@ export async function requestDiscard(vault: Vault, requestId: Hex, document = re
   vault.changed('requirements');
 }
 
-/** Ends a published request now. @throws AppError `REQUIREMENT_UNKNOWN` */
+/** Closes a published request before its deadline. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function requestClose(vault: Vault, requestId: Hex): Promise<Record<string, never>> {
   const work = await ownWork(vault, requestId);
   if (work?.state !== 'published')

@@ -42,7 +42,10 @@ function answerOnChain({ participant, chain }: Vault, offerId: string, requireme
   });
 }
 
-/** Checks a dataset against a request, locally. If `columns` is null, columns are matched by title. */
+/**
+ * Checks on this machine whether a dataset meets a request.
+ * If `columns` is null, the dataset's columns are matched to the requested columns by title.
+ */
 export async function saleDryRun(
   vault: Vault,
   requestId: Hex,
@@ -57,7 +60,7 @@ export async function saleDryRun(
   return trialView(tryColumns(requirement, known, columns ?? columnsAsked(requirement, known)), known);
 }
 
-/** Offers a dataset. The agenda, the vault's queue of background work, runs the remaining steps of the sale. */
+/** Offers a dataset for a request. The agenda (the vault's queue of background work) runs the remaining steps of the sale. */
 export async function saleMake(
   vault: Vault,
   { requestId, datasetId, columns }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null },
@@ -93,12 +96,15 @@ export async function requestOffers(vault: Vault, requestId: Hex): Promise<Offer
   return viewsOf(vault, (await offersOf(vault, requestId)).map(String));
 }
 
-/** Returns undefined unless the trade is of version 2 and belongs to this profile. */
+/** Returns the view of one of this profile's version 2 trades. Returns undefined for any other trade. */
 export async function saleGet(vault: Vault, offerId: string): Promise<OfferView | undefined> {
   return (await viewsOf(vault, [offerId]))[0];
 }
 
-/** Continues a purchase. The purchase stops before it accepts the offer or confirms the data, unless the user has approved that step. */
+/**
+ * Continues a purchase. Accepting the offer and confirming the data each need the user's approval, which is passed in `decided`.
+ * The purchase stops before a step that the user has not approved.
+ */
 export async function boughtGoOn(
   vault: Vault,
   offerId: string,
@@ -156,8 +162,8 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
 }
 
 /**
- * Whether the data has been received. It is enough to check that the data's folder exists. The folder gets its final name only after the
- * data is complete and checked.
+ * Whether the data has been received. Checking that the data's folder exists is enough.
+ * The folder has a temporary name until the data is complete and checked.
  */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));
@@ -202,7 +208,7 @@ export async function boughtReceived(vault: Vault): Promise<ReceivedView[]> {
   return found.reverse();
 }
 
-/** Recomputes the hashes of received data and compares each with the chain. */
+/** Recomputes the hashes of received data, and compares each hash with the value on the chain. */
 export async function boughtCheck(
   vault: Vault,
   offerId: string,
@@ -212,7 +218,7 @@ export async function boughtCheck(
   return { checks: lines.map(({ what, local, chain }) => ({ what, local, chain, holds: local === chain })) };
 }
 
-/** Saves received data. An existing file is replaced only when the copy is complete. */
+/** Saves received data to `path`. An existing file at that path is replaced only when the copy is complete. */
 export async function boughtSave(
   vault: Vault,
   offerId: string,
@@ -223,7 +229,7 @@ export async function boughtSave(
   return { path };
 }
 
-/** Exports received data as a table, replacing an existing file. */
+/** Exports received data as a table. An existing file is replaced if `target.replaces` is true. */
 export async function boughtExport(
   vault: Vault,
   offerId: string,
@@ -247,8 +253,8 @@ export async function saleTimeline(vault: Vault, ofDataset?: Hex): Promise<Timel
           participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
         )),
       );
-  // Add each request's own events. The timelines of offers are not enough: they miss requests without offers, and they never show that a
-  // request was closed.
+  // Also add each request's own events, because the timelines of the offers miss two things. They miss requests that have no offers, and
+  // they never show that a request was closed.
   for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
     const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
     if (state === 'published')

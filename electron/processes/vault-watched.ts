@@ -1,4 +1,4 @@
-/** Imports and publishes the files in a profile's watched folder. Each import appears as a task. */
+/** The user can choose a watched folder, whose new files the vault imports and publishes automatically. Each import appears as a task. */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../core/base/app-error.ts';
 import { datasets } from '../../core/services/datasets.ts';
@@ -15,11 +15,11 @@ const FILES_SHOWN = 500;
 
 export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
   readonly answers: Pick<Answers, Extract<keyof Answers, `watch.${string}`>>;
-  /** Cancels an import from the watched folder. Ignores the ids of other tasks. */
+  /** Cancels an import from the watched folder. Does nothing if `id` is the id of another kind of task. */
   cancelTask(id: string): void;
 }
 
-/** Starts watching the folder, if one is set. */
+/** Starts watching the profile's folder, if the user has chosen a folder. */
 export async function openWatched(vault: Vault, main: Link, onFault: (error: unknown) => void): Promise<WatchedFiles> {
   const { home } = vault.participant;
   const states = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** Runs the steps of a vault's agenda (its queue of background work), and reports them to the windows. */
+/** Runs the steps of a vault's agenda (its queue of background work), and reports the progress of these steps to the windows. */
 
 import { createHash } from 'node:crypto';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -47,7 +47,10 @@ export async function goOn(
   return state === 'ended' || state === 'closed' || waitsForUser ? 'done' : 'waits';
 }
 
-/** Only offers and purchases can still continue in version 1. Datasets and requirements therefore always count as version 2. */
+/**
+ * Whether an agenda entry belongs to version 2. Of the version 1 work, only offers and purchases can still continue.
+ * Entries for datasets and requirements are therefore always treated as version 2.
+ */
 async function isOfVersion2(participant: Participant, { kind, id }: EntryName): Promise<boolean> {
   if (kind === 'dataset' || kind === 'requirement') return true;
   if ((await participant.documents.list(kind === 'offer' ? saleDocument(id) : boughtDocument(id))).length > 0) return true;
@@ -73,7 +76,7 @@ async function goOnTrading(
     return 'done';
   }
   if (kind === 'requirement') {
-    // An entry without a request document is a draft of version 1. Such a draft is published only when the user asks.
+    // If the entry has no version 2 request document, it is a version 1 draft. Such a draft is published only when the user asks.
     if ((await participant.documents.list(requestDocument(id))).length === 0) return 'done';
     begin('prove');
     await publishRequest(participant, id as Hex, watch);
@@ -104,8 +107,9 @@ export interface Shown {
 }
 
 /**
- * Builds a report for the tasks drawer if something changed. Returns undefined for a step that has reported no progress. Also
- * returns undefined for work that a window started, because main already lists that work as a task.
+ * Builds a report about an agenda entry for the tasks drawer, or returns undefined if there is nothing to show.
+ * There is nothing to show for a running step that has reported no progress yet, or for finished work that was never shown.
+ * Work that a window started gets no report either, because the main process already lists that work as a task.
  */
 export function workOf(participant: Participant, name: EntryName, view: EntryView | null, shown: Map<string, Shown>): Work | undefined {
   const id = workId(participant, name);

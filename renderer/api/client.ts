@@ -1,6 +1,7 @@
 /**
- * The typed IPC client of the main window, and the only file that uses the preload bridge. It validates every response against
- * ipc-contract.ts before a screen gets the response. Cached responses are refetched when an event reports a change.
+ * The typed IPC client of the main window. No other file uses the preload bridge.
+ * The client validates every response against ipc-contract.ts before a screen gets the response.
+ * It fetches cached responses again when an event reports a change.
  */
 
 import {
@@ -26,7 +27,7 @@ import {
 import { english, say } from '../../electron/language.ts';
 import { type ErrorView, errorView, type FileView, fileView, type ProgressView, type TaskView } from '../../electron/views.ts';
 
-// The content security policy forbids `eval`, which zod would use for speed.
+// Stop zod from using `eval` for speed, because the content security policy forbids `eval`.
 z.config({ jitless: true });
 
 interface Bridge {
@@ -63,7 +64,7 @@ export function errorViewOf(error: unknown): ErrorView {
   };
 }
 
-/** Returns whether the error only means that the action was proposed and still needs other companies' approval. */
+/** Returns true if the error is not a real failure, but reports that a proposed action still needs the approval of other companies. */
 export function isProposed(error: unknown): boolean {
   return errorViewOf(error).code === 'AUTHORITIES_WAITING';
 }
@@ -111,14 +112,17 @@ export async function call<Name extends ChannelName>(channel: Name, request: Req
   return parsed.data as ResponseOf<Name>;
 }
 
-/** Registers a dropped file with the main process. */
+/** Tells the main process about a file that the user dropped on the window. */
 export async function dropFile(file: File): Promise<FileView> {
   const parsed = fileView.safeParse(answerValue('file.dropped', await bridge().dropped(file)));
   if (!parsed.success) throw answerNotUnderstood('file.dropped', parsed.error.message);
   return parsed.data;
 }
 
-/** Creates the response cache. IPC calls are local, so they must not pause while the computer is offline. */
+/**
+ * Creates the response cache. By default, React Query pauses calls while the computer is offline.
+ * IPC calls need no network, so this cache never pauses them.
+ */
 export function makeQueryClient(): QueryClient {
   return new QueryClient({
     defaultOptions: {
@@ -191,7 +195,7 @@ export function useEvent<Name extends EventName>(name: Name, react: (value: Even
 export interface CallOptions {
   /** If false, no call is made. */
   readonly enabled?: boolean;
-  /** Keeps the previous response until the response to a changed request arrives. */
+  /** If true, the hook keeps returning the previous response after the request changes, until the new response arrives. */
   readonly keepPrevious?: boolean;
   /** The polling interval while the window is visible. Use it for data that changes without an event. */
   readonly everyMs?: number;
@@ -215,7 +219,7 @@ export function useCall<Name extends ChannelName>(
 export interface Action<Name extends ChannelName> {
   /** Resolves with the response, or rejects with a CallError. */
   readonly run: (request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
-  /** Like `run`, but for event handlers. A failure is reported only in `error`. */
+  /** Like `run`, but never rejects, so event handlers can call it. A failure is reported only in `error`. */
   readonly start: (request: RequestOf<Name>) => void;
   readonly running: boolean;
   readonly value: ResponseOf<Name> | undefined;
@@ -228,7 +232,7 @@ export function useIsActing(): boolean {
   return useIsMutating() > 0;
 }
 
-/** Wraps a call that the user triggers. Each start resets the previous result and error. */
+/** Wraps a call that the user triggers. Each new call clears the result and the error of the previous call. */
 export function useAction<Name extends ChannelName>(channel: Name): Action<Name> {
   const mutation = useMutation<ResponseOf<Name>, Error, RequestOf<Name>>({ mutationFn: (request) => call(channel, request) });
   return {
@@ -248,8 +252,8 @@ export interface Task<Name extends ChannelName> extends Action<Name> {
 }
 
 /**
- * Wraps a long-running action. Read its progress with {@link useRunning}. Progress has its own hook so that progress updates do not
- * re-render the component that started the task.
+ * Wraps a long-running action. Read the action's progress with {@link useRunning}.
+ * Progress has a separate hook, because otherwise each progress update would re-render the component that started the task.
  */
 export function useTask<Name extends ChannelName>(channel: Name): Task<Name> {
   const action = useAction(channel);
@@ -282,8 +286,8 @@ export function useRunning<Name extends ChannelName>({
   startedAtMs,
 }: Task<Name>): { readonly task: TaskView | null; readonly progress: ProgressView | null; readonly cancel: () => void } {
   const tasks = useCall('app.tasks', {}, { enabled: running });
-  // Take this channel's newest task that began at or after `startedAtMs`. That choice assumes that a window runs one task per channel at a
-  // time.
+  // Take this channel's newest task that began at `startedAtMs` or later, with one second of tolerance.
+  // This finds the right task only if a window runs one task per channel at a time.
   const newest = tasks.data
     ?.filter((candidate) => candidate.kind === channel && candidate.startedAtMs >= startedAtMs - 1000)
     .toSorted((first, second) => second.startedAtMs - first.startedAtMs)[0];

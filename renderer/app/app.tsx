@@ -58,8 +58,8 @@ function NoApp({ error, onRetry }: { readonly error: Error | null; readonly onRe
 
 function Content({ app }: { readonly app: AppView }) {
   const isEmpty = app.lock === 'first-start' || (app.profiles.length === 0 && app.networks.length === 0);
-  // Keep the first-start screen open until setup has finished. `isEmpty` is not enough, because setup creates a network or profile
-  // before its last step.
+  // Keep the first-start screen open until the set-up has finished. `isEmpty` alone is not enough: it becomes false as soon as the set-up
+  // creates a network or profile.
   const [isBeginning, setBeginning] = useState(false);
   if (app.lock === 'locked') return <LockedScreen />;
   if (isEmpty || isBeginning) {

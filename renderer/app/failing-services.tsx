@@ -1,4 +1,4 @@
-/** If a required service keeps failing, every screen shows an error and a restart button at the top. */
+/** If a required service keeps failing, this component shows the error and a restart button at the top of every screen. */
 import type { ServiceView } from '../../electron/views.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { ErrorPanel } from '../ui/index.ts';
@@ -6,7 +6,7 @@ import styles from './shell.module.css';
 import { useProfile } from './state.tsx';
 
 /**
- * Reports the active profile's services, and the services that all profiles use.
+ * Shows the failures of the active profile's services, and of the services that all profiles use.
  * Failures of a network's services appear on the operator's screens.
  */
 export function FailingServices() {

@@ -1,6 +1,6 @@
 /**
- * Handles navigation requests from the main process. The user must confirm a deep link (a `vouchsafe:` link) before its target opens. While
- * the app is locked, the confirmation dialog stays hidden.
+ * Opens the screens that the main process asks for. The user must confirm a deep link (a `vouchsafe:` link) before its target opens.
+ * While the app is locked, the confirmation dialog stays hidden.
  */
 import { createContext, type ReactNode, useContext, useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
@@ -34,13 +34,15 @@ export function Links({
   const [next, setNext] = useState<{ readonly route: string; readonly profile: string } | null>(null);
   useEvent('app.show', ({ about, profile }) => {
     const route = routeOf(about);
-    // Only deep links need confirmation. Applications and proposals are always opened from a notification, so show them at once.
+    // Only deep links need confirmation. Applications and proposals are only ever opened by a click on a notification, so show them at
+    // once.
     if (about.kind === 'application' || about.kind === 'proposal') navigate(route);
     else if (profile === null) setAsked({ route, invitation: null });
     else setNext({ route, profile });
   });
   useEffect(() => {
-    // Wait for the profile switch. If the previous profile has no such screen, navigating now would redirect to Home.
+    // Navigate only after the profile has been switched. The previous profile may not have the target screen, and the router would then
+    // redirect to Home.
     if (next === null || next.profile !== activeProfile) return;
     setNext(null);
     navigate(next.route);

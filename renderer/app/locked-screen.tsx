@@ -1,4 +1,4 @@
-/** The lock screen. It shows no user data, and offers to start over if the keychain has lost the key to that data. */
+/** The lock screen. It shows no user data. If the keychain has lost the key to the user's data, the screen offers to start over. */
 import { useState } from 'react';
 import { CallError, useAction, useCall } from '../api/client.ts';
 import { Button, ConfirmDialog, ErrorPanel, toast } from '../ui/index.ts';

@@ -1,4 +1,4 @@
-/** The entry point of the main window. It lets the browser paint the splash screen in index.html before it loads the app. */
+/** The entry point of the main window. The app loads only after the browser has painted the splash screen in index.html. */
 import './base.css';
 
 requestAnimationFrame(() => setTimeout(() => void import('./start.tsx')));

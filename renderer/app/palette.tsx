@@ -56,7 +56,7 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
     if (typeof to === 'string') navigate(to);
     else to();
   };
-  // If the results load after the last keystroke, none of them gets the focus. In that case, Enter opens the first result.
+  // If the results load after the last keystroke, no result gets the focus. In that case, Enter opens the first result.
   const menu = useRef<HTMLDivElement>(null);
   const openFirst = (event: KeyboardEvent) => {
     const first = sections[0]?.found[0];

@@ -9,7 +9,7 @@ export function routeOf({ kind, id, side }: AboutView): string {
     case 'requirement':
       return side === 'owner' ? `/open-requirements/${id}` : `/requirements/${id}`;
     case 'offer':
-      // A buyer sees an offer on the page of its request.
+      // A buyer sees an offer on the page of the request that the offer answers.
       return side === 'owner' ? `/grants/${id}` : `/requirements/offers/${id}`;
     case 'application':
       return `/network/${id}/members`;

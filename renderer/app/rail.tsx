@@ -1,4 +1,4 @@
-/** The navigation rail on the left. Each link shows how many items on the linked screen need the user's attention. */
+/** The navigation rail, the column of links on the left. Each link shows how many items on its screen need the user's attention. */
 
 import { useQueries } from '@tanstack/react-query';
 import { Link } from 'wouter';
@@ -13,7 +13,7 @@ import { useApp } from './state.tsx';
 import { useTexts } from './texts.ts';
 import { useTrader } from './trader.ts';
 
-/** If the profile both sells and buys, the links are grouped under two headings. */
+/** Shows the links. If the profile both sells and buys, the links are grouped under two headings. */
 export function Rail({ screens, current }: { readonly screens: readonly Screen[]; readonly current: Screen | undefined }) {
   const t = useTexts('app');
   const trader = useTrader();

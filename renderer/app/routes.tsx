@@ -1,6 +1,6 @@
 /**
- * The table of screens. Each screen is the default export of `features/<name>/index.tsx` and is loaded lazily. A trader is an owner or a
- * buyer, and a trader's screens depend on the profile's roles. The operator has separate screens.
+ * The table of screens. Each screen is the default export of `features/<name>/index.tsx` and is loaded lazily.
+ * A trader is a profile that sells or buys. The profile's roles determine which screens it has. The operator has separate screens.
  */
 import {
   BadgeCheck,
@@ -27,8 +27,8 @@ import { type ComponentType, lazy } from 'react';
 import type { ProfileView } from '../../electron/views.ts';
 
 /**
- * The section of the navigation rail. `own` is for owners and `need` is for buyers. Traders reach `unlisted` screens only through links
- * and the search.
+ * The section of the navigation rail that lists a screen. `own` is the section for owners, and `need` is the section for buyers.
+ * The rail does not list `unlisted` screens. Traders reach them only through links and the search.
  */
 export type RouteGroup = 'top' | 'own' | 'need' | 'unlisted' | 'operate' | 'bottom';
 export interface Screen {
@@ -47,7 +47,7 @@ function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${na
   return load === undefined ? [] : [{ name, path, icon, group, Content: lazy(load) }];
 }
 
-/** Every screen, in the order of the rail. */
+/** Every screen, in the order in which the navigation rail lists them. */
 export const screens: readonly Screen[] = [
   ...screen('home', 'top', House, '/'),
   ...screen('datasets', 'own', Database),

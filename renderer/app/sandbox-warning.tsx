@@ -1,4 +1,4 @@
-/** Warns if the window runs without Chromium's sandbox. An AppImage silently disables the sandbox on systems that forbid it. */
+/** Warns if the window runs without Chromium's sandbox. On systems that forbid the sandbox, an AppImage disables it without a warning. */
 import { useState } from 'react';
 import { Button, Notice } from '../ui/index.ts';
 import styles from './shell.module.css';

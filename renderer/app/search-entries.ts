@@ -26,17 +26,17 @@ import { useOperated, useSwitch, useTrader } from './trader.ts';
 
 export interface SearchEntry {
   readonly label: string;
-  /** Shown beside the label, and searched too. */
+  /** This text is shown beside the label. The search looks at this text as well as the label. */
   readonly detail?: string;
   readonly icon: LucideIcon;
   /** A route to open, or a function to run. */
   readonly to: string | (() => void);
 }
 
-/** Entries by section. A section's title has the text key `palette.<section>`. */
+/** The palette's entries, grouped by section. A section's title has the text key `palette.<section>`. */
 export type SearchSections = Readonly<Record<string, readonly SearchEntry[]>>;
 
-/** Returns the screens and actions, which are listed even if the query is empty. */
+/** Returns the entries for screens and actions. The palette lists them even if the search field is empty. */
 export function useCommands(onTasks: () => void): SearchSections {
   const t = useTexts('app');
   const { profiles } = useApp();
@@ -60,7 +60,7 @@ export function useCommands(onTasks: () => void): SearchSections {
   };
 }
 
-/** Returns the entries that appear only once the user types. In operator mode, these entries are only the settings. */
+/** Returns the entries that appear only after the user has typed something. The operator gets only the entries for settings. */
 export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();

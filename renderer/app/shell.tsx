@@ -1,4 +1,7 @@
-/** The frame around every screen: title bar, navigation rail, tasks drawer and palette. It also handles shortcuts and menu commands. */
+/**
+ * The frame around every screen: title bar, navigation rail, tasks drawer and command palette.
+ * The frame also handles keyboard shortcuts and menu commands.
+ */
 
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { Redirect, Route, Switch, useLocation } from 'wouter';

@@ -1,4 +1,4 @@
-/** The splash screen, shown until the app state has loaded. index.html has a copy that is visible before any script runs. */
+/** The splash screen, shown until the app state has loaded. index.html has a copy of this screen, which shows before any script runs. */
 import { Mark } from './mark.tsx';
 
 export function Starting() {

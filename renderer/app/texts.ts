@@ -24,12 +24,13 @@ await i18next.use(initReactI18next).init({
   defaultNS: 'app',
   keySeparator: false,
   // Texts never become HTML, so values need no HTML escaping.
-  // `isolated` wraps right-to-left values in Unicode isolation marks. Without the marks, such a value would reorder the words around it.
+  // `isolated` wraps right-to-left values in Unicode isolation marks. Without the marks, the browser would reorder the words around such a
+  // value.
   interpolation: { escapeValue: true, escape: isolated },
 });
 
-// `{{price, coins}}` gives "1 coin" or "2.5 coins". Only the noun is pluralized, so the rest of the sentence must fit both singular and
-// plural.
+// `{{price, coins}}` gives "1 coin" or "2.5 coins". The formatter changes only the noun, so the rest of the sentence must be correct for
+// both singular and plural.
 i18next.services.formatter?.add(
   'coins',
   (amount: string, language = 'en') => `${amount} ${resources[language]?.ui?.[amount === '1' ? 'coin' : 'coins']}`,
@@ -40,10 +41,10 @@ export async function changeLanguage(language: Language): Promise<void> {
   if (i18next.language !== language) await i18next.changeLanguage(language);
 }
 
-/** Whether the current network has several authorities. If so, the text `<key>_several` is used instead of `<key>` where it exists. */
+/** Whether the current network has several authorities. If so, `useTexts` prefers the text `<key>_several` to the text `<key>`. */
 export const SeveralAuthorities = createContext(false);
 
-/** Returns the translation function for one area, that is, one file of UI texts. */
+/** Returns the translation function for one area. An area is one file of UI texts. */
 export function useTexts(area: string): TFunction {
   const { t } = useTranslation(area);
   const several = useCallback((key: string, values?: object) => t(key, { ...values, context: 'several' }), [t]);
@@ -55,7 +56,7 @@ export function useLanguage(): Language {
   return i18n.language === 'de' ? 'de' : 'en';
 }
 
-/** Returns a function that translates messages from core and the main process into the current language. */
+/** Returns a function that translates a message into the current language. Such messages come from core/ or the main process. */
 export function useSaid(): (said: Said) => string {
   const language = useLanguage();
   return (said) => inLanguage(said, language);

@@ -1,4 +1,4 @@
-/** Applies the light or dark theme. With the setting `system`, it follows the operating system. */
+/** Applies the light or dark theme. With the setting `system`, the app uses the same theme as the operating system. */
 import { useEffect } from 'react';
 
 export function useTheme(wish: 'system' | 'light' | 'dark'): void {

@@ -102,7 +102,7 @@ function NetworkState() {
   const t = useTexts('app');
   const profile = useTrader();
   const [, navigate] = useLocation();
-  // Poll, because no event reports failed validators.
+  // Poll the status, because no event tells the window that validators have failed.
   const status = useCall('network.status', {}, { everyMs: 10_000 });
   const standing = standingOf(status.data);
   const unknown = status.error === null ? 'asking' : 'unknown';
@@ -123,7 +123,10 @@ function NetworkState() {
   );
 }
 
-/** Returns null while the status is unknown. `halted` means that the network responds but produces no blocks. */
+/**
+ * Summarises the network's status, or returns null while the status is unknown.
+ * `halted` means that the network responds but produces no blocks.
+ */
 function standingOf(status: NetworkStatusView | undefined): 'online' | 'halted' | 'offline' | null {
   if (status === undefined) return null;
   if (!status.online) return 'offline';
