@@ -1,6 +1,7 @@
 /**
- * `npm run e2e` drives the app in a real window, on a virtual display with a real keyring. Chromium's sandbox does not work for root,
- * so if root runs this script, it switches to a test user. That user can write only to a temporary folder.
+ * `npm run e2e` tests the app in a real window, on a virtual display with a real keyring.
+ * Chromium's sandbox does not work for root. If root runs this script, the script therefore runs the tests as a separate test user.
+ * That user can write only to a temporary folder.
  */
 import { cpSync, existsSync, linkSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -11,9 +12,9 @@ import { electronNodeEnvironment, run } from './setup/processes.mjs';
 import { installDebianPackages } from './setup/system-libraries.mjs';
 import { countReport, printVerdict } from './test-report.mjs';
 
-/** The user that runs the app in place of root. */
+/** The system user that runs the app if root has started the tests. */
 export const testUser = 'vouchsafe-e2e';
-/** Commands that the virtual desktop needs, with the Debian package of each. */
+/** Maps each command that the virtual desktop needs to the Debian packages to install for that command. */
 const sessionCommands = {
   'xvfb-run': ['xvfb', 'xauth'],
   'dbus-run-session': ['dbus', 'dbus-x11'],
@@ -21,7 +22,7 @@ const sessionCommands = {
   'fc-match': ['fontconfig', 'fonts-dejavu-core'],
 };
 
-/** The size of the disk for the full-disk test. It is just large enough for Chromium's files and one network with its keys. */
+/** The size of the disk for the test that fills a disk. This size is just enough for Chromium's files and one network with its keys. */
 const smallDiskMegabytes = 400;
 
 /** Runs the end-to-end tests, passing `args` to vitest. Resolves to the exit code. */
@@ -29,7 +30,7 @@ export async function runEndToEnd(args) {
   return printVerdict([await countEndToEnd(args)]);
 }
 
-/** Runs end-to-end tests like {@link runEndToEnd}. Resolves to how many passed and failed. */
+/** Runs end-to-end tests like {@link runEndToEnd}, but resolves to the numbers of passed and failed tests. */
 export async function countEndToEnd(args) {
   mkdirSync(buildFolder, { recursive: true });
   return inSession(async (place, runNode) => {
@@ -88,7 +89,10 @@ export async function inSession(work) {
   }
 }
 
-/** Installs the packages for a virtual desktop on Linux. If the user is not root, it throws an error that contains the install command. */
+/**
+ * On Linux, installs the missing packages for a virtual desktop.
+ * Only root can install them. For other users, the function throws an error that contains the install command.
+ */
 export async function ensureSession() {
   if (process.platform !== 'linux') return;
   const missing = Object.entries(sessionCommands)
@@ -98,8 +102,8 @@ export async function ensureSession() {
 }
 
 /**
- * Mounts a small file system for the full-disk test. Only root can mount it. Other users must set VOUCHSAFE_E2E_SMALL_DISK to a file system
- * of about `smallDiskMegabytes` MB.
+ * Mounts a small file system for the test that fills a disk. Only root can mount a file system.
+ * Other users must provide a file system of about `smallDiskMegabytes` MB, and set VOUCHSAFE_E2E_SMALL_DISK to its path.
  */
 async function mountSmallDisk(place) {
   const folder = path.join(place, 'small-disk');
@@ -109,12 +113,12 @@ async function mountSmallDisk(place) {
 }
 
 /**
- * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code. When run as root, it
- * makes the test user the owner of the folders in `owned`, and runs the command as that user.
+ * Runs a command on Linux with a virtual display, a message bus and an unlocked keyring. Resolves to the exit code.
+ * If the current user is root, the command runs as the test user. The test user then also becomes the owner of the folders in `owned`.
  */
 export async function runOnDesktop(args, { place, environment, owned }) {
   await ensureSession();
-  // The keyring is opened inside the session, so that the app finds the keyring in the same way as on a real desktop.
+  // The keyring starts inside the D-Bus session. The app then finds the keyring in the same way as on a real desktop.
   // "-s 0" turns off the screen saver, which would lock the app after ten minutes.
   const session = `printf test | gnome-keyring-daemon --unlock --components=secrets >/dev/null && exec xvfb-run -a -s "-screen 0 1600x1000x24 -s 0" "$@"`;
   const command = ['dbus-run-session', '--', 'bash', '-c', session, 'bash', ...args];

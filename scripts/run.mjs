@@ -20,9 +20,9 @@ import { checkTypes, runLongTests, runTests } from './test.mjs';
 const nodeVersionMin = [20, 19];
 
 /**
- * A command that runs a project file. `steps` are the build steps that it needs.
+ * Defines a command that runs a file of the project. `steps` are the build steps that the command needs.
  * @param {readonly import('./setup/build-steps.mjs').BuildStep[]} steps
- * @param {string} file relative to the project
+ * @param {string} file the file's path, relative to the project's folder
  */
 const program = (steps, file, ...fixed) => ({
   steps,
@@ -51,7 +51,7 @@ const commands = {
   // The app opens before the circuits are built (start.mjs).
   start: { steps: ['contracts', 'windows'], run: openApp },
   dev: program(['contracts', 'windows'], 'scripts/dev/main.mjs'),
-  // These two commands omit the `circuits` step, because they build missing circuits when they create a network.
+  // The next two commands omit the `circuits` step. They build any missing circuits later, when they create a network.
   demo: userProgram(['contracts'], 'core/cli/main.ts', 'demo'),
   vouchsafe: userProgram(['contracts'], 'core/cli/main.ts'),
   crash: program(['contracts', 'circuits'], 'test/crash/main.ts'),
@@ -61,7 +61,7 @@ const commands = {
   bench: program(allSteps, 'test/bench/main.ts'),
   lint: program([], 'node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'),
   typecheck: { steps: [], run: checkTypes },
-  // A single test builds the circuits that it needs. A full run builds them all first.
+  // If the user selects tests, each test builds the circuits that it needs. A run of all tests builds all circuits first.
   test: { steps: (filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), run: runTests },
   'test:long': { steps: ['contracts', 'circuits'], run: runLongTests },
   e2e: { steps: allSteps, run: runEndToEnd },

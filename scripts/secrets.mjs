@@ -1,6 +1,6 @@
 /**
- * `npm run check:secrets -- [PART...] [--rows NUMBER]` searches files, traffic and memory for known secrets.
- * All parts run by default. `--rows` applies to the part `headless`.
+ * `npm run check:secrets -- [PART...] [--rows NUMBER]` searches files, network traffic and memory for known secrets.
+ * The check has three parts: `headless`, `app` and `authorities`. All parts run by default. `--rows` applies only to `headless`.
  */
 import { inSession } from './e2e.mjs';
 import { runElectronNode } from './setup/processes.mjs';

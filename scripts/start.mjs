@@ -1,6 +1,7 @@
 /**
- * `npm start` opens the app from source, and builds circuits and proving keys in the background. The build stops with the app and
- * resumes at the next start. The app waits for that build only when the user creates a network (circuits/prepared-keys.ts).
+ * `npm start` opens the app from source, and builds circuits and proving keys in the background.
+ * The build stops when the app exits, and resumes at the next start.
+ * The app waits for that build only when the user creates a network (circuits/prepared-keys.ts).
  */
 import os from 'node:os';
 import { build, isBuilt } from './setup/build-steps.mjs';
@@ -45,7 +46,7 @@ function makeCircuits() {
     os.setPriority(processId, os.constants.priority.PRIORITY_BELOW_NORMAL);
   };
   const isWindows = process.platform === 'win32';
-  // A detached child leads a process group, so one signal stops the whole build.
+  // A detached child gets its own process group. One signal to that group stops all processes of the build.
   build('circuits', { onStart, detached: !isWindows })
     .catch((error) => {
       if (maker !== undefined) console.error(`\n${error.message}\nThe app keeps running. It retries this build when you create a network.`);

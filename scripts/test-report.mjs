@@ -4,11 +4,14 @@ import { existsSync, readFileSync } from 'node:fs';
 /** @typedef {{passed: number, failed: number}} Counts */
 
 /**
- * Counts the tests of vitest's JSON report. Each of the following also counts as a failure: a skipped test, a file that fails to load,
- * an empty run, and a non-zero exit code without a failed test.
+ * Counts the passed and failed tests in vitest's JSON report. Each of the following also counts as a failure:
+ * - a skipped test
+ * - a file that fails to load
+ * - a run without any test
+ * - a non-zero exit code, if no test failed
  * @param {number} code the exit code of vitest
- * @param {string} file the report
- * @param {readonly string[]} args the arguments passed to vitest. If they select tests by name or line, skipped tests are not failures.
+ * @param {string} file the path of the report
+ * @param {readonly string[]} args vitest's arguments. If they select tests by name or line, skipped tests do not count as failures.
  * @returns {Counts}
  */
 export function countReport(code, file, args) {

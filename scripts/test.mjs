@@ -1,6 +1,6 @@
 /**
- * `npm test`: lint, types, every test on Electron's Node, and a new user's first trade in a real window. Lint and types count
- * as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
+ * `npm test` runs the linter, the type check and the tests on Electron's Node. It then tests a new user's first trade in a real window.
+ * The linter and the type check count as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
  * `npm run test:long` runs the tests in *.long.test.ts.
  */
 import { mkdirSync, rmSync } from 'node:fs';
@@ -19,13 +19,13 @@ export async function runTests(args) {
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
-  // Network tests mostly wait, which leaves a processor core free for the other tests. At most two vitest processes run at a time.
+  // Network tests spend most of their time waiting, so the other tests can run beside them. At most two vitest processes run at a time.
   const runs = [runVitest(['light', 'heavy'], []), runVitest(['network'], [])];
   runs.push(Promise.race(runs).then(() => runVitest(['own-ports'], [])));
   return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer'])]);
 }
 
-/** Runs the long tests, filtered by vitest's arguments. Resolves to the exit code. */
+/** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */
 export async function runLongTests(args) {
   return printVerdict([await runVitest(['long'], args)]);
 }
@@ -46,7 +46,7 @@ async function runCheck(name, check) {
 
 async function runVitest(projects, args) {
   mkdirSync(buildFolder, { recursive: true });
-  // Each run has its own report, because runs can overlap.
+  // Each vitest run writes its own report file, because several runs can be active at the same time.
   const reportFile = path.join(buildFolder, `test-report-${process.pid}-${projects[0]}.json`);
   const code = await runElectronNode([
     'node_modules/vitest/vitest.mjs',

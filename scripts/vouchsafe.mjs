@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { SetUpError } from './setup/failure.mjs';
 import { runnableFolder } from './setup/installed-copy.mjs';
 
-// If a script of another npm project calls this command, npm's variables describe that project, so ignore them.
+// A script of another npm project may call this command. npm's variables then describe that other project, so delete them.
 delete process.env.INIT_CWD;
 delete process.env.npm_lifecycle_event;
 process.argv.splice(2, 0, 'vouchsafe');

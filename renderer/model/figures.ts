@@ -1,4 +1,4 @@
-/** Formats decimals, times and durations for a language. Decimals are never converted to floating point, so they stay exact. */
+/** Formats decimals, times and durations in the user's language. Decimals are never converted to floating point, so they stay exact. */
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
 /** Formats a decimal string such as `-1234.50` with the language's separators, without rounding. */

@@ -5,7 +5,7 @@ import type { RequirementWordsView } from '../../electron/views.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
 
-/** Looks up a UI text. Keys include their namespace, so any i18next `t` function works. */
+/** Looks up a UI text. Each key includes its namespace, so the caller can pass i18next's `t` function of any namespace. */
 export type Translate = (key: string, values?: Record<string, string | number>) => string;
 
 /** A piece of a clause. `slot` is true for a value that the buyer chose, and false for fixed wording. */
@@ -25,14 +25,14 @@ export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
 
 const catalogue = 'open-requirements:sentence';
-// These characters delimit values in a translated text. They are from Unicode's private use area, and such characters never occur in text
-// that is sent to the window (core/base/visible-text.ts).
+// These two characters mark the start and end of a value in a translated text. They come from Unicode's private use area.
+// A value cannot contain them, because the app replaces such characters before it sends text to the window (core/base/visible-text.ts).
 const open = '\ue000';
 const close = '\ue001';
 /**
- * A lower and an upper bound are stated in one clause, as in "between 0 and 3.5". A bound applies to a fact, which is a statistic of a
- * column, such as its least value.
- * Each row lists the fact with the lower bound, the fact with the upper bound, and the key of the clause's UI text.
+ * The pairs of bounds that the sentence combines into one clause, as in "between 0 and 3.5".
+ * Each bound limits a "fact". A fact is a statistic of a column, such as the column's smallest value.
+ * Each row has three entries: the fact that has the lower bound, the fact that has the upper bound, and the key of the UI text.
  */
 const ranges = [
   ['least', 'greatest', 'range'],
@@ -72,8 +72,8 @@ export function requirementSentence(
 }
 
 /**
- * Returns the claims (conditions) "at least N rows" and "no empty cells" if all numeric columns have them.
- * The sentence states such common claims only once.
+ * Returns the claims that the sentence states once for all columns. A claim is a single condition on a column.
+ * Only the claims "at least N rows" and "no empty cells" qualify, and only if every numeric column has the same claim.
  */
 function commonClaims(slots: readonly Slot[]): ReadonlyMap<string, Claim> {
   const numbers = slots.filter(({ kind }) => kind === 'number');
@@ -128,7 +128,7 @@ function slotClauses(
   return parts.length > 0 ? parts : [say('any', { column })];
 }
 
-/** Formats `text` as a count, percentage, time or measurement, depending on the claim's fact. `text` defaults to the claim's bound. */
+/** Formats `text` as a count, percentage, time or measurement. `claim.fact` selects the format. By default, `text` is the claim's bound. */
 export function figureText(claim: Claim, unit: string, language: string, text = boundOf(claim)): string {
   const { fact } = claim;
   if (fact === 'mostFrequent' || !/\d/.test(text)) return text;

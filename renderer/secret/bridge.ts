@@ -1,4 +1,7 @@
-/** The IPC client of the secret window. Input goes straight to the main process. This file never stores, logs or caches the input. */
+/**
+ * The IPC client of the secret window, which is the separate window for passphrases and recovery phrases.
+ * The user's input goes straight to the main process. This file never stores, logs or caches the input.
+ */
 import { z } from 'zod';
 import { secretContract } from '../../electron/ipc-contract.ts';
 import { english, type Said } from '../../electron/language.ts';
@@ -10,7 +13,7 @@ declare global {
   }
 }
 
-// The content security policy forbids `eval`, which zod would use for speed.
+// By default, zod uses `eval` to run faster. The content security policy forbids `eval`.
 z.config({ jitless: true });
 
 const answer = z.union([
@@ -33,8 +36,8 @@ export async function opening(): Promise<Opening> {
 }
 
 /**
- * Submits the user's input, or cancels if `text` is null. If main rejects the input, returns the reason. Otherwise returns null, and the
- * window closes.
+ * Submits the user's input, or cancels the prompt if `text` is null.
+ * If the main process rejects the input, this function returns the reason. Otherwise it returns null, and the window closes.
  */
 export async function give(text: string | null): Promise<Said | null> {
   return secretContract['secret.give'].response.parse(await ask('secret.give', { text })).problem;

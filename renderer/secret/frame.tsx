@@ -14,7 +14,7 @@ export interface Giving {
   readonly clear: () => void;
 }
 
-/** Submits input to the main process, and holds the error message if the input is rejected. */
+/** Submits input to the main process. If the main process rejects the input, `problem` contains the error message. */
 export function useGiving(): Giving {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState<Said | null>(null);

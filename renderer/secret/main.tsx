@@ -1,4 +1,7 @@
-/** The entry point of the secret window. The window shows one prompt for a recovery phrase or passphrase. Its process then exits. */
+/**
+ * The entry point of the secret window. This window shows a single prompt for a recovery phrase or a passphrase.
+ * After that prompt, the window's process exits.
+ */
 import '../app/base.css';
 import { StrictMode } from 'react';
 import { createRoot } from 'react-dom/client';

@@ -34,7 +34,7 @@ export function ShowPhrase({ phrase }: { readonly phrase: string }) {
   );
 }
 
-/** Shows a new phrase, then asks for three of its words. */
+/** Shows a new phrase, then asks the user to type three words of that phrase. */
 export function NewPhrase({ phrase, confirm }: { readonly phrase: string; readonly confirm: readonly number[] }) {
   const t = useTexts('secret');
   const [asking, setAsking] = useState(false);

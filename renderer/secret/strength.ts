@@ -1,6 +1,6 @@
 /**
- * Estimates a passphrase's strength from its length and character classes, without a dictionary. The estimate is only a hint. The function
- * that encrypts with the passphrase decides whether the passphrase is accepted.
+ * Estimates a passphrase's strength from its length and the kinds of characters in it. No dictionary is used.
+ * The estimate is only a hint for the user. The encryption code decides whether to accept the passphrase.
  */
 
 /** Returns a score from 1 (weak) to 4 (strong). */

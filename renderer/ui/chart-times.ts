@@ -2,7 +2,7 @@
 const DAY_SECONDS = 86_400;
 
 /**
- * `ticks` and `step` are in seconds.
+ * Returns one label for each tick of the axis. `ticks` are Unix times, and `step` is the interval between ticks. Both are in seconds.
  * If the date or year has changed since the previous label, the label shows the new date or year on a second line.
  */
 export function timeLabels(ticks: readonly number[], step: number, locale: string): string[] {

@@ -1,4 +1,7 @@
-/** Draws a series over time or row numbers with uPlot: as one line, or as a band between the minimum and maximum at each x value. */
+/**
+ * Draws a series of values with uPlot. The x axis shows times or row numbers.
+ * The chart shows either one line, or a band between the minimum and the maximum at each x value.
+ */
 
 import { ZoomIn, ZoomOut } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
@@ -25,12 +28,12 @@ export interface ChartProps {
   readonly unit?: string;
   /** Called with the range that the user zoomed to, or with nulls when the zoom is reset. */
   readonly onRange?: (from: number | null, to: number | null) => void;
-  /** The value range that a request requires, shown as a shaded area. Null means unbounded. */
+  /** The lower and upper bound of a request. The chart shades the area between them. Null means that there is no bound on that side. */
   readonly asked?: readonly [number | null, number | null] | undefined;
 }
 
 type Range = readonly [from: number, to: number];
-/** The height reserved for the legend, which takes two lines in a narrow chart. */
+/** The height in pixels that is reserved for the legend. In a narrow chart, the legend needs two lines. */
 const LEGEND_HEIGHT = 48;
 
 /** The chart is as wide as its parent. Changing `label` resets the zoom history. */
@@ -89,7 +92,7 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
   );
 }
 
-/** Draws the chart into the element that gets the returned ref. Redraws when the element's size or the theme changes. */
+/** Returns a ref, and draws the chart into the element that has this ref. Redraws when the element's size or the theme changes. */
 function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
   const t = useTexts('ui');
   const locale = localeOf[useLanguage()];
@@ -108,7 +111,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       t(axis === 'time' ? 'chart.time' : 'table.row'),
       ...(minimum === undefined ? [label] : [t('chart.maximum'), t('chart.minimum')]),
     ];
-    // A single value between two gaps would be invisible in a line chart, so sparse series also show points.
+    // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
     const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - LEGEND_HEIGHT) });
     const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
@@ -192,8 +195,8 @@ function appearance({
 }
 
 /**
- * Returns the range of the y axis. The range includes the request's bounds, unless they are far from the data. Distant bounds would flatten
- * the line.
+ * Returns the range of the y axis. The range includes a bound of the request only if that bound is near the data.
+ * A distant bound would stretch the axis so much that the line would look flat.
  */
 function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {
   if (least === null || greatest === null) return [null, null];

@@ -12,7 +12,7 @@ export interface DataColumn<Row> {
   /** A CSS grid track size, such as `2fr` or `8rem`. */
   readonly width?: string;
   readonly align?: 'start' | 'end';
-  /** Hides the column when the table is narrow, such as beside a detail pane or at 200% zoom. */
+  /** Hides the column when the table is narrow. This happens, for example, beside a detail pane or at 200% zoom. */
   readonly secondary?: boolean;
 }
 export interface DataTableProps<Row> {
@@ -22,7 +22,7 @@ export interface DataTableProps<Row> {
   readonly rowKey: (row: Row) => string;
   readonly onOpen?: (row: Row) => void;
   readonly selected?: string | null;
-  /** Replaces the table if there are no rows. */
+  /** The content to show instead of the table if there are no rows. */
   readonly empty?: ReactNode;
   readonly density?: 'normal' | 'compact';
 }
@@ -128,7 +128,7 @@ export function DataTable<Row>({ label, columns, rows, rowKey, onOpen, selected 
   );
 }
 
-/** A cell with a title and a muted subtitle. Both wrap. */
+/** A cell with a title and a subtitle in a quieter colour. Both texts can wrap onto several lines. */
 export function TitleCell({ title, children }: { readonly title: ReactNode; readonly children?: ReactNode }) {
   return (
     <span className={styles.titleCell}>

@@ -15,7 +15,10 @@ export interface DropZoneProps {
   readonly title: string;
   readonly detail?: ReactNode;
   readonly kind: 'data' | 'network' | 'validator' | 'backup' | 'powers';
-  /** Receives one file. If `kind` is `data`, this callback can receive several files, and the user can also drop folders. */
+  /**
+   * Called with the chosen file. If `kind` is `data`, the user can also choose several files or drop folders.
+   * The callback then gets the additional files in `others`.
+   */
   readonly onFile: (file: FileView, ...others: readonly FileView[]) => void;
   readonly compact?: boolean;
   /** An extra control beside the button. */

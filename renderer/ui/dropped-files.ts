@@ -1,14 +1,17 @@
-/** Registers dropped files with the main process. Dropped folders are searched for data files. */
+/** Tells the main process which files the user has dropped. If the user drops a folder, this code searches the folder for data files. */
 import { type DirectoryDropItem, type DropItem, isDirectoryDropItem, isFileDropItem } from 'react-aria-components';
 import { isNamedAsData } from '../../core/dataset/import/file-names.ts';
 import { say } from '../../electron/language.ts';
 import type { FileView } from '../../electron/views.ts';
 import { CallError, dropFile } from '../api/client.ts';
 
-/** A drop with more files than this is refused, because it is probably a mistake. */
+/** The app refuses a drop of more files than this, because such a drop is probably a mistake. */
 const FILES_MAX = 500;
 
-/** Registers a single dropped file. Throws the CallError `FILE_NOT_ONE`, or an error from the main process. */
+/**
+ * Registers a single dropped file with the main process, and passes on any error from that process.
+ * Throws the CallError `FILE_NOT_ONE` unless the user dropped exactly one file.
+ */
 export async function droppedFile(items: readonly DropItem[]): Promise<readonly [FileView]> {
   const [item] = items;
   if (items.length === 1 && item !== undefined && isFileDropItem(item)) return [await dropFile(await item.getFile())];
@@ -20,8 +23,8 @@ export async function droppedFile(items: readonly DropItem[]): Promise<readonly 
 }
 
 /**
- * Registers all dropped files, sorted by name. Throws the CallError `FILE_NO_DATA` or `FILES_TOO_MANY`, or an error from the main
- * process.
+ * Registers all dropped files with the main process, and returns them sorted by name. Passes on any error from the main process.
+ * Throws the CallError `FILE_NO_DATA` if there is no file, and `FILES_TOO_MANY` if there are more than `FILES_MAX`.
  */
 export async function droppedDataFiles(items: readonly DropItem[]): Promise<readonly [FileView, ...FileView[]]> {
   const files: File[] = [];
@@ -43,7 +46,7 @@ export async function droppedDataFiles(items: readonly DropItem[]): Promise<read
   return views;
 }
 
-/** Returns up to `most` data files from a folder and its subfolders. Skips empty and hidden files. */
+/** Returns the data files in a folder and its subfolders. `most` limits the number of files. Skips empty and hidden files. */
 async function dataFilesIn(folder: DirectoryDropItem, most: number): Promise<File[]> {
   const files: File[] = [];
   for await (const entry of folder.getEntries()) {

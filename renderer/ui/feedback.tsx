@@ -20,7 +20,7 @@ export interface ErrorPanelProps {
 
 /**
  * Shows an error with its consequence, remedy and error code.
- * `AUTHORITIES_WAITING` appears as a notice instead, because waiting for the approval of other authorities is normal.
+ * The error `AUTHORITIES_WAITING` appears as a plain notice. It only means that other authorities still have to approve, which is normal.
  */
 export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps) {
   const t = useTexts('ui');
@@ -34,7 +34,7 @@ export function ErrorPanel({ error, onRetry, compact = false }: ErrorPanelProps)
         <Notice title={t('proposed')}>{t('proposed.text', { names: data.missing })}</Notice>
       </div>
     );
-  // The copied report is in English, because support staff may not speak the user's language.
+  // The user can copy this report for support staff. It is in English, because the staff may not speak the user's language.
   const report = { code, what: english(what), consequence: english(consequence), remedy: english(remedy), data };
   const copy = () => call('app.copy', { text: JSON.stringify(report, null, 2).slice(0, 4096) });
   return (
@@ -117,7 +117,7 @@ export interface QueryProps<T> {
   readonly children: (data: T) => ReactNode;
 }
 
-/** Renders a query's data. Without data, it shows the error or a loading skeleton. */
+/** Renders a query's data. If the query has no data, the component shows the query's error, or placeholder lines while the query loads. */
 export function Query<T>({ result, skeleton, children }: QueryProps<T>) {
   if (result.data !== undefined) return <>{children(result.data)}</>;
   if (result.error !== null) {
@@ -202,7 +202,7 @@ export function useStepText(): (step: string) => string {
   return (step) => (hasText('steps', step) ? t(step) : step);
 }
 
-/** Shows a running task's step, progress and cancel button. If the task fails, it shows the error instead. */
+/** Shows a running task's step, progress and cancel button. If the task fails, the component shows the error instead. */
 export function TaskProgress<Name extends ChannelName>({ task, title }: { readonly task: Task<Name>; readonly title?: string }) {
   const t = useTexts('ui');
   const stepText = useStepText();

@@ -6,13 +6,13 @@ import styles from './figures.module.css';
 
 export interface Figure {
   readonly label: string;
-  /** Null if the value is unknown. A dash is then shown. */
+  /** Null if the value is unknown. The figure then shows a dash. */
   readonly value: ReactNode;
   /** The route that the figure links to. */
   readonly to?: string;
 }
 
-/** With `small`, the figures have no border. */
+/** If `small` is set, the figures have no border. */
 export function Figures({
   label,
   items,

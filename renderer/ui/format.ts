@@ -14,7 +14,7 @@ export function formatCount(value: number | bigint, language: Language = 'en'): 
   return new Intl.NumberFormat(localeOf[language]).format(value);
 }
 
-/** Formats a size in the largest unit that fits, such as "1.5 MB". */
+/** Formats a number of bytes, such as "1.5 MB". Uses the largest unit in which the number is at least 1. */
 export function formatBytes(value: number, language: Language = 'en'): string {
   const units = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'];
   let size = value;

@@ -1,8 +1,8 @@
 /** Keyboard navigation for tables. */
 
 /**
- * Returns the row that a navigation key moves to, or undefined for other keys. The result can lie outside the table, so the caller must
- * clamp it.
+ * Returns the index of the row to move to when the user presses `key`. Returns undefined if `key` is not a navigation key.
+ * The index can lie outside the table, so the caller must clamp it.
  */
 export function rowOfKey(key: string, current: number, page: number, last: number): number | undefined {
   const rows: Readonly<Record<string, number>> = {

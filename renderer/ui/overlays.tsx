@@ -68,7 +68,7 @@ export interface ConfirmDialogProps {
   readonly onClose: () => void;
   readonly title: string;
   readonly confirmLabel: string;
-  /** The dialog closes if this function succeeds, and shows the error otherwise. */
+  /** If this function succeeds, the dialog closes. If the function fails, the dialog shows the error. */
   readonly onConfirm: () => unknown;
   readonly danger?: boolean;
   readonly children: ReactNode;
@@ -169,7 +169,7 @@ export interface ToastContent {
   readonly text: Said;
   readonly kind?: 'info' | 'success' | 'danger';
   readonly action?: { readonly label: string; readonly to: string };
-  /** Keeps the toast until the user dismisses it. This is the default for the kind `danger`. */
+  /** Keeps the toast visible until the user dismisses it. The default is true if `kind` is `danger`, and false otherwise. */
   readonly stays?: boolean;
 }
 interface ShownToast extends ToastContent {
@@ -191,7 +191,7 @@ export function toast(content: ToastContent): void {
   setToasts([...toasts.slice(-3), { ...content, id: lastToast }]);
 }
 
-/** Shows an error as a toast. Use it if the screen has no error panel for the action. */
+/** Shows an error as a toast. Use this function if the screen has no error panel for the action that failed. */
 export function toastError(error: unknown): void {
   toast({ text: errorViewOf(error).what, kind: 'danger' });
 }

@@ -1,7 +1,8 @@
 /**
- * A virtualized table that loads its rows in pages. Browsers limit the height of a scroll area, so the area may be shorter than all rows
- * together. Scrolling is therefore proportional: the middle of the scrollbar shows the middle row. The mouse wheel and the keyboard still
- * move by whole rows.
+ * A virtualized table that loads its rows in pages.
+ * Browsers limit the height of a scroll area, so the area can be too short for all rows. The table therefore maps the scroll position to a
+ * row in proportion. For example, the middle of the scrollbar shows the middle row.
+ * The mouse wheel and the keyboard still move by whole rows.
  */
 import {
   type CSSProperties,
@@ -40,7 +41,7 @@ const rowHeight = 32;
 const pageRows = 200;
 const pagesKept = 40;
 const areaMax = 8_000_000;
-/** Bounds of a column's width, in characters. */
+/** The minimum and maximum width of a column, in characters. */
 const charactersMin = 6;
 const charactersMax = 40;
 
@@ -93,7 +94,7 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
     if (next !== first) setFirst(next);
   };
   const onWheel = (event: WheelEvent) => {
-    // If the scroll area is shorter than the table, native wheel scrolling would skip rows.
+    // If the scroll area is too short for all rows, the browser's own handling of the wheel would skip rows.
     if (area < areaMax || Math.abs(event.deltaX) > Math.abs(event.deltaY)) return;
     go(first + Math.sign(event.deltaY) * Math.max(1, Math.round(Math.abs(event.deltaY) / rowHeight)));
   };
@@ -166,7 +167,7 @@ function gridOf(headers: readonly PagedHeader[], longest: readonly number[] | nu
     gridTemplateColumns: [...ofNumbers.map(width), ...characters.map((count) => `minmax(${width(count)}, ${count}fr)`)].join(' '),
   };
   const all = [...ofNumbers, ...characters];
-  // Each row is a separate CSS grid. A shared minimum width keeps their columns aligned.
+  // Each row is a separate CSS grid. All rows get the same minimum width, which keeps the columns aligned.
   const atLeast = `calc(${all.reduce((sum, count) => sum + count, 0)} * var(--character) + ${all.length - 1} * var(--column-gap) + 2 * var(--row-padding))`;
   return { template, atLeast };
 }
@@ -211,7 +212,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
   const asked = useRef(new Set<number>());
   const [, redraw] = useState(0);
   const [error, setError] = useState<Error | null>(null);
-  /** The length of each column's longest value. Only the first loaded page counts, so column widths stay stable. */
+  /** The length of each column's longest value in the first page that was loaded. Later pages are ignored, so the widths do not change. */
   const [longest, setLongest] = useState<readonly number[] | null>(null);
   const wanted = useMemo(() => {
     const numbers: number[] = [];
@@ -219,7 +220,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
     return numbers;
   }, [drawnFirst, drawnEnd]);
   const load = useCallback(() => {
-    // Debounce, so that dragging the scrollbar loads only the pages at the position where the user stops.
+    // Wait briefly before loading. If the user drags the scrollbar, the table then loads only the pages where the user stops.
     const timer = setTimeout(() => {
       for (const page of wanted) {
         if (pages.current.has(page) || asked.current.has(page)) continue;

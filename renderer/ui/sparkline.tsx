@@ -1,4 +1,4 @@
-/** A tiny chart for a table cell. It draws the band between the minimum and maximum of each bucket (a group of rows). */
+/** A tiny chart for a table cell. It shows a band that runs from the minimum to the maximum of each bucket. A bucket is a group of rows. */
 import styles from './sparkline.module.css';
 
 const WIDTH = 64;
@@ -6,7 +6,10 @@ const HEIGHT = 20;
 
 type Range = readonly [least: number, greatest: number] | null;
 
-/** A null range leaves a gap. The chart is hidden from screen readers, because the table also shows the values as text. */
+/**
+ * `ranges` has one entry for each bucket. A null entry leaves a gap in the band.
+ * The chart is hidden from screen readers, because the table also shows the values as text.
+ */
 export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   return (
     <svg aria-hidden="true" className={styles.sparkline} viewBox={`0 0 ${WIDTH} ${HEIGHT}`} preserveAspectRatio="none">
@@ -15,7 +18,10 @@ export function Sparkline({ ranges }: { readonly ranges: readonly Range[] }) {
   );
 }
 
-/** Returns the SVG path. Between two gaps, the path runs forward along the maxima and back along the minima. */
+/**
+ * Returns the SVG path of the band. Gaps split the band into separate shapes.
+ * The outline of each shape runs to the right along the maximum values, and back along the minimum values.
+ */
 function outlineOf(ranges: readonly Range[]): string {
   const known = ranges.filter((range) => range !== null);
   const lowest = Math.min(...known.map(([least]) => least));

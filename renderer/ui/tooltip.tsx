@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { Tooltip as AriaTooltip, Focusable, TooltipTrigger } from 'react-aria-components';
 import styles from './tooltip.module.css';
 
-/** Adds a tooltip to its child, which must be focusable. */
+/** Adds a tooltip to the child element. That element must be focusable. */
 export function Tooltip({ text, children }: { readonly text: ReactNode; readonly children: ReactNode }) {
   return (
     <TooltipTrigger delay={500} closeDelay={0}>

@@ -48,14 +48,14 @@ export function Time({ seconds, ms, relative = false }: TimeProps) {
   return (
     <TextTooltip text={formatTime(at, language, true)}>
       <time dateTime={new Date(at).toISOString()} className={styles.number}>
-        {/* `now` can be 30 seconds old. Clamp the time, so that a recent event does not appear to be in the future. */}
+        {/* `now` can be 30 seconds old. Without `Math.min`, an event after `now` would appear to be in the future. */}
         {relative ? formatDistance(Math.min(at, now), now, language) : formatTime(at, language)}
       </time>
     </TextTooltip>
   );
 }
 
-/** Shows the time left until a deadline. It is highlighted during the last hour and after the deadline. */
+/** Shows the time left until a deadline. The text is highlighted in the last hour before the deadline, and after the deadline. */
 export function Due({ seconds }: { readonly seconds: number }) {
   const language = useLanguage();
   const t = useTexts('ui');
@@ -133,8 +133,8 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
 }
 
 /**
- * Returns a function that looks up the name that the user gave to a pseudonym.
- * The fallback is a role and four digits of the address, such as "Owner 46AF".
+ * Returns a function that maps a pseudonym's address to the name that the user gave to the pseudonym.
+ * If another member's pseudonym has no name, the function returns a role and four digits of the address, such as "Owner 46AF".
  */
 export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');

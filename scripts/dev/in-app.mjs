@@ -1,13 +1,14 @@
 /**
- * The part of `npm run dev` that runs inside the app. Electron loads it through `--require`. A packaged app ignores that switch and
- * does not contain this file.
+ * The part of `npm run dev` that runs inside the app. Electron loads this file through the option `--require`.
+ * A packaged app ignores that option and does not contain this file.
  */
 import inspector from 'node:inspector';
 import path from 'node:path';
 import { app, BrowserWindow, utilityProcess } from 'electron';
 
 /**
- * The debugger port of the first service of each kind. Other services of that kind pick a free port and log it. The main process uses 9229.
+ * The debugger port for each kind of service. The first service of a kind gets this port.
+ * Each further service of that kind picks a free port and logs the port's number. The main process uses port 9229.
  */
 const debuggerPorts = { vault: 9230, data: 9231, prover: 9232, operator: 9233, pkg: 9234, proxy: 9235, validator: 9236 };
 

@@ -1,7 +1,8 @@
 /**
- * `npm run dev` runs the app from source, with its data in build/dev-profile. After an edit it reloads the pages, restarts the affected
- * services, or restarts the app. It does so through in-app.mjs, which runs inside the app.
- * There is no development server: pages load over app:// under the same security policy as in a release.
+ * `npm run dev` runs the app from source, and keeps the app's data in build/dev-profile.
+ * After an edit, this script reloads the pages, restarts the affected services, or restarts the whole app.
+ * The script sends these commands to in-app.mjs, which runs inside the app.
+ * There is no development server. Pages load over app://, under the same security policy as in a release.
  */
 import { readdirSync, watch } from 'node:fs';
 import path from 'node:path';
@@ -14,7 +15,7 @@ import { whileAlone } from '../setup/set-up-lock.mjs';
 import { openApp } from '../start.mjs';
 import { packagesOnce } from './packages-once.mjs';
 
-/** Debounces changes, because editors save a file in several steps. */
+/** A rebuild starts only after no file has changed for this long, because editors save a file in several steps. */
 const quietMs = 30;
 const sources = ['core', 'electron', 'renderer'];
 
@@ -31,7 +32,7 @@ const electronWords = [
 const packages = packagesOnce();
 /** Files changed since the last successful build. */
 const changed = new Set();
-/** The source files of main and of the pages. */
+/** The source files of the main process and of the pages. */
 const parts = { main: new Set(), pages: new Set() };
 let app;
 let startsAgain = false;
@@ -84,8 +85,8 @@ async function follow() {
 }
 
 /**
- * Holds the set-up lock while building, because other npm commands write to the same folders.
- * Marks the build step `windows` as outdated, so that those commands do not reuse this development build.
+ * Builds the main process, the pages, or both. Holds the set-up lock meanwhile, because other npm commands write to the same folders.
+ * Also marks the build step `windows` as outdated. Otherwise the other commands would reuse this development build.
  */
 function buildParts({ main, pages }) {
   return whileAlone(async () => {

@@ -1,4 +1,7 @@
-/** A Vite plugin that bundles the pages' npm packages once, into separate files. This saves two thirds of the time of each rebuild. */
+/**
+ * A Vite plugin for `npm run dev`. It bundles the npm packages that the pages import into separate files, which later rebuilds reuse.
+ * This makes each rebuild about three times as fast.
+ */
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { rolldown } from 'rolldown';

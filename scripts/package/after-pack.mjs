@@ -4,6 +4,6 @@ import path from 'node:path';
 
 /** @param {import('app-builder-lib').AfterPackContext} context */
 export default async function afterPack({ appOutDir, packager }) {
-  // If app.asar were missing, the default app would run any script named on the command line.
+  // Electron starts its default app if app.asar is missing. The default app would run any script that is given on the command line.
   await rm(path.join(packager.getResourcesDir(appOutDir), 'default_app.asar'), { force: true });
 }

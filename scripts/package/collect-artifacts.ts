@@ -47,8 +47,8 @@ for (const circuit of defaultCircuits) {
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }
-// The package needs the circuits' constraints, because a ceremony computes its first proving keys from them. A practice run of a ceremony
-// (`--rehearsal`) uses the circuit `small-readings`.
+// The package needs the circuits' constraints, because a ceremony computes its first proving keys from the constraints.
+// The circuit `small-readings` is included because a practice run of a ceremony (`--rehearsal`) uses it.
 for (const circuit of [...defaultCircuits, 'small-readings']) {
   await buildCircuits([circuit]);
   await collect(path.join(circuitFolder(circuit), 'circuit.r1cs'), circuitArtifactNames(circuit).constraints);

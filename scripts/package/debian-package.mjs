@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * Builds a .deb with dpkg-deb, so electron-builder need not download fpm. electron-builder runs this script in place of fpm (through
- * CUSTOM_FPM_PATH), so the script accepts fpm's options.
+ * Builds a .deb file with dpkg-deb. By default, electron-builder would download the packaging tool fpm for this job.
+ * The variable CUSTOM_FPM_PATH makes electron-builder run this script instead. The script therefore accepts fpm's options.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -85,7 +85,7 @@ function build({ options, files }) {
     // The current user's umask may have made the files unreadable for other users.
     execFileSync('chmod', ['-R', 'u+rwX,go+rX,go-w', root]);
     const output = one('--package');
-    // Proving keys are the largest part and do not compress. A higher compression level would only take longer.
+    // Use the lowest compression level. Proving keys are the largest part of the package, and a higher level would not make them smaller.
     execFileSync('dpkg-deb', ['--root-owner-group', '-Zgzip', '-z1', '--build', root, output], { stdio: 'inherit' });
     if (statSync(output).size === 0) throw new Error(`${output} is empty`);
   } finally {

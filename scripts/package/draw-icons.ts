@@ -1,6 +1,7 @@
 /**
  * Renders resources/icons/vouchsafe.svg as PNG files for Linux, an .ico for Windows and an .icns for macOS.
- * Run it after you change the SVG. It needs a display: `node_modules/electron/dist/electron scripts/package/draw-icons.ts`.
+ * Run this script after you change the SVG. The script needs a display.
+ * Usage: `node_modules/electron/dist/electron scripts/package/draw-icons.ts`
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,7 +11,7 @@ import { app, BrowserWindow } from 'electron';
 const folder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..', 'resources', 'icons');
 const linuxSizes = [16, 24, 32, 48, 64, 128, 256, 512, 1024];
 const windowsSizes = [16, 24, 32, 48, 64, 128, 256];
-/** Apple's names of the sizes in an .icns file. */
+/** Maps Apple's type codes in an .icns file to icon sizes in pixels. */
 const appleTypes = { icp4: 16, icp5: 32, icp6: 64, ic07: 128, ic08: 256, ic09: 512, ic10: 1024 } as const;
 
 const drawing = readFileSync(path.join(folder, 'vouchsafe.svg'), 'utf8');

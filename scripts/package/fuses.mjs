@@ -1,4 +1,7 @@
-/** Compares a packaged app's fuses with the required states. Fuses are feature switches that are fixed in Electron's executable. */
+/**
+ * Checks that each fuse of a packaged app has the required state.
+ * A fuse is a switch in Electron's executable that turns a feature on or off. Packaging sets the fuses.
+ */
 import { FuseState, FuseV1Options, getCurrentFuseWire } from '@electron/fuses';
 
 /** Must match electron-builder.yml. */

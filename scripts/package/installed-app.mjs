@@ -1,6 +1,7 @@
 /**
- * Tests the Debian package. The test installs the app, creates a network in the app's window, runs the demo and the services, and
- * uninstalls the app. Installing needs root. The window runs as an ordinary user with Chromium's sandbox on.
+ * Tests the Debian package. The test installs the app and creates a network in the app's window.
+ * The test then runs the demo and the services, and uninstalls the app.
+ * Only root can install the package. The window runs as an ordinary user, with Chromium's sandbox turned on.
  */
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import os from 'node:os';

@@ -8,8 +8,7 @@ import { electronNodeEnvironment } from '../setup/processes.mjs';
 export function makeLinuxFiles() {
   const folder = path.join(buildFolder, 'linux');
   mkdirSync(folder, { recursive: true });
-  // Append our script to electron-builder's script. electron-builder's script must be kept, because it sets up Chromium's sandbox and
-  // AppArmor.
+  // Append our script to electron-builder's script instead of replacing that script, which sets up Chromium's sandbox and AppArmor.
   for (const name of ['after-install', 'after-remove']) {
     const parts = [`node_modules/app-builder-lib/templates/linux/${name}.tpl`, `scripts/package/linux/${name}.sh`];
     writeFileSync(path.join(folder, `${name}.sh`), parts.map((file) => readFileSync(path.join(projectRoot, file), 'utf8')).join('\n\n'));

@@ -1,6 +1,7 @@
 /**
- * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/packaging.md). It stops if
- * the installed Electron is unofficial or out of support. With `--check` it continues, and adds `-trial` to the version.
+ * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/packaging.md).
+ * The command stops if the installed Electron is an unofficial copy or is out of support.
+ * With `--check`, the command accepts such an Electron, but then adds `-trial` to the package's version.
  */
 import { createHash } from 'node:crypto';
 import { createReadStream, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -17,7 +18,7 @@ import { makeLinuxFiles } from './linux-files.mjs';
 import { whyNoRelease } from './release-runtime.mjs';
 
 const outputFolder = path.join(buildFolder, 'package');
-/** File extensions of the downloads and of the update metadata. */
+/** The extensions of the files that a release publishes: the packages that users download, and the metadata for updates. */
 const published = /\.(?:AppImage|deb|rpm|exe|dmg|zip|tar\.gz|blockmap|yml)$/;
 
 /** Targets that can be built without downloading anything. */
@@ -29,7 +30,7 @@ export async function packageApp(words) {
   const targets = asked ?? localTargets[process.platform] ?? ['dir'];
   const { VOUCHSAFE_UPDATE_URL: updates } = process.env;
   if (updates && !updates.startsWith('https://')) throw failed('VOUCHSAFE_UPDATE_URL must start with https://');
-  // The installed Electron is not the version in package.json. Retry the official download, because GitHub may be reachable by now.
+  // If the installed Electron is not the version in package.json, retry the official download. GitHub may be reachable now.
   if (!check && installedVersion() !== namedVersion()) await whileAlone(installElectron);
   const today = new Date().toISOString().slice(0, 10);
   const objection = whyNoRelease({ named: namedVersion(), installed: installedVersion(), today });
@@ -93,8 +94,8 @@ function builderWords(targets, version) {
 }
 
 /**
- * Returns the arguments for signing through Azure, if the environment configures it. A cloud service is needed because Windows signing keys
- * cannot be exported as files.
+ * Returns electron-builder's arguments for signing through Azure. Returns no arguments if none of the Azure variables is set.
+ * Signing needs a cloud service, because Windows signing keys cannot be exported as files.
  */
 export function cloudSigningWords(environment) {
   const settings = Object.entries({
@@ -109,7 +110,7 @@ export function cloudSigningWords(environment) {
   return settings.map(([name, variable]) => `-c.win.azureSignOptions.${name}=${environment[variable]}`);
 }
 
-/** A release uses full compression. A local build favours speed and downloads nothing. */
+/** Returns electron-builder's environment. A release uses full compression. A local build uses fast compression and downloads nothing. */
 function builderEnvironment(isRelease) {
   if (isRelease) return process.env;
   return {
@@ -138,7 +139,10 @@ async function requireFuses(executable) {
   if (wrong.length > 0) throw failed(`these fuses have the wrong state: ${wrong.map(({ name }) => name).join(', ')}`);
 }
 
-/** Checks that app.asar holds the program but no development files, and that the artifacts match the manifest. */
+/**
+ * Checks that app.asar contains the program but no development files.
+ * Also checks that each artifact (contract, circuit or key) has the hash that the manifest lists.
+ */
 async function requireArchive({ resources }) {
   if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('default_app.asar is still beside the app');
   const { extractFile, listPackage } = await import('@electron/asar');

@@ -1,17 +1,17 @@
 /** Decides whether the installed Electron may be used for a release (docs/packaging.md). */
 
-/** Electron's major version in package.json and its release date, from `npm view electron time`. */
+/** The major version of Electron in package.json, and that version's release date. `npm view electron time` prints the date. */
 export const electronLine = { major: 45, since: '2026-10-20' };
 
-/** Electron supports its latest three major versions, which appear at least eight weeks apart. */
+/** The Electron project supports its latest three major versions. A new major version appears at most once in eight weeks. */
 const supportedWeeks = 3 * 8;
 
 /** The first day on which this major version may be out of support. */
 const endOfSupport = new Date(Date.parse(electronLine.since) + supportedWeeks * 7 * 86_400_000).toISOString().slice(0, 10);
 
 /**
- * Returns the reason that prevents a release, or undefined if there is none. `named` is the Electron version in package.json, and
- * `installed` is the version in node_modules. `today` has the form YYYY-MM-DD.
+ * Returns the reason why the installed Electron must not be used for a release. Returns undefined if a release is allowed.
+ * `named` is the Electron version in package.json, and `installed` is the version in node_modules. `today` has the form YYYY-MM-DD.
  * @param {{named: string, installed: string | undefined, today: string}} found
  */
 export function whyNoRelease({ named, installed, today }) {

@@ -1,6 +1,7 @@
 /**
- * Creates a network, and runs the command of each installed systemd unit for it. A container has no running systemd, so this script
- * supplies the passphrase file in place of systemd. The units' sandbox settings are not tested.
+ * Tests the installed systemd units. The script creates a network, and runs each unit's command on that network.
+ * Normally systemd supplies the passphrase file. This script supplies the file itself, because systemd does not run in a container.
+ * The script does not test the units' sandbox settings.
  */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';

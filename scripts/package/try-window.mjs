@@ -1,6 +1,6 @@
 /**
- * Tests the installed app: its window, its sandbox and the creation of a network. It connects through Chromium's debugging port,
- * because a packaged app ignores Node's inspector options.
+ * Tests that the installed app opens its window, uses the sandbox and can create a network.
+ * The script connects through Chromium's debugging port, because a packaged app ignores Node's inspector options.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
@@ -31,7 +31,7 @@ async function portOf(userData) {
   throw new Error(`the app has not opened within ${startSecondsMax} s`);
 }
 
-/** Lists the processes whose arguments contain the user data folder. */
+/** Lists the processes whose command line contains the path of the user data folder. */
 function processesOf(userData) {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/.test(name) && name !== String(process.pid))

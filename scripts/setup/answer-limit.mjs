@@ -1,4 +1,7 @@
-/** Preloaded into Electron's installer to limit the wait for a server's response. The download itself has no time limit. */
+/**
+ * Limits how long Electron's installer waits for a server to respond. Node loads this file before the installer starts.
+ * Once the server has responded, the download has no time limit.
+ */
 const answerMsMax = 10_000;
 
 const { fetch } = globalThis;

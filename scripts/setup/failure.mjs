@@ -1,4 +1,4 @@
-/** A failed set-up step. It is printed without a stack trace. */
+/** The error of a failed set-up step. The scripts print its message without a stack trace. */
 export class SetUpError extends Error {
   /**
    * @param {string} what what happened

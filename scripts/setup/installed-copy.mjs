@@ -1,7 +1,7 @@
 /**
  * Copies a global npm installation of Vouchsafe to the user's cache. The copy is then set up like a checkout (docs/installing.md).
  * The copy is needed because Node refuses to run TypeScript inside node_modules, and npm's folder may be read-only.
- * The copy's folder name includes a hash of its content. The folder has a temporary name until it is complete.
+ * The name of the copy's folder includes a hash of the copied files. The folder has a temporary name until the copy is complete.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,10 @@ const tools = ['electron', 'solc', '@openzeppelin/contracts', 'circom2', 'circom
 
 const read = (file) => readFileSync(path.join(projectRoot, file));
 
-/** Returns the folder to run from. A git checkout is not copied, even after `npm link`. */
+/**
+ * Returns the folder from which Vouchsafe runs. For a global installation, this is the copy in the cache.
+ * A git checkout always runs in place, even if `npm link` has made it the global command.
+ */
 export function runnableFolder() {
   if (!projectRoot.split(path.sep).includes('node_modules')) return projectRoot;
   const manifest = JSON.parse(read('package.json'));
@@ -43,7 +46,7 @@ function makeCopy(folder, files, manifest) {
     renameSync(partial, folder);
   } catch (cause) {
     if (existsSync(partial)) rmSync(partial, { recursive: true });
-    // Another process has created the copy meanwhile.
+    // If the folder exists now, another process has created the copy meanwhile.
     if (existsSync(folder)) return;
     throw new SetUpError(
       `Vouchsafe cannot write to its cache folder: ${cause.message}.`,

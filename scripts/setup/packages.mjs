@@ -1,8 +1,8 @@
 /**
- * Installs exactly the packages in package-lock.json. Install scripts never run, since native packages ship their binaries.
- * This file runs `npm install` and checks the result. `npm ci` would fail if a mirror lacks packages for other platforms, and would
- * silently skip optional packages that fail to download.
- * A stamp file, written last, marks the installation as complete. Without a stamp, the next install starts from an empty folder.
+ * Installs exactly the packages in package-lock.json. Install scripts never run, because our native packages include their binaries.
+ * This file runs `npm install` and checks the result, because `npm ci` has two problems. `npm ci` fails if a mirror lacks packages for
+ * other platforms. It also silently skips optional packages that fail to download.
+ * At the end, a stamp file marks the installation as complete. If that file is missing, the next installation first empties node_modules.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ export function arePackagesReady() {
   return existsSync(stampFile) && readFileSync(stampFile, 'utf8') === stamp();
 }
 
-/** Installs the packages of the lock file, including development packages regardless of NODE_ENV. */
+/** Installs the packages in the lock file. Also installs the development packages, even if NODE_ENV is `production`. */
 export async function installPackages(lend) {
   const expected = stamp();
   await step('installing the packages of the lock file', async () => {
@@ -68,8 +68,8 @@ function compareWithLock() {
 }
 
 /**
- * Whether this platform requires the package.
- * An optional package is required only if its `os`, `cpu` and `libc` fields match this platform.
+ * Whether the package must be installed on this platform.
+ * An optional package must be installed only if its `os`, `cpu` and `libc` fields match this platform.
  */
 function isForHere({ optional, os, cpu, libc }) {
   if (!optional) return true;

@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url';
 /** The folder of package.json. */
 export const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** Build output and the set-up's own records; never committed. */
+/** The folder for build output and for the set-up's state. It is never committed. */
 export const buildFolder = path.join(projectRoot, 'build');
 
-/** Holds the files that mark set-up steps as done, and the lock of a running set-up. */
+/** The folder for the files that mark set-up steps as done. It also contains the lock files of a running set-up. */
 export const setUpFolder = path.join(buildFolder, 'setup');
 
-/** The installed package `electron`; its folder `dist` holds Electron's binaries. */
+/** The folder of the npm package `electron`. Its subfolder `dist` contains Electron's binaries. */
 export const electronPackage = path.join(projectRoot, 'node_modules', 'electron');
 
 /** Returns the cache that all checkouts share. It holds the Electron runtime and the development proving keys. */
@@ -21,13 +21,15 @@ export function cacheFolder() {
   return path.join(base, 'vouchsafe');
 }
 
-/** Returns the executable's path inside an Electron distribution, as the package `electron` writes it to path.txt. */
+/**
+ * Returns the executable's path, relative to the folder of Electron's binaries. The package `electron` writes the same path to path.txt.
+ */
 export function executableName(platform = process.platform) {
   if (platform === 'darwin') return 'Electron.app/Contents/MacOS/Electron';
   return platform === 'win32' ? 'electron.exe' : 'electron';
 }
 
-/** Returns the folder of the Electron distribution in use. */
+/** Returns the folder of the Electron binaries that the commands use. */
 export function electronFolder() {
   return process.env.ELECTRON_OVERRIDE_DIST_PATH || path.join(electronPackage, 'dist');
 }

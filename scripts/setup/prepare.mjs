@@ -1,6 +1,6 @@
 /**
- * Installs missing packages, Electron and system libraries, in that order. Then runs a command's build steps in parallel. The set-up
- * lock (set-up-lock.mjs) is taken only if something is missing.
+ * The set-up of a command. It installs what is missing, in this order: npm packages, Electron, system libraries.
+ * The set-up then runs the command's build steps in parallel. It takes the set-up lock (set-up-lock.mjs) only if something is missing.
  */
 import { build, isBuilt } from './build-steps.mjs';
 import { installElectron, isElectronReady } from './electron-runtime.mjs';

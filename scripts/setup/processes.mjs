@@ -1,4 +1,6 @@
-/** Runs child processes for the set-up and the commands. Signals are forwarded, so a stopped command leaves no child running. */
+/**
+ * Runs child processes for the set-up and the commands. This code forwards signals to the children, so they stop when the command stops.
+ */
 import { spawn } from 'node:child_process';
 import { fstatSync } from 'node:fs';
 import path from 'node:path';
@@ -7,16 +9,17 @@ import { buildFolder, electronExecutable, projectRoot } from './places.mjs';
 const forwarded = ['SIGINT', 'SIGTERM', 'SIGHUP'];
 
 /**
- * Under npm, this process's parent is a shell. On a signal, that shell exits without forwarding the signal. So `run` watches the shell,
- * and sends SIGTERM to its own child process when the shell exits.
+ * Under npm, the parent of this process is a shell. When that shell receives a signal, it exits without forwarding the signal.
+ * `run` therefore watches the shell. When the shell exits, `run` sends SIGTERM to the program that it started.
  */
 const parent = process.ppid;
 const parentCheckMs = 300;
 
 /**
- * Runs a program until it exits. The program inherits the terminal unless `stdio` says otherwise.
- * @returns {Promise<{code: number, output: string}>} exit code (128 + n after a
- *   signal n, 127 if the program could not be started) and the piped stdout and stderr.
+ * Runs a program until it exits. By default, the program inherits the terminal. The option `stdio` changes that.
+ * `code` is the exit code. It is 128 + n if signal number n killed the program, and 127 if the program could not be started.
+ * `output` is the text that the program wrote to stdout and stderr, if `stdio` makes those streams pipes.
+ * @returns {Promise<{code: number, output: string}>}
  */
 export function run(
   program,
@@ -27,7 +30,7 @@ export function run(
     const child = spawn(program, args, { cwd, env, stdio, shell, detached });
     let output = '';
     const forward = (signal) => child.kill(signal);
-    // The caller must stop a detached child.
+    // Signals are not forwarded to a detached child. The caller must stop such a child.
     if (!detached) for (const signal of forwarded) process.on(signal, forward);
     const isUnderNpm = process.env.npm_lifecycle_event !== undefined;
     const parentCheck = setInterval(() => {
@@ -56,14 +59,17 @@ export async function runElectronNode(args, options = {}) {
   return code;
 }
 
-/** Returns the environment in which Electron and its children behave as Node. The compile cache halves the time that they take to start. */
+/**
+ * Returns the environment variables that make Electron and its child processes behave as Node.
+ * The variables also turn on Node's compile cache, which halves the start time of these processes.
+ */
 export function electronNodeEnvironment(env = process.env) {
   return { NODE_COMPILE_CACHE: path.join(buildFolder, 'compiled'), ...env, ELECTRON_RUN_AS_NODE: '1' };
 }
 
 /**
- * Returns a `stdio` that passes on the file descriptors that the arguments mention, as in `--passphrase-fd 3` or `/dev/fd/11`.
- * By default, a child process does not inherit these descriptors.
+ * Returns a `stdio` option that lets a child process inherit extra file descriptors. By default, a child inherits only 0, 1 and 2.
+ * The extra descriptors are those that appear in the arguments, as in `--passphrase-fd 3` or `/dev/fd/11`.
  */
 export function descriptorsFor(words) {
   const named = [...words.join(' ').matchAll(/(?:-fd[ =]|\/fd\/)(\d{1,4})\b/g)].map(([, number]) => Number(number));

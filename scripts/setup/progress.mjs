@@ -3,8 +3,8 @@
 const heartbeatMs = 15_000;
 
 /**
- * Prints `text`, runs `work` and prints the duration. If `work` returns false, the step is reported as failed. `silent` means that `work`
- * prints nothing itself, so the elapsed time is printed regularly to show progress.
+ * Prints `text`, runs `work` and prints the duration. If `work` returns false, the step is reported as failed.
+ * `silent` means that `work` prints nothing itself. In that case, `step` regularly prints the elapsed time to show progress.
  */
 export async function step(text, work, { silent = true } = {}) {
   const started = performance.now();

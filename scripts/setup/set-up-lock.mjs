@@ -1,7 +1,8 @@
 /**
- * Allows one set-up at a time in a checkout. A killed process leaves no stale lock.
- * Each process first creates a file named after its id and start time, and proceeds only if no other running process has such a file.
- * Names are never reused, so any process may remove the file of a dead process.
+ * A lock that allows only one set-up at a time in a checkout. A killed process does not block later set-ups.
+ * To take the lock, a process creates a file whose name contains the process id and start time.
+ * The process then holds the lock if no other running process has such a file.
+ * These names are never reused, so any process may safely remove the file of a dead process.
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,8 +13,9 @@ const ownersFolder = path.join(setUpFolder, 'owners');
 const retryMs = 150;
 
 /**
- * Runs `work` under the lock. `work` gets a function that makes a child process a second holder of the lock. The lock then stays held while
- * that child runs, even if this process is killed.
+ * Runs `work` while this process holds the lock.
+ * `work` receives a function, which it can call with the id of a child process. That child then holds the lock too.
+ * If this process is killed, the lock stays held until the child exits.
  */
 export async function whileAlone(work) {
   const own = processName(process.pid);
@@ -70,8 +72,8 @@ function processId(name) {
 }
 
 /**
- * Returns a process's start time in clock ticks since boot. Returns '' outside Linux and for dead processes. A zombie counts as dead,
- * because a container may never reap it.
+ * Returns a process's start time in clock ticks since boot. Returns '' if the system is not Linux or the process is dead.
+ * A zombie process counts as dead, because in a container it may stay in the process table forever.
  */
 function startTime(id) {
   if (process.platform !== 'linux') return '';

@@ -1,6 +1,6 @@
 /**
- * Checks the shared libraries that Electron needs on Linux. When run as root on Debian, it installs missing libraries. Otherwise it tells
- * the user what to install.
+ * Checks that the shared libraries that Electron needs on Linux are installed.
+ * If root runs the set-up on Debian, this code installs the missing libraries. Otherwise it tells the user what to install.
  */
 import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -10,11 +10,13 @@ import { electronExecutable, setUpFolder } from './places.mjs';
 import { run } from './processes.mjs';
 import { step } from './progress.mjs';
 
-/** Retry for 15 minutes, because another program may hold apt's lock. */
+/** Another program may hold apt's lock. These two values make `aptGet` retry for 15 minutes. */
 const lockRetryMs = 2000;
 const lockTries = 450;
 
-/** The packages that a minimal Debian 12 lacks. Newer releases add the suffix `t64` to some of these names. */
+/**
+ * The packages that Electron needs and that a minimal Debian 12 lacks. Newer Debian releases add the suffix `t64` to some of these names.
+ */
 const debianPackages = [
   'libgtk-3-0',
   'libnss3',
@@ -30,7 +32,10 @@ const debianPackages = [
 
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 const loaderCache = '/etc/ld.so.cache';
-/** Holds Electron's path and the loader's state at the last successful check. While both are unchanged, the check is skipped. */
+/**
+ * This file records Electron's path and the loader's state at the last successful check.
+ * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH. If nothing has changed since then, the check is skipped.
+ */
 const completeFile = path.join(setUpFolder, 'libraries');
 
 /** Returns the shared libraries that the loader cannot find. Always empty outside Linux. */
@@ -60,7 +65,10 @@ export async function installLibraries(missing) {
   );
 }
 
-/** Installs Debian packages. Without root, throws an error with the apt-get command to run. `what` says why the packages are needed. */
+/**
+ * Installs Debian packages. `what` says why the packages are needed.
+ * If the user is not root, the function throws an error that contains the apt-get command for the user to run.
+ */
 export async function installDebianPackages(packages, what) {
   const consequence = 'Nothing was run.';
   if (!isDebian())
@@ -87,7 +95,7 @@ export async function installDebianPackages(packages, what) {
   });
 }
 
-/** Runs apt-get, and waits while another program installs packages. Resolves to its exit code. */
+/** Runs apt-get and resolves to its exit code. If another program is installing packages, waits for that program and tries again. */
 export async function aptGet(words, env) {
   for (let tries = 1; ; tries++) {
     const { code, output } = await run('sh', ['-c', 'exec apt-get "$@" 2>&1', 'sh', ...words], {
@@ -113,7 +121,7 @@ function isDebian() {
   );
 }
 
-/** Returns the packages' names in this Debian release. */
+/** Returns the names that the packages have in the installed Debian release. */
 async function availableNames(packages) {
   const { output } = await run('apt-cache', ['pkgnames'], { stdio: ['ignore', 'pipe', 'ignore'] });
   const known = new Set(output.split('\n'));

@@ -1,9 +1,9 @@
-/** Starts anvil, the single-node in-memory chain that the benchmarks compare with. */
+/** Starts anvil, an Ethereum test chain that runs in memory on a single node. The benchmarks compare our chain with anvil. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { createInterface } from 'node:readline';
 
-/** Starts anvil with free gas and funds the first `accounts` standard test accounts. */
+/** Starts anvil with a gas price of zero. `accounts` is the number of standard test accounts that get a balance. */
 export async function launchAnvil(chainId: number, accounts: number): Promise<{ child: ChildProcess; url: string }> {
   const binary = createRequire(import.meta.url).resolve('@foundry-rs/anvil-linux-amd64/bin/anvil');
   const child = spawn(

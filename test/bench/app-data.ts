@@ -1,7 +1,8 @@
 /**
- * Measures the window while it imports a 1 GB CSV file and scrolls through the million rows. The goal is that no stall and no frame takes
- * longer than 100 ms. A busy machine stalls every process, so each measurement has a baseline. The import is compared with an idle window,
- * and scrolling is compared with the same table at rest.
+ * Measures how responsive the window is during the import of a 1 GB CSV file, and while scrolling through the file's million rows.
+ * The goal is that the window never stalls for more than 100 ms, and that no frame takes longer than that.
+ * A busy machine stalls every process, so each measurement has a baseline.
+ * The baseline for the import is an idle window. The baseline for scrolling is the same table while it does not scroll.
  */
 import { once } from 'node:events';
 import { createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
@@ -19,7 +20,7 @@ const longMs = 100;
 const timeoutMs = 1_800_000;
 const passphrase = 'a passphrase for the benchmark alone';
 
-/** Each row has a time, twenty numbers and a remark that pads it to 1,000 bytes. */
+/** Writes the CSV file. Each row has a time, twenty numbers and a remark. The remark pads the row to 1,000 bytes. */
 async function writeRows(path: string): Promise<void> {
   const file = createWriteStream(path);
   const figures = Array.from({ length: 20 }, (_, column) => column);
@@ -104,7 +105,7 @@ try {
   });
   await Promise.all([trySample(window), answered]);
 
-  // The baseline is an idle page with the same process model.
+  // The baseline is a second window of the same app, with an empty page.
   const idleWindowOpened = app.waitForEvent('window');
   await app.evaluate(({ BrowserWindow }) => void new BrowserWindow({ width: 300, height: 200 }).loadURL('about:blank'));
   const idleWindow = await idleWindowOpened;

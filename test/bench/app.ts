@@ -1,8 +1,8 @@
 /**
- * Compares the app with an empty Electron app. Goals: at most 1.3 times the empty app's start time, and 1.4 times its memory.
- * Measures first and largest contentful paint, and the memory (proportional set size) of all processes when idle.
- * Both apps start the way a user starts them. No debugger connects until they are idle.
- * Both run from source. If `npm run package` has built a package of our app, that package is measured too.
+ * Compares our app with an empty Electron app. Goals: at most 1.3 times the empty app's start time, and 1.4 times its memory.
+ * Measures the times of Chromium's first and largest contentful paint, and the memory (proportional set size) of all processes when idle.
+ * The benchmark starts both apps as a user would. It connects a debugger only after an app has become idle.
+ * Both apps run from source. If `npm run package` has built a package of our app, that package is measured too.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -97,12 +97,13 @@ function processesBelow(pid: number): number[] {
   return below(pid);
 }
 
-/** Returns the memory of a process. Each shared page is divided among the processes that share it. */
+/** Returns the memory that a process uses, in KiB. If n processes share a page, each process is charged 1/n of that page. */
 function proportionalKibibytes(pid: number): number {
   try {
     return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? Number.NaN);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH' || (error as NodeJS.ErrnoException).code === 'ENOENT') return 0; // The process has exited.
+    // These errors mean that the process has exited.
+    if ((error as NodeJS.ErrnoException).code === 'ESRCH' || (error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
     throw error;
   }
 }
@@ -120,7 +121,8 @@ try {
   const names = Object.keys(candidates);
   const figures = new Map<string, Figures[]>(names.map((name) => [name, []]));
   const userData = new Map(names.map((name) => [name, mkdtempSync(join(folder, 'user-data-'))]));
-  // Round -1 is discarded: it warms the disk cache and does the first-run set-up. The apps take turns going first.
+  // Round -1 is not counted. It only fills the disk cache and lets the apps do their first-run set-up.
+  // The order of the apps is reversed in every second round.
   for (let round = -1; round < ROUNDS; round++) {
     for (const name of round % 2 === 0 ? names : names.toReversed()) {
       const found = await measure(candidates[name] as readonly string[], userData.get(name) as string);

@@ -1,7 +1,8 @@
 /**
- * Times the ceremony's computations for both circuits, then proves with the new key. Needs Linux's /proc.
- * Goals on two idle cores: first keys in 300 s, a contribution in 120 s and 650 MB, a client's check in 1 s.
- * Phase 1 (the powers of tau) runs only with `--phase-one`. By default, a test file with known secrets replaces its result.
+ * Times the ceremony's computations for both circuits, then makes a proof with a new proving key. Needs Linux's /proc.
+ * Goals on two idle cores: computing the keys to which members contribute takes at most 300 s.
+ * One contribution takes at most 120 s and 650 MB. A client checks the ceremony's transcripts in at most 1 s.
+ * Phase 1 (the powers of tau) runs only with `--phase-one`. Otherwise the benchmark uses a phase 1 test file whose secrets are known.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +17,7 @@ import { assert } from '../../core/base/assert.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { cachedKnownPowers } from '../kit/ceremony-files.ts';
 
-/** Unit of processor time in /proc. */
+/** /proc reports processor time in ticks. This is the number of ticks in a second. */
 const TICKS_A_SECOND = 100;
 
 const { values } = parseArgs({ options: { 'phase-one': { type: 'boolean' }, members: { type: 'string', default: '5' } } });
@@ -93,7 +94,7 @@ function processorSeconds(): number {
   return ticks.reduce((sum, value) => sum + Number(value), 0) / TICKS_A_SECOND;
 }
 
-/** Returns the peak memory of the running job's process, or 0 if no job runs. */
+/** Returns the peak memory of the child process that runs the current computation, in MB. Returns 0 if there is no child process. */
 function childMegabytes(): number {
   const child = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').trim();
   const status = child === '' ? '' : readFileSync(`/proc/${child}/status`, 'utf8');

@@ -1,8 +1,8 @@
 /**
  * Consensus benchmarks. Usage: consensus.ts protocols|transfers|recovery
- * - protocols: compares RBFT with flat (ungrouped) PBFT and Raft, and one group with etcd. No transactions are executed.
- * - transfers: compares twelve validators with anvil on real transfers.
- * - recovery: measures the time without a final block after a leader or a group is killed.
+ * - protocols: compares RBFT with PBFT and Raft without groups ("flat"). Also compares one group with etcd. Executes no transactions.
+ * - transfers: compares how fast twelve validators and anvil execute real transfers.
+ * - recovery: kills a leader or a whole group, and measures the time until the next block is final.
  */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -26,7 +26,7 @@ const countedBlocks = 5;
 const kills = 50;
 const warmMs = 2_000;
 const measureMs = 6_000;
-/** Group sizes for each number of nodes: the RBFT layouts first, then flat PBFT, then flat Raft. */
+/** The clusters to compare, for each total number of nodes. The RBFT clusters come first, then flat PBFT, then flat Raft. */
 const clusters: Readonly<Record<number, readonly (readonly [name: string, groups: number, members: number])[]>> = {
   12: [
     ['RBFT 4 x 3', 4, 3],
@@ -111,7 +111,7 @@ async function protocols(): Promise<void> {
   await besideEtcd();
 }
 
-/** Compares one group of three (Raft plus two rounds of signed votes) with etcd's plain Raft. */
+/** Compares one group of three validators with etcd. etcd runs plain Raft. The group runs Raft plus two rounds of signed votes. */
 async function besideEtcd(): Promise<void> {
   const valueBytes = transactionsPerBlock * transactionBytes;
   print(`one group of three, ${valueBytes} bytes per write, in sequence; a write counts once a majority has it on disk`);
@@ -146,7 +146,7 @@ interface Plotted {
   readonly p99: number;
 }
 
-/** Draws bars for blocks per second, and for latency from the median to the 99th percentile. */
+/** Draws two bars for each row. The first shows blocks per second. The second shows latency, from the median to the 99th percentile. */
 function plot(rows: readonly Plotted[]): void {
   const width = 32;
   const rateMax = Math.max(...rows.map(({ rate }) => rate));
@@ -212,7 +212,7 @@ async function recovery(): Promise<void> {
   }
 }
 
-/** Returns anvil's transfers per second, or null if anvil hangs. The other measurements continue in that case. */
+/** Returns anvil's transfers per second. If anvil hangs, returns null, so that the other measurements can continue. */
 async function measureAnvil(): Promise<number | null> {
   const transfers = await new SignedTransfers().sign(2_000);
   const { child, url } = await launchAnvil(chainId, accounts);

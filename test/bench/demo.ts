@@ -9,7 +9,7 @@ const ROUNDS = Number(process.argv[2] ?? 3);
 const rows = 100;
 const program = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** Runs the demo and returns the seconds of each stage, keyed by its headline. */
+/** Runs the demo. Returns a map from the headline of each stage to the stage's duration in seconds. */
 async function runDemo(...options: readonly string[]): Promise<Map<string, number>> {
   const child = spawn(process.execPath, [program, 'demo', '--rows', String(rows), ...options], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')]);

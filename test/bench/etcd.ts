@@ -1,6 +1,7 @@
 /**
- * Runs Debian's etcd as three local nodes, connected over TLS, to compare it with one validator group. By default, etcd syncs each entry
- * to disk before it commits. The client sends one value at a time to the leader over gRPC.
+ * Measures Debian's etcd, for comparison with one validator group. etcd runs as three local nodes that are connected over TLS.
+ * By default, etcd syncs each log entry to disk before it commits the entry.
+ * The client sends one value at a time to the leader over gRPC.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,7 +22,10 @@ export function etcdVersion(): string | null {
   return error === undefined ? (/etcd Version: (\S+)/.exec(stdout)?.[1] ?? 'of an unknown version') : null;
 }
 
-/** Returns the commit latency of each value in milliseconds, and the values per second. etcd keeps its data in `folder`. */
+/**
+ * Returns how many milliseconds etcd took to commit each value, and how many values it committed per second.
+ * etcd keeps its data in `folder`.
+ */
 export async function measureEtcd(
   folder: string,
   { valueBytes, warmMs, measureMs }: { valueBytes: number; warmMs: number; measureMs: number },
@@ -109,7 +113,7 @@ async function leaderOf(urls: readonly string[]): Promise<string> {
   throw new Error('etcd did not elect a leader');
 }
 
-/** Encodes a PutRequest (key in field 1, value in field 2) as an uncompressed gRPC frame with a 4-byte length. */
+/** Encodes etcd's PutRequest as an uncompressed gRPC frame, which states its length in 4 bytes. The key is field 1, the value field 2. */
 function putRequest(key: Uint8Array, value: Uint8Array): Uint8Array {
   const message = concatBytes(field(1, key), field(2, value));
   const head = new Uint8Array(5);

@@ -1,8 +1,8 @@
 /**
- * Compares file encryption and decryption with `age` (https://age-encryption.org), and measures peak memory at two file sizes.
- * Each of our runs has its own process and times only the function call, including fsync, rename and the ciphertext's SHA-256.
- * `age` neither hashes its output nor flushes it to disk. `age` is timed from start to exit, with and without `sync FILE`.
- * Our code and `age` take turns going first. Usage: file-encryption.ts [bytes] [rounds]
+ * Compares our file encryption and decryption with the tool `age` (https://age-encryption.org). Measures peak memory at two file sizes.
+ * Each run of our code has its own process. Only the function call is timed. It includes fsync, rename and the ciphertext's SHA-256.
+ * `age` neither hashes its output nor flushes it to disk. It is timed from start to exit, both alone and followed by `sync FILE`.
+ * Our code runs first in every second round, and `age` in the other rounds. Usage: file-encryption.ts [bytes] [rounds]
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
@@ -17,9 +17,9 @@ import { assert } from '../../core/base/assert.ts';
 interface Measurement {
   readonly encryptSeconds: number;
   readonly decryptSeconds: number;
-  /** Processor time of the encryption over all threads. */
+  /** The processor time of the encryption, summed over all threads. */
   readonly encryptProcessorSeconds: number;
-  /** Peak memory of the process after encryption. The next field is the peak at exit. */
+  /** The peak memory of the process up to the end of encryption. `peakMebibytes` also includes decryption. */
   readonly encryptPeakMebibytes: number;
   readonly peakMebibytes: number;
 }
@@ -64,7 +64,7 @@ async function compare(bytes: number, rounds: number): Promise<void> {
     const recipient = prepareAge(folder);
     const ours: Measurement[] = [];
     const theirs: { encrypt: number; encryptToDisk: number; decrypt: number; decryptToDisk: number }[] = [];
-    // The first round is a warm-up and does not count. In a virtual machine, the first write to a memory page is slow.
+    // The first round is a warm-up and is not counted, because a virtual machine is slow when it first writes to a memory page.
     for (let round = 0; round <= rounds; round++) {
       const oursOfRound = round % 2 === 0 ? await measureApart(large) : null;
       const theirsOfRound = recipient === null ? null : await measureAge(folder, recipient, large);

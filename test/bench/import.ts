@@ -1,7 +1,7 @@
 /**
- * Compares `dataset inspect` and `dataset import` with DuckDB on a five-column CSV file. Each is timed as a whole process.
- * VOUCHSAFE_BENCH_DUCKDB is a folder in which `@duckdb/node-api` is installed.
- * VOUCHSAFE_BENCH_ROWS is a comma-separated list of row counts.
+ * Compares `dataset inspect` and `dataset import` with DuckDB on a CSV file with five columns. Each program is timed from start to exit.
+ * Set VOUCHSAFE_BENCH_DUCKDB to a folder in which `@duckdb/node-api` is installed.
+ * VOUCHSAFE_BENCH_ROWS sets the sizes of the test files, as a comma-separated list of row counts.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ const folder = mkdtempSync(join(tmpdir(), 'bench-import-'));
 const [file, home] = [join(folder, 'readings.csv'), join(folder, 'person')];
 
 const reportUsage = `data:text/javascript,process.on('exit', () => console.error('usage', JSON.stringify(process.resourceUsage())))`;
-/** Computes the same statistics as `dataset inspect`. */
+/** A script that makes DuckDB compute the same statistics as `dataset inspect`. */
 const readWithDuckdb = `
   const { DuckDBInstance } = await import('@duckdb/node-api');
   const connection = await (await DuckDBInstance.create()).connect();
@@ -60,7 +60,7 @@ function print(name: string, ...figures: readonly string[]): void {
 
 try {
   await createStoryNetwork(folder, passphrase);
-  // The network is not running. `join` creates the home anyway, which is all that an import needs.
+  // The network is not running, but `join` still creates the member's home folder. An import needs only that folder.
   await vouchsafe(['join', '--home', home, '--network', join(folder, 'network', 'network.json'), '--name', 'Ada'], { passphrase });
   for (const rows of sizes.split(',').map(Number)) {
     writeRows(rows);

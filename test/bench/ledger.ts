@@ -1,6 +1,6 @@
 /**
- * Compares the ledger's throughput with anvil's, on transfers and on the pairing check of a Groth16 proof (four pairs of points).
- * Each node has its own process and receives the same signed transactions in HTTP batches.
+ * Compares the throughput of our ledger and of anvil. The workloads are transfers, and pairing checks of the size that Groth16 uses.
+ * The ledger and anvil each run in their own process. Both receive the same signed transactions in HTTP batches.
  * The time is measured from the first request to the last receipt. The ledger syncs every block to disk, and anvil stores nothing.
  * Usage: ledger.ts [transfers] [checks]
  */

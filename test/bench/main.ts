@@ -1,6 +1,7 @@
 /**
- * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process. It writes their output to
- * docs/benchmarks.md with machine, date and command. Absolute figures depend on the machine, so compare only within one run.
+ * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process.
+ * It writes their output to docs/benchmarks.md, together with a description of the machine, the date and the command.
+ * The figures depend on the machine, so only compare figures that come from the same run.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Runs consensus without executing transactions. All nodes run in this process, have their own keys and connect over TLS on loopback.
- * Group sizes select the protocol. Several groups of several nodes are RBFT, groups of one are flat PBFT, and a single group is flat
- * Raft with signatures.
+ * The number and size of the groups determine the protocol. With several groups of several nodes, the protocol is RBFT.
+ * If each group has one node, the protocol is plain PBFT. With a single group, it is plain Raft with signatures.
  */
 import { createHash, generateKeyPairSync, type KeyObject, randomInt } from 'node:crypto';
 import { mkdirSync } from 'node:fs';
@@ -23,13 +23,13 @@ import { Seeded } from '../simulator/seeded.ts';
 
 const host = '127.0.0.1';
 export const transactionsPerBlock = 200;
-/** About the size of a transfer. */
+/** Roughly the size of a transaction that transfers coins. */
 export const transactionBytes = 110;
 const startMsMax = 120_000;
-/** At least this many blocks are measured, even if that exceeds the requested duration. */
+/** A measurement includes at least this many blocks, even if it then takes longer than `measureMs`. */
 const measuredBlocksMin = 10;
 const silenceMsMax = 120_000;
-/** In `countCluster`, one network hop takes one simulated millisecond. */
+/** In `countCluster`, one network hop takes one simulated millisecond. A tick of the consensus timer therefore lasts `tickMs` hops. */
 const hopsPerTick = tickMs;
 const hopsMax = 100_000;
 const warmBlocks = 5;
@@ -43,7 +43,7 @@ interface BlockCost {
   /** Size of the encoded messages, without TLS overhead. */
   readonly bytes: number;
   readonly signatures: number;
-  /** Signature checks. Each node checks a given signature only once. */
+  /** The number of signature checks. Each node checks the same signature only once. */
   readonly verifications: number;
 }
 
@@ -57,7 +57,10 @@ export interface CountedFigures extends BlockCost {
 export interface MeasuredFigures {
   readonly blocks: number;
   readonly blocksPerSecond: number;
-  /** Time from building a block until it is final on the same node: median and 99th percentile. */
+  /**
+   * The time from when one node builds a block until any node has committed that block.
+   * The two numbers are the median and the 99th percentile.
+   */
   readonly latencyMs: readonly [number, number];
   readonly viewChanges: number;
 }
@@ -85,7 +88,7 @@ class Cluster {
   readonly identities: readonly Identity[];
   readonly counts: Counts = { messages: 0, otherMessages: 0, bytes: 0, signatures: 0, verifications: 0 };
   readonly latencies: number[] = [];
-  /** Whether the ledgers have transactions to order. */
+  /** Whether the nodes' ledgers report waiting transactions. The nodes build blocks only while this is true. */
   isOn = false;
   readonly #members: readonly (readonly Uint8Array[])[];
   readonly #builtMs = new Map<Hex, number>();
@@ -153,7 +156,9 @@ class Cluster {
   }
 }
 
-/** Counts the cost of blocks in simulated time. Each message takes one hop, and computing takes no time. */
+/**
+ * Runs a cluster in simulated time, and returns the average cost of a block. Each message arrives after one hop. Computing takes no time.
+ */
 export function countCluster(groups: readonly number[], blocks: number): CountedFigures {
   const cluster = new Cluster(groups);
   const { counts } = cluster;
@@ -203,7 +208,7 @@ interface MeasureOptions {
   readonly measureMs: number;
   /** If set, each vote is written to this folder before it is sent. */
   readonly folder?: string;
-  /** Whether the members of a group reuse each other's signature checks, as validators in one process do. */
+  /** Whether the members of a group reuse the results of each other's signature checks. Validators that run in one process do that. */
   readonly sharesChecks?: boolean;
 }
 

@@ -77,7 +77,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          {/* Only a short preview stays in view while the user scrolls. A long preview would cover the fields. */}
+          {/* For one or two data columns, the preview stays in view during scrolling. A longer preview would cover the fields. */}
           <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
               <RequirementWords words={reading.sketch} />
@@ -121,7 +121,7 @@ function isMissing(problem: DraftProblem, path: string, draft: RequirementDraft)
   return problem === 'empty' || (problem === 'date' && draft[path as 'from' | 'to'] === '');
 }
 
-/** Asks the vault process whether any data could meet the conditions. The call is made only when the user pauses typing. */
+/** Asks the vault process whether the conditions can be met at all. The hook waits for a pause in the user's typing before it asks. */
 function useVerdict(words: RequirementWordsView | null): {
   problem: Said | null;
   error: Error | null;
@@ -147,14 +147,15 @@ function usePublication() {
   const task = useTask('requirement.publish');
   const publish = async (request: PublishRequest): Promise<void> => {
     const { requestId, publishedInBlock } = await task.run(request);
-    // While the network is offline, the request waits in the outbox. Report success only once the request is in a block.
+    // While the network is offline, the app queues the request and sends it later.
+    // Report success only if the request is already in a block.
     if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     navigate(`/requirements/${requestId}`);
   };
   return {
     task,
     begin: (request: PublishRequest): void => {
-      publish(request).catch(() => undefined); // the task holds the error, and TaskProgress shows it
+      publish(request).catch(() => undefined); // TaskProgress shows the error
     },
   };
 }

@@ -1,4 +1,4 @@
-/** The detail pane of a buyer's own request: its conditions, its terms and the offers for it. */
+/** The detail pane of a buyer's own request. It shows the conditions, the terms and the offers that owners have made. */
 
 import { Copy, Trash2, Undo2 } from 'lucide-react';
 import { useState } from 'react';
@@ -129,7 +129,7 @@ function Draft({
       const { publishedInBlock } = await publication.run({ requestId });
       if (publishedInBlock !== null) toast({ kind: 'success', text: t('published') });
     } catch {
-      // TaskProgress shows the error that the task holds.
+      // TaskProgress shows the error.
     }
   };
   return (
@@ -171,7 +171,7 @@ function Draft({
   );
 }
 
-/** Reclaims the money that the version 1 market still holds for an expired request. */
+/** A button that returns the buyer's money for an expired request. The market contract of version 1 still holds that money. */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
   const t = useTexts('requirements');
   const language = useLanguage();

@@ -1,6 +1,6 @@
 /**
- * Holds the fields of the request form as typed, validates them, and converts them to a request. This file does not detect conditions that
- * no data could meet. The call `requirement.check` does that.
+ * Defines a draft: the values that the user has typed into the request form. Validates a draft and converts it to a request.
+ * This file does not check whether the conditions can be met at all. The call `requirement.check` does that.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
 import { ucumOf } from '../../../core/dataset/import/units.ts';
@@ -36,7 +36,7 @@ export interface TextColumnDraft {
   readonly type: 'text';
   readonly name: string;
   readonly equals: string;
-  /** The minimum percentage of rows that must have the value `equals`. */
+  /** At least this percentage of the rows must contain the text in `equals`. */
   readonly share: string;
 }
 export type ColumnDraft = NumberColumnDraft | TextColumnDraft;
@@ -60,7 +60,7 @@ export interface RequirementDraft {
   readonly pseudonymIndex: number;
 }
 
-/** A field's validation error. It selects the UI text `problem.<key>`. */
+/** A field's validation error. The form shows the matching UI text, such as `problem.empty` for `empty`. */
 export type DraftProblem =
   | 'empty'
   | 'notNumber'
@@ -80,7 +80,7 @@ export type PublishRequest = RequestOf<'requirement.publish'>;
 
 /** The result of validating a draft. */
 export interface DraftReading {
-  /** Validation errors by field path, such as `columns.0.low` or `price`. */
+  /** Maps the path of each invalid field, such as `columns.0.low` or `price`, to the field's error. */
   readonly problems: ReadonlyMap<string, DraftProblem>;
   /** The request's description for the preview, with `…` for missing or invalid values. */
   readonly sketch: RequirementWordsView;
@@ -189,7 +189,10 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
   };
 }
 
-/** Parses the conditions of a numeric column. Bounds are optional, but a condition on the mean needs at least one bound. */
+/**
+ * Parses the conditions of a numeric column.
+ * Each bound is optional. If the user turns on the condition on the mean, that condition needs at least one bound.
+ */
 function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];
   const range = (low: 'low' | 'meanLow', high: 'high' | 'meanHigh', lower: string, upper: string): void => {

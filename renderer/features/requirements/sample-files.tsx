@@ -1,4 +1,4 @@
-/** Shows whether the buyer's own sample files would meet the request that the buyer is writing. */
+/** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';
@@ -11,7 +11,7 @@ import styles from './requirement-builder.module.css';
 
 interface SampleProps {
   readonly files: readonly FileView[];
-  /** Null while the conditions are incomplete. */
+  /** The request's description. Null until the conditions are complete and have passed `requirement.check`. */
   readonly words: RequirementWordsView | null;
   readonly onAdd: (files: readonly FileView[]) => void;
   readonly onRemove: (file: FileView) => void;
@@ -21,7 +21,7 @@ export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
   const t = useTexts('requirements');
   const choosing = useAction('file.choose');
   const choose = () => {
-    choosing.run({ kind: 'data' }).then(onAdd, () => undefined); // the action holds the error, which is shown below
+    choosing.run({ kind: 'data' }).then(onAdd, () => undefined); // the error panel below shows the error
   };
   return (
     <Card title={t('samples.title')}>

@@ -1,4 +1,4 @@
-/** Summarizes the prices paid for similar requests in one sentence. */
+/** Shows one sentence that summarizes what buyers have paid for similar requests. */
 import { similarPrices } from '../../../core/sharing/trade/similar-prices.ts';
 import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';

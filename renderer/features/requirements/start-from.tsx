@@ -44,7 +44,7 @@ export function StartFrom({
     if (file !== undefined) onStart(startFromFile(await inspecting.run({ file: file.token }), mark), file);
   };
   const fromFile = () => {
-    readExample().catch(() => undefined); // both steps hold their errors, which are shown below
+    readExample().catch(() => undefined); // ErrorPanel or TaskProgress below shows the error
   };
   return (
     <Stack gap={3}>

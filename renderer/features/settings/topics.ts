@@ -1,4 +1,4 @@
-/** The sections of the settings, each with a list of UI text keys. The search finds a section by these texts. */
+/** Maps each section of the settings to the keys of some of its UI texts. The app's search finds a section through these texts. */
 export const settingsTopics = {
   general: ['theme', 'language', 'notifications', 'start-networks', 'prove-locked', 'updates'],
   profile: ['profile.name', 'phrase', 'rehearse'],

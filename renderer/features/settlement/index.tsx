@@ -1,4 +1,7 @@
-/** The monthly settlement screen: each member's purchases, sales and net amount, and the payments made outside the network. */
+/**
+ * The screen for the monthly settlement. It shows how much each member has bought and sold, and the resulting amount to pay or receive.
+ * It also shows the payments that were made outside the network.
+ */
 
 import { Scale } from 'lucide-react';
 import { type ReactNode, useState } from 'react';

@@ -1,4 +1,4 @@
-/** Builds the statement for one month of the settlement. */
+/** Builds the financial statement for one month of the settlement. The operator can save this statement as a file. */
 import type { TFunction } from 'i18next';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { localeOf } from '../../../electron/language.ts';
@@ -18,7 +18,7 @@ export function totalOf(lines: readonly SettlementLineView[], amount: (typeof am
   return String(lines.reduce((sum, line) => sum + BigInt(line[amount]), 0n));
 }
 
-/** `subject` appears in the title, and is the name of the network or of a single member. */
+/** `subject` is the name of the network or of a single member. The statement's title includes this name. */
 export function statementOf({ month, isOver, lines }: Month, subject: string, t: TFunction): Omit<StatementView, 'language'> {
   return {
     title: t('statement.title', { month, subject: subject.slice(0, 100) }),

@@ -1,4 +1,7 @@
-/** Shows the storage nodes of a network that runs on this computer: their ciphertexts, uploads, headers, grants and free space. */
+/**
+ * Shows the storage nodes of a network that runs on this computer.
+ * For each node, the screen shows the ciphertexts, uploads, headers, grants and free space.
+ */
 
 import { RotateCw } from 'lucide-react';
 import type { OwnNetworkView, ProxyStorageView } from '../../../electron/views.ts';

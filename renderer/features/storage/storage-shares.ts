@@ -20,7 +20,7 @@ export function storageShares({ ciphertextBytes, uploadBytes, freeBytes }: Proxy
   ];
 }
 
-/** Returns whether free space is so low that uploads may soon be refused. */
+/** Returns whether the storage node has so little free space that it may soon refuse uploads. */
 export function isNearlyFull(storage: ProxyStorageView): boolean {
   return storage.reachable && storage.freeBytes < 1_000_000_000;
 }

@@ -15,8 +15,8 @@ export function useTaskTitle(): (kind: string) => string {
 }
 
 /**
- * Returns the task's subject for display.
- * If the subject is an id, returns the name of the dataset with that id, or an empty string if there is none.
+ * Returns the text that tells the user what a task works on. Usually this text is the task's `subject`.
+ * If `subject` is the id of a dataset or an offer, returns the dataset's name instead. For an unknown id, returns an empty string.
  */
 function useSubject({ subject }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);

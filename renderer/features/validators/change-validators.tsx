@@ -43,7 +43,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
   const [inFile, setInFile] = useState<ListedValidatorView | null>(null);
   const members = new Set(seen.groups.flat().map(({ key }) => key));
   const waiting = (validators.data ?? []).filter((validator) => validator.networkId === networkId && !members.has(validator.listed.key));
-  // By default, prefer a running validator that is already waiting to join.
+  // Until the user chooses, select a running validator that is already waiting to join. If there is none, select "new".
   const chosen = wanted ?? waiting.find(({ standing }) => standing !== null)?.id ?? 'new';
   const comer = chosen === 'file' ? inFile : (waiting.find(({ id }) => id === chosen)?.listed ?? null);
   const isMember = comer !== null && members.has(comer.key) && !(change.kind === 'replace' && change.key === comer.key);
@@ -58,7 +58,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     const made = comer === null ? await joining.run({ network: { own: networkId }, host }) : { validatorId: chosen, listed: comer };
     // Select this validator in the dialog, so that a retry reuses it instead of creating another validator.
     setWanted(made.validatorId);
-    // Let the validator catch up with the chain first, because it counts towards its group's majority as soon as the change takes effect.
+    // Let the new validator catch up with the chain first. As soon as the change takes effect, its group may need its vote for a majority.
     await following.run({ validatorId: made.validatorId, height: seen.height });
     return made.listed;
   };
@@ -95,7 +95,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
             busy={busy}
             isDisabled={!isReady || isProposed(changing.error)}
             onPress={() => {
-              perform().catch(() => undefined); // the tasks hold the error, and TaskProgress shows it
+              perform().catch(() => undefined); // TaskProgress shows the error
             }}
           >
             {t(`${change.kind}Member`, values)}
@@ -156,7 +156,7 @@ function Comer({ waiting, chosen, onChoose, inFile, onFile, isDisabled }: ComerP
             title={t('comerDrop')}
             onFile={({ token }) => {
               onFile(null);
-              reading.run({ file: token }).then(onFile, () => undefined); // the action holds the error, and the panel below shows it
+              reading.run({ file: token }).then(onFile, () => undefined); // the error panel below shows the error
             }}
           />
           <ErrorPanel error={reading.error} compact />

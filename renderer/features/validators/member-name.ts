@@ -3,7 +3,7 @@ import type { ValidatorsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { shortHex } from '../../ui/index.ts';
 
-/** Returns a function that maps a validator's key to its name. A validator that is in no group is shown as its shortened key. */
+/** Returns a function that maps a validator's key to its name. For a validator that is in no group, the name is the shortened key. */
 export function useMemberName(groups: ValidatorsView['groups']): (key: string) => string {
   const t = useTexts('network');
   return (key) => {

@@ -1,4 +1,4 @@
-/** Lists the proofs of validator misbehaviour that are recorded on the chain. */
+/** Lists the proofs that validators have misbehaved. These proofs are recorded on the chain. */
 import { useLocation } from 'wouter';
 import type { MisbehaviourView, ValidatorsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -13,7 +13,7 @@ export interface MisbehaviourProps {
   readonly onReplace: (key: string) => void;
 }
 
-/** Shows the records, newest first, and offers to replace each accused validator that is still in a group. */
+/** Shows the proofs, newest first. Each accused validator that is still in a group gets a button that replaces it. */
 export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps) {
   const t = useTexts('network');
   const nameOf = useMemberName(groups);

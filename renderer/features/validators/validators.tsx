@@ -1,6 +1,7 @@
 /**
- * Shows the validator groups of a network that runs on this computer: each validator's role and lag, and each group's fault tolerance. The
- * operator can change validators, and start or stop a group.
+ * Shows the validator groups of a network that runs on this computer.
+ * The screen shows each validator's role and how many blocks it is behind. It also shows how many validators each group can lose.
+ * The operator can add, replace or remove validators, and start or stop a group.
  */
 
 import { Play, Square, UserPlus } from 'lucide-react';
@@ -246,7 +247,7 @@ function GroupPower({ networkId, group, seen, service, members, onChange }: Grou
   );
 }
 
-/** Whether the network's validator groups run on this computer. False if this computer runs only one company's authority. */
+/** Whether the network's validator groups run on this computer. False if the computer only runs a company's authority for this network. */
 function useIsHostedHere(networkId: string): boolean {
   return useApp().networks.some(({ id, groups }) => id === networkId && groups.length > 0);
 }
