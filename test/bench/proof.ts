@@ -1,8 +1,8 @@
 /**
  * Compares our prover with snarkjs and rapidsnark on 3,024 readings, with the same key and witness. Needs Linux's /proc.
- * Also times the whole path that the app uses, from inputs to a verified proof, in the prover's own process.
- * Goals: a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB of memory.
- * `--proofs N` (default 5) sets the number of proofs per prover, after one warm-up proof.
+ * Also times the app's whole path from inputs to a verified proof. On that path, our prover runs in a separate process.
+ * Our prover should need at most a tenth of snarkjs's time, 1.1 times rapidsnark's processor time, and 250 MB of memory.
+ * `--proofs N` (default 5) sets the number of measured proofs per prover. Each prover first makes one warm-up proof.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,10 +17,10 @@ import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { calculateWitness } from '../circuits/witness.ts';
 
 const CIRCUIT = 'readings';
-/** Unit of processor time in /proc. */
+/** /proc reports processor time in ticks. This is the number of ticks per second. */
 const TICKS_A_SECOND = 100;
 
-/** The times of one proof, in seconds. */
+/** The wall-clock time and the processor time of one proof, in seconds. */
 interface Figures {
   readonly wall: number;
   readonly processor: number;
@@ -29,7 +29,8 @@ interface Figures {
 const { values } = parseArgs({ options: { proofs: { type: 'string', default: '5' } } });
 const proofs = Number(values.proofs);
 /**
- * RAPIDSNARK=/path/to/prover adds rapidsnark, the fastest native prover. See github.com/iden3/rapidsnark for how to build it.
+ * Set the environment variable RAPIDSNARK=/path/to/prover to also measure rapidsnark, the fastest native prover.
+ * See github.com/iden3/rapidsnark for how to build it.
  * rapidsnark starts once per proof and memory-maps the key file, while the other provers keep the key in memory.
  */
 const rapidsnark = process.env.RAPIDSNARK;
@@ -85,7 +86,7 @@ try {
   rmSync(folder, { recursive: true });
 }
 
-/** Measures the work of a process, by default the current one. */
+/** Runs `work`. Returns the wall-clock time, and the processor time that the process `processId` used meanwhile. */
 async function measure(work: () => Promise<unknown>, processId = 'self'): Promise<Figures> {
   const [begin, processorBegin] = [performance.now(), processorSeconds(processId)];
   await work();

@@ -1,8 +1,8 @@
 /**
- * Times three steps on noble, mcl and Umbral: encrypting a key, making one proxy's fragment, and decrypting with 2 of 3 fragments.
- * Umbral (@nucypher/umbral-pre) is a threshold proxy re-encryption over secp256k1, without identities or pairings.
- * The candidates take turns, so machine load affects all alike. Prints median and spread in milliseconds of processor time.
- * Usage: re-encryption.ts [rounds]
+ * Times three steps: encrypting a key, making one proxy's fragment, and decrypting with 2 of 3 fragments. The candidates are our scheme on
+ * the pairing library noble, our scheme on the pairing library mcl, and Umbral (@nucypher/umbral-pre). Umbral is a threshold proxy
+ * re-encryption over secp256k1, without identities or pairings. The candidates take turns, so machine load affects them equally.
+ * Usage: re-encryption.ts [rounds]. Prints the median, minimum and maximum processor time, in milliseconds.
  */
 import {
   type Capsule,
@@ -92,7 +92,7 @@ function processorMs(step: () => void): number {
 
 const candidates = [ours(createNobleEngine()), ours(await createMclEngine()), umbral()];
 const measured = new Map<string, number[]>();
-// The first rounds warm up the JIT compiler and do not count.
+// The first rounds warm up the JIT compiler and are left out of the results.
 for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
   for (const { name, steps } of candidates) {
     for (const [step, run] of Object.entries(steps)) {

@@ -1,7 +1,7 @@
 /**
- * Times trades on twelve validators: a whole sale of the sample, a sale to a second buyer, and the proofs for a large file.
- * The services run in their own processes. Needs Linux's /proc to measure memory.
- * `--sample-rows N` (default all) and `--rows N` (default 1,000,000) set the sizes of the two files.
+ * Times three tasks on a network of twelve validators: selling the sample file, selling it to a second buyer, and proving a large file.
+ * The services run in their own processes. This benchmark needs Linux's /proc to measure memory.
+ * `--sample-rows N` (default all) sets the number of rows in the sample file. `--rows N` (default 1,000,000) does so for the large file.
  * `--proofs N|all` (default 20) sets the number of proofs for the large file.
  */
 import assert from 'node:assert/strict';
@@ -129,7 +129,7 @@ async function prove(owner: Participant, datasetId: Hex, limit: number, onProof?
   return made;
 }
 
-/** Sells the dataset to a new buyer and returns the seconds of each step. */
+/** Sells the dataset to a new buyer and returns the duration of each step, in seconds. */
 async function sell(owner: Participant, datasetId: Hex, name: string) {
   const buyer = await member(name, entityRoles.consumer);
   const terms = { price: String(COIN), deadline: Math.floor(Date.now() / 1000) + 7 * 24 * 3600, exclusiveUntil: 0, everyReading: true };

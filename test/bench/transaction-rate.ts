@@ -1,10 +1,10 @@
-/** Measures a node's transactions per second, from the first request to the last receipt. */
+/** Measures how many transactions a node processes per second. The time runs from the first request to the last receipt. */
 import { setTimeout } from 'node:timers/promises';
 
 const batchCalls = 100;
 const pollMs = 5;
 const measureMsMax = 60_000;
-/** Requests need a timeout, because anvil sometimes hangs. */
+/** Requests need a timeout, because anvil (Foundry's Ethereum test node) sometimes hangs. */
 const answerMsMax = 20_000;
 
 export async function measure(url: string, raws: readonly string[]): Promise<number> {

@@ -1,6 +1,6 @@
 /**
- * Measures twelve complete validators (with EVM, vote logs and disks) as a client sees them. Covers transfers end to end, and recovery
- * after a leader or a group is killed.
+ * Measures twelve complete validators (with EVM, vote logs and disks) from a client's point of view.
+ * Measures the rate and latency of transfers, and the time to recover after a leader or a group is killed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const groups = [3, 3, 3, 3];
 export const chainId = 7331;
 export const accounts = 40;
 const passphrase = 'correct horse battery staple';
-/** A cheap passphrase hash, because start-up is not measured. */
+/** These settings make the passphrase hash cheap, because the benchmark does not measure start-up. */
 const cost = { memoryKibibytes: 64, passes: 1, lanes: 1 };
 const batchCalls = 50;
 const pollMs = 10;
@@ -93,8 +93,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Returns transfers per second, from the first request until the last transfer is final. Each validator has its own client and
-   * accounts. A single client would wait for each response, which would limit the rate.
+   * Returns the number of transfers per second, measured from the first request until the last transfer is final. Each validator gets its
+   * transfers from a separate client with separate accounts. A single client would wait for each response, which would limit the rate.
    */
   async throughput(count: number): Promise<number> {
     const made = await this.#transfers.sign(count);
@@ -113,7 +113,7 @@ export class MeasuredNetwork {
     return (1_000 * count) / ((await following.over) - begunMs);
   }
 
-  /** Returns the milliseconds from sending to finality, at a fixed rate of transfers. */
+  /** Sends transfers at a fixed rate. Returns statistics of how many milliseconds a transfer took to become final. */
   async finality(perSecond: number, seconds: number): Promise<Spread> {
     const made = await this.#transfers.sign(Math.round(perSecond * seconds));
     const sentMs = new Map<Hex, number>();
@@ -139,8 +139,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Kills the proposing leader or its whole group while the network is idle. Then sends one transfer, and measures the milliseconds from
-   * the kill until that transfer is final. Finally restarts the killed validators.
+   * Kills the leader that currently proposes blocks, or that leader's whole group, while the network is idle. Then sends one transfer, and
+   * measures the milliseconds from the kill until that transfer is final. Finally restarts the killed validators.
    */
   async recovery(who: 'leader' | 'group', times: number): Promise<Spread> {
     const taken: number[] = [];
@@ -183,8 +183,9 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. `over` resolves to the time of that last
-   * call. By default, this method watches the last validator, whose group proposes only after a view change.
+   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. The returned promise `over` resolves to
+   * the time of that last call. By default, this method reads the blocks from the last validator in the list. That validator's group
+   * proposes blocks only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,

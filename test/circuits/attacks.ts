@@ -1,6 +1,6 @@
 /**
- * Lists attacks on the circuit `readings`. An attack is a set of values that a dishonest prover would try if one constraint were
- * missing. `AttackedCircuit` discards attacks that another constraint catches.
+ * Lists attacks on the circuit `readings`. An attack is a set of signal values that a dishonest prover would try if one constraint were
+ * missing. `AttackedCircuit` discards an attack that also breaks another constraint.
  */
 import { inverse, modulo } from './constraint-values.ts';
 import type { Attack, AttackedCircuit } from './false-witness.ts';
@@ -8,7 +8,7 @@ import type { Attack, AttackedCircuit } from './false-witness.ts';
 /** An arbitrary number that occurs in no honest witness. */
 const STRANGE = 123456789012345678901234567890n;
 
-/** Yields attacks on one constraint of the unsimplified circuit, the most promising first. */
+/** Yields attacks on the constraint `target` of the unsimplified circuit. The attacks that are most likely to succeed come first. */
 export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<Attack> {
   const signals = circuit.signalsOf(target);
   const result = circuit.resultOf(target);
@@ -33,7 +33,7 @@ export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<
   }
 }
 
-/** Yields attacks in which the circuit counts one cell as a wrong number of rows or values. */
+/** Yields attacks that make the circuit miscount one cell. An honest cell adds 0 or 1 to the number of rows and to the number of values. */
 function* miscountedCell(circuit: AttackedCircuit, index: number, signals: readonly string[]): Generator<Attack> {
   const part = signals.length === 2 ? signals.find((name) => name.includes('.parts[')) : undefined;
   const [cell, u] = [`each[${index}]`, circuit.honest(`u[${index}]`)];
@@ -49,13 +49,18 @@ function* miscountedCell(circuit: AttackedCircuit, index: number, signals: reado
   yield { [`u[${index}]`]: STRANGE };
 }
 
-/** Sets `unit` to 2 or 0, which doubles or zeroes the circuit's signals `steps`. `AttackedCircuit` then recomputes the readings. */
+/**
+ * Yields attacks that set the signal `unit` to 2 or 0 instead of 1. The circuit multiplies its signals `steps` by `unit`, so they double or
+ * become 0. `AttackedCircuit` then recomputes the readings from the changed `steps`.
+ */
 function* otherSteps(unit: string): Generator<Attack> {
   yield { [unit]: 2n, [unit.replace('.unit', '.inverse')]: inverse(2n) };
   yield { [unit]: 0n };
 }
 
-/** Gives a bit a non-binary value, and adjusts another bit so that the bits still add up to the same number. */
+/**
+ * Yields attacks that give one bit a value other than 0 or 1. Each attack also flips another bit, so the bits still encode the same number.
+ */
 function* shiftedBits(circuit: AttackedCircuit, array: string, index: number): Generator<Attack> {
   let length = 0;
   while (circuit.has(`${array}[${length}]`)) length++;
@@ -68,7 +73,7 @@ function* shiftedBits(circuit: AttackedCircuit, array: string, index: number): G
     return value;
   };
   const order = Array.from({ length }, (_, at) => at).filter((at) => at !== index);
-  // First try clearing a higher bit that is set. This keeps all values small and non-negative.
+  // First try to flip a higher bit from 1 to 0. Such a flip keeps all values small and non-negative.
   order.sort(
     (left, right) =>
       Number(right > index) - Number(left > index) || Number(bits[right] as bigint) - Number(bits[left] as bigint) || left - right,

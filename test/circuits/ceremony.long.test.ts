@@ -1,4 +1,7 @@
-/** Runs ceremonies on larger circuits with snarkjs as the reference, and interrupts contributions. Needs Linux's /proc and prlimit. */
+/**
+ * Runs ceremonies on larger circuits, and checks the results against snarkjs. Also tests interrupted contributions.
+ * Needs Linux's /proc and prlimit.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +42,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true }));
 
-it("a ceremony that uses the members' phase 1 makes a key that snarkjs accepts", async () => {
+it('snarkjs accepts the key from a ceremony in which the members also made the powers of tau (phase 1)', async () => {
   expect(await zKey.verifyFromR1cs(constraints, powers, latest)).toBe(true);
 });
 
@@ -52,7 +55,10 @@ it('a ceremony makes a key that the fast prover can use', async () => {
   expect(await verifyProof(key.verifyingKey, statement.publicSignals.map(String), proof)).toBe(true);
 });
 
-/** Pauses the child while prlimit runs. Otherwise the child could finish before the limit is set. */
+/**
+ * Limits the size of the files that the child process may write. Pauses the child meanwhile, because it could otherwise finish before the
+ * limit is set.
+ */
 function limitFileSize(child: string): void {
   process.kill(Number(child), 'SIGSTOP');
   try {
@@ -80,7 +86,7 @@ it.each<[string, string, (child: string) => unknown]>([
   expect(childProcesses()).toBe('');
 });
 
-it('the first key equals that of snarkjs for 2^17 rows, a size at which snarkjs reads past the end of the powers of tau', async () => {
+it('our first key equals the key from snarkjs for 2^17 rows, where snarkjs reads past the end of the powers of tau', async () => {
   const fullSize = await cachedKnownPowers(17);
   await writeTinyCircuit(file('wide'), 2, 2 ** 16);
   const arithmetic = new Arithmetic(curve);

@@ -1,5 +1,5 @@
 /**
- * Shows that every constraint of `readings` is needed.
+ * Shows that every constraint of the circuit `readings` is needed.
  * For each constraint, the test builds a false witness that breaks only that constraint.
  */
 import { expect, test } from 'vitest';
@@ -10,14 +10,14 @@ import { attacksOn } from './attacks.ts';
 import { AttackedCircuit } from './false-witness.ts';
 import { readingsExample } from './readings-example.ts';
 
-/** Inputs that are recomputed during an attack: the readings and their summary. */
+/** Matches the names of the inputs that are recomputed during an attack. These inputs are the readings and their summary. */
 const follows = /^(?:summary|cells|values|empty|sum|u\[\d+\])$/;
 
 test('for each constraint of `readings`, there is a false witness that only this constraint refuses', async () => {
   const [circuit, plain] = ['small-readings', 'small-plain-readings'] as const;
   await buildCircuits([circuit, plain]);
-  // The spread limits how far a value may exceed the least value. A spread just below the maximum makes all `steps` signals non-zero, and
-  // still lets an attack add 1 to the spread.
+  // The spread limits how far a value may exceed the least value. The circuit splits the spread into the 32 signals `steps`. With a spread
+  // just below the maximum, all these signals are non-zero, and an attack can still add 1 to the spread.
   const { inputs } = readingsExample(circuit, await loadPoseidon(), 0, SPREAD_MAX - 7);
   const attacked = await AttackedCircuit.load(circuit, plain, inputs, follows);
   const needed = new Set<number>();

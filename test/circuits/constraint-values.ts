@@ -1,6 +1,6 @@
 /**
- * Evaluates constraints incrementally while a few wires of a witness change. It finds broken constraints and solves for single wires.
- * Identical linear combinations use the same cached value.
+ * Changes a few wires (variables) of a witness, and re-evaluates only the constraints that use those wires. The class finds broken
+ * constraints, and can solve a constraint for one wire. Identical linear combinations share one cached value.
  */
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import type { ConstraintSystem, LinearCombination } from './r1cs.ts';
@@ -23,7 +23,7 @@ export function inverse(value: bigint): bigint {
   return modulo(x);
 }
 
-/** A constraint system with an honest witness and a changed one. */
+/** A constraint system with two witnesses: the honest witness, and a copy that the caller can change. */
 export class ConstraintValues {
   readonly count: number;
   /** For each wire, the constraints that use it. */
@@ -32,7 +32,7 @@ export class ConstraintValues {
   readonly #values: bigint[];
   readonly #changed: number[] = [];
   readonly #combinations: Combination[] = [];
-  /** Three linear combinations per constraint: a, b and c. */
+  /** For each constraint `a * b = c`, the indices of a, b and c in `#combinations`. */
   readonly #sides: Int32Array;
   readonly #known: (bigint | undefined)[] = [];
   readonly #knownIn: number[] = [];
@@ -94,7 +94,7 @@ export class ConstraintValues {
     this.#state++;
   }
 
-  /** Whether a constraint multiplies wires. A constraint that does not is linear. */
+  /** Whether a constraint multiplies wires with each other. All other constraints are linear. */
   isProduct(constraint: number): boolean {
     return this.#side(constraint, 0).wires.length > 0 && this.#side(constraint, 1).wires.length > 0;
   }
@@ -104,7 +104,7 @@ export class ConstraintValues {
     return this.#side(constraint, 2).wires.includes(wire);
   }
 
-  /** Returns the wires of a constraint, without the constant. */
+  /** Returns the wires of a constraint, except wire 0, which is the constant 1. */
   wiresOf(constraint: number): number[] {
     const wires = new Set([0, 1, 2].flatMap((side) => this.#side(constraint, side).wires));
     wires.delete(0);
@@ -131,7 +131,7 @@ export class ConstraintValues {
     return slope === FIELD_ORDER - 1n ? modulo(-rest) : modulo(rest * inverse(slope));
   }
 
-  /** Returns the constraints that the changed wires break. */
+  /** Returns the constraints that are violated because wires have changed. */
   broken(): number[] {
     const touched = new Set<number>();
     for (const wire of this.changed()) for (const user of this.users[wire] as readonly number[]) touched.add(user);

@@ -1,4 +1,7 @@
-/** Tests the example table that a buyer's program generates to show that a requirement can be met. The circuit must accept that table. */
+/**
+ * A buyer's program generates an example table to show that a requirement can be met.
+ * These tests check that the circuit `requirement` accepts such tables.
+ */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
@@ -49,7 +52,7 @@ const possible: Readonly<Record<string, readonly object[]>> = {
 const impossible: Readonly<Record<string, readonly object[]>> = {
   'at least 5 and at most 3': [number('', atLeast('least', '5'), atMost('greatest', '3'))],
   'a mean outside of the range': [number('', atMost('greatest', '3'), atLeast('meanDown', '4'))],
-  'percentiles that descend': [number('', atLeast('low1', '5'), atMost('high1', '4'))],
+  'a low percentile above a high percentile': [number('', atLeast('low1', '5'), atMost('high1', '4'))],
   'a latest time before the earliest': [time(atLeast('earliest', '2026-01-01T00:00:00Z'), atMost('latest', '2025-01-01T00:00:00Z'))],
   'a span longer than the allowed period': [
     time(atLeast('earliest', '2026-01-01T00:00:00Z'), atMost('latest', '2026-01-02T00:00:00Z'), atLeast('span', '172800')),

@@ -1,8 +1,8 @@
 /**
- * Builds false witnesses that break exactly one constraint, which shows that the constraint is needed.
- * 1. An attack changes a few signals of the unsimplified circuit, where every signal has a name.
- * 2. All other signals are recomputed in source order.
- * 3. The result is checked against the simplified circuit, which real proofs use.
+ * Builds false witnesses that break exactly one constraint. Such a witness shows that the constraint is needed.
+ * 1. An attack changes a few signals of the unsimplified circuit, which still has every signal of the source code.
+ * 2. `AttackedCircuit` recomputes the signals that depend on the changed signals.
+ * 3. It checks the result against the simplified circuit, which is the compiler's optimised version that real proofs use.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -12,7 +12,7 @@ import { ConstraintValues } from './constraint-values.ts';
 import { parseR1cs } from './r1cs.ts';
 import { calculateWitness, witnessValues } from './witness.ts';
 
-/** New values for signals, by name without the leading `main.`. */
+/** Maps signal names to new values. The names omit the prefix `main.`. */
 export type Attack = Readonly<Record<string, bigint>>;
 
 /** One step in recomputing a witness. It assigns one signal, or all bits of a number. */
@@ -21,12 +21,15 @@ type Step =
   | { readonly kind: 'bits'; readonly input: number; readonly wires: readonly number[] }
   | { readonly kind: 'part'; readonly step: number; readonly wire: number; readonly taken: boolean };
 
-/** Matches hints (signals assigned with `<--`), except bits and `parts`. These hints keep their values unless the attack sets them. */
+/**
+ * Matches the names of hints, except bits and the signals `parts`. A hint is a signal that the circuit assigns with `<--`. The matched
+ * hints keep their honest values unless the attack sets them.
+ */
 const hinted = /(?:^|\.)(?:first|last|unit|inverse|row|value)$/;
 /** Matches the output bits of `Num2Bits`, circomlib's range check. */
 const bitName = /^(.*)\.out\[(\d+)\]$/;
 
-/** An honest witness for both the simplified and the unsimplified (plain) circuit. */
+/** Runs attacks on a circuit. Stores an honest witness for both the simplified and the unsimplified (plain) version of the circuit. */
 export class AttackedCircuit {
   readonly #plain: ConstraintValues;
   readonly #simplified: ConstraintValues;
@@ -37,12 +40,12 @@ export class AttackedCircuit {
   readonly #steps: Step[] = [];
   readonly #stepsOf: readonly number[][];
   readonly #stepOfConstraint: Int32Array;
-  /** The constraint that gives a wire its value, or -1. */
+  /** For each wire, the constraint that assigns the wire's value, or -1 if no constraint does. */
   readonly #constraintOf: Int32Array;
   readonly #checks: Uint8Array;
   /**
-   * In a constraint `terms[i] = hot[i] * values[i]`, the wire `values[i]` has no effect if `hot[i]` is 0. This map leads from each such
-   * constraint to that wire.
+   * In a constraint `terms[i] = hot[i] * values[i]`, the wire `values[i]` has no effect if `hot[i]` is 0. Such a wire is called idle. This
+   * field maps the constraint to its idle wire.
    */
   readonly #idle = new Map<number, number>();
 
@@ -69,7 +72,7 @@ export class AttackedCircuit {
 
   /**
    * Loads a circuit and its unsimplified version.
-   * @param follows matches the inputs that an attack recomputes
+   * @param follows matches the names of the inputs that are recomputed during an attack
    */
   static async load(simplified: string, plain: string, inputs: WitnessInputs, follows: RegExp): Promise<AttackedCircuit> {
     const read = async (circuit: string) => {
@@ -96,7 +99,10 @@ export class AttackedCircuit {
     return this.#simplified.count;
   }
 
-  /** Returns the constraints to attack: all products of the unsimplified circuit, and the linear check of the public signal R. */
+  /**
+   * Returns the constraints to attack in the unsimplified circuit. These are all constraints that multiply wires. If the circuit has a
+   * public signal R, the linear constraint that checks R is included too.
+   */
   targets(): number[] {
     return Array.from({ length: this.#plain.count }, (_, constraint) => constraint).filter(
       (constraint) => this.#plain.isProduct(constraint) || this.signalsOf(constraint).join() === 'R',
@@ -124,8 +130,8 @@ export class AttackedCircuit {
   }
 
   /**
-   * Runs an attack, ignoring the target constraint.
-   * If exactly one constraint of the simplified circuit breaks, returns that constraint's index.
+   * Runs an attack as if the constraint `target` were missing.
+   * If exactly one constraint of the simplified circuit breaks, returns that constraint's index. Otherwise returns undefined.
    */
   breaks(target: number, attack: Attack): number | undefined {
     try {
@@ -167,7 +173,7 @@ export class AttackedCircuit {
       if (!dirtySteps.has(index)) continue;
       const step = this.#steps[index] as Step;
       if (step.kind === 'bits') {
-        // Do not recompute bits that the attack has set. Their sum is checked instead.
+        // Do not recompute bits that the attack has set. A constraint still checks that these bits encode the right number.
         if (step.wires.some((wire) => pinned.has(wire))) continue;
         const number = plain.value(step.input);
         if (number >> BigInt(step.wires.length) !== 0n) return false;
@@ -222,7 +228,8 @@ export class AttackedCircuit {
       if (missing[next] !== 1) continue;
       const constraint = next;
       const wire = wiresOf(constraint).find((candidate) => unknown[candidate] === 1) as number;
-      // Solve a product only for its result, not for a factor. The summary's totals are the exception.
+      // Solve a constraint `a * b = c` only for a wire in c, not for a wire in a or b. The exceptions are the summary's inputs `cells`,
+      // `values`, `empty` and `sum`.
       if (
         plain.isProduct(constraint) &&
         !plain.isResult(constraint, wire) &&
@@ -270,8 +277,9 @@ export class AttackedCircuit {
   }
 
   /**
-   * Returns the wire `parts[i]` for a wire `steps[i]`. If `steps[i]` changes, a non-zero `parts[i]` gets the same new value. A `parts[i]`
-   * that is 0 stays 0.
+   * Given the wire of a cell's signal `steps[i]`, returns the wire of that cell's signal `parts[i]`. The circuit requires `parts[i]` to be
+   * either 0 or `steps[i]`. So if an attack changes `steps[i]`, a non-zero `parts[i]` gets the same new value. A `parts[i]` that is 0 stays
+   * 0.
    */
   #partOf(step: number): number | undefined {
     const cell = /^(.*)\.steps\[(\d+)\]$/.exec(this.#names[step] as string);

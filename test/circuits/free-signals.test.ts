@@ -1,6 +1,7 @@
 /**
- * Checks that a circuit's inputs determine all other signals. The test linearizes the constraints at one witness and holds the inputs
- * constant. A non-zero solution of that linear system would mean that the prover can choose another witness.
+ * Checks that a circuit's inputs determine all other signals. The test takes the derivative of each constraint at one witness, with the
+ * inputs held constant. The derivatives form a system of linear equations. If that system had a non-zero solution, the prover could choose
+ * another witness for the same inputs.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -31,7 +32,8 @@ test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
-  // Slot 7 of the request is unused. All its facts (the statistics of a column) are 0, so selecting another fact changes no other signal.
+  // A slot is a requested column, and a claim is a bound on one fact (statistic) of that column. The signals `hot` select the fact. Slot 7
+  // is unused, so all its facts are 0. Selecting another fact there changes no other signal.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];
@@ -44,7 +46,7 @@ test('a claim selects exactly the requested fact', async () => {
   }
 });
 
-/** Returns the signals that can change while the inputs stay constant, one per degree of freedom. */
+/** Returns signals that can change while the inputs stay constant. The result has one signal for each degree of freedom. */
 async function freeSignals(circuit: string, { inputs }: Statement): Promise<readonly string[]> {
   await buildCircuits([circuit]);
   const values = witnessValues(await calculateWitness(circuit, inputs));
@@ -54,7 +56,7 @@ async function freeSignals(circuit: string, { inputs }: Statement): Promise<read
   solveSingles(equations, known);
   for (const equation of equations) for (const wire of equation.keys()) if (known[wire]) equation.delete(wire);
   const solved = new Map<number, Equation>();
-  // Eliminate with short equations first, to keep the other equations short.
+  // Run Gaussian elimination. Start with the short equations, so that the other equations stay short.
   for (const equation of equations.toSorted((left, right) => left.size - right.size)) {
     for (let wire = firstOf(equation, solved); wire !== undefined; wire = firstOf(equation, solved))
       addTo(equation, solved.get(wire) as Equation, -(equation.get(wire) as bigint));
@@ -66,7 +68,7 @@ async function freeSignals(circuit: string, { inputs }: Statement): Promise<read
   return names.filter((_, wire) => !known[wire] && !solved.has(wire));
 }
 
-/** Finds a signal of this equation that is already solved. */
+/** Returns the first wire in `equation` that has an entry in `solved`. */
 function firstOf(equation: Equation, solved: ReadonlyMap<number, Equation>): number | undefined {
   for (const wire of equation.keys()) if (solved.has(wire)) return wire;
   return undefined;

@@ -1,6 +1,6 @@
 /**
- * Makes many proofs, two at a time, and cancels a quarter of them at random. The other proofs must be valid and come from the fast
- * prover. The prover's memory must not grow. To run this file directly:
+ * Makes many proofs, two at a time, and cancels a quarter of them at random. The other proofs must be valid. They must come from the fast
+ * (WebAssembly) prover, not from snarkjs. The prover's memory use must not grow. To run this file directly:
  * ELECTRON_RUN_AS_NODE=1 npx electron test/circuits/many-proofs.ts --proofs 2000 --circuit readings --seed 1
  */
 import { readFileSync } from 'node:fs';
@@ -19,7 +19,8 @@ const CANCELLED_SHARE = 0.25;
 /** A proof that takes longer than this counts as hung. */
 const PATIENCE_MS = 300_000;
 /**
- * The limit for (memory use in the second half of the run) / (memory use in the first half). The margin allows for late garbage collection.
+ * In the second half of the run, peak memory use may be at most this many times the peak of the first half.
+ * The margin allows for late garbage collection.
  */
 const GROWTH_MAX = 1.3;
 

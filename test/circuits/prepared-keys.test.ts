@@ -39,15 +39,15 @@ afterEach(() => {
   rmSync(cache, { recursive: true });
 });
 
-test('processes that start together get the same keys and the same progress', async () => {
+test('processes that start together get the same keys, and report that the keys are being made', async () => {
   const outputs = await Promise.all([start(), start(), start()].map((child) => text(child.stdout as NodeJS.ReadableStream)));
-  // Keys are random, so equal hashes show that the keys were generated only once.
+  // Each generation produces different keys, so equal hashes show that the keys were generated only once.
   expect(outputs[0]).toMatch(/^sha256 [0-9a-f]{64}$/m);
   for (const output of outputs) expect(output.match(/^sha256 .*$/m)?.[0]).toBe(outputs[0]?.match(/^sha256 .*$/m)?.[0]);
   expect(outputs.join('\n')).toContain(`making the DEVELOPMENT keys of ${circuit}`);
 });
 
-test('a waiting process takes over from a killed one and removes its leftovers', async () => {
+test('a waiting process takes over from a killed process, and removes the files that the killed process left', async () => {
   const first = start();
   await once(first.stdout as NodeJS.ReadableStream, 'data');
   const second = start();
@@ -70,7 +70,7 @@ test('progress is reported only if the keys are missing', async () => {
   expect(fractions).toEqual(heard);
 });
 
-test('cancelling stops the wait, and the next call gets the keys', async () => {
+test('a cancelled call stops waiting for the keys, and the next call gets them', async () => {
   vi.stubEnv('XDG_CACHE_HOME', cache);
   const cancelling = new AbortController();
   const made = makeMissingCircuits([circuit], () => cancelling.abort(new Error('cancelled by the user')), cancelling.signal);

@@ -1,6 +1,6 @@
 /**
- * End-to-end tests of both provers on a small circuit. They cover valid and tampered proofs, false statements, damaged files,
- * cancellation and crashes.
+ * End-to-end tests of the fast (WebAssembly) prover and the snarkjs prover on a small circuit. The tests cover valid and tampered proofs,
+ * false statements, damaged files, cancellation and crashes.
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -45,7 +45,7 @@ it('the fast prover is used on this runtime', async () => {
   expect(await prover.engine()).toBe('webassembly');
 });
 
-/** Runs the jobs in a prover process with a V8 flag, and returns its answers. */
+/** Starts a prover process with the V8 flag `flag`, runs the jobs in that process, and returns the answers. */
 async function answersWith(flag: string, jobs: readonly ProofJob[]): Promise<ProofAnswer[]> {
   const program = fileURLToPath(new URL('../../core/adapters/proving/prover-process.ts', import.meta.url));
   const child = fork(program, { execArgv: [flag] });
@@ -122,7 +122,7 @@ it('the prover does not report malformed inputs as a false statement', async () 
   await expect(prover.prove(circuit, { ...statement, inputs: incomplete })).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });
 });
 
-it('the prover refuses public signals that differ from the witness', async () => {
+it('the prover refuses public signals that differ from those in the witness', async () => {
   const [first, ...others] = statement.publicSignals as [bigint, ...bigint[]];
   const other = { ...statement, publicSignals: [first + 1n, ...others] };
   await expect(prover.prove(circuit, other)).rejects.toMatchObject({ code: 'PROOF_PROVER_CRASHED' });

@@ -1,4 +1,4 @@
-/** Checks development proving keys against a known answer and against @noble/curves. */
+/** Tests the writer of development proving keys. Compares its output with a known key, and with points that @noble/curves computes. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import os from 'node:os';
@@ -38,13 +38,13 @@ function constraintsFile(constraintCount: number, wireCount: number): Buffer {
   return Buffer.concat([Buffer.from('r1cs'), numbers(1, 2), section(2, Buffer.concat(constraints)), section(1, Buffer.concat(header))]);
 }
 
-/** Encodes tau, alpha, beta and delta for the set-up. */
+/** Encodes the four secrets of the Groth16 set-up: tau, alpha, beta and delta. */
 function secrets(...values: [bigint, bigint, bigint, bigint]): Buffer {
   return Buffer.concat(values.map((value) => littleEndian(value, SECRET_BYTES / 4)));
 }
 
-it('the key writer writes the known key for known secrets, and wipes the secrets', () => {
-  // Use more wires than the key writer multiplies in one batch.
+it('the key writer writes the expected key for fixed secrets, and wipes the secrets', () => {
+  // The key writer processes wires in batches. Use more wires than one batch can contain.
   const given = secrets(3n ** 300n, 5n ** 200n, 7n ** 170n, 11n ** 140n);
   writeProvingKey(constraintsFile(5000, 4500), given, file);
   expect(createHash('sha256').update(readFileSync(file)).digest('hex')).toBe(
@@ -53,7 +53,7 @@ it('the key writer writes the known key for known secrets, and wipes the secrets
   expect(given.every((byte) => byte === 0)).toBe(true);
 });
 
-it('the key writer multiplies the generators of both groups as noble does', () => {
+it('the key writer computes the same multiples of the generators of G1 and G2 as @noble/curves', () => {
   const random = seededRandom('multiples');
   const scalars = [0n, 1n, FIELD_ORDER - 1n, ...Array.from({ length: 5 }, () => fromBigEndian(random.bytes(32)) % FIELD_ORDER)];
   for (const scalar of scalars) {

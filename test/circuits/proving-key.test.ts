@@ -1,4 +1,4 @@
-/** Tests the prover with proving keys that match their expected hash but are unusual, malformed, or built to reveal the witness. */
+/** Tests the prover with proving keys that are unusual, malformed, or built to reveal the witness. Each key passes the hash check. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -29,7 +29,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-/** Returns the key with its sections in this order. `changes` replaces the content of sections. */
+/** Returns the key file with its sections in the given `order`. `changes` maps a section's type to a function that changes its content. */
 function keyWith(order: readonly number[], changes: Record<number, (content: Buffer) => Buffer> = {}): Buffer {
   const original = readFileSync(files.provingKey.path);
   const sections = new Map<number, Buffer>();
@@ -50,7 +50,7 @@ function saved(bytes: Buffer): ArtifactFile {
 }
 
 describe('the key loader', () => {
-  it("accepts the section order of snarkjs' set-up", async () => {
+  it('accepts sections in the order in which snarkjs writes them', async () => {
     provingKey = saved(keyWith([1, 2, 4, 3, 9, 8, 5, 6, 7, 10]));
     expect(await prover.verify(verifyingKey, statement.publicSignals, await prover.prove(circuit, statement))).toBe(true);
     expect(await prover.engine()).toBe('webassembly');
@@ -78,7 +78,7 @@ describe('a hostile key', () => {
     await expect(prover.prove(circuit, statement)).rejects.toThrow('the proving key would not hide the data');
   });
 
-  it('cannot switch off the blinding of A by forcing the fallback to snarkjs', async () => {
+  it('cannot make the proof point A predictable, even if the key forces the fallback to snarkjs', async () => {
     const withoutDelta = (points: Buffer) => points.fill(0, ...header.beta1).fill(0, ...header.delta1);
     provingKey = saved(keyWith([1, 4, 2, 3, 5, 6, 7, 8, 9, 10], { 2: withoutDelta, 6: (points) => points.fill(0) }));
     const [first, second] = [await prover.prove(circuit, statement), await prover.prove(circuit, statement)];

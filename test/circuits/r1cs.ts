@@ -1,12 +1,12 @@
 /**
  * Reads circom's constraint systems (iden3's binary format "r1cs", version 1). In a constraint A * B = C, each of A, B and C is a
- * linear combination of wires. Wire 0 is the constant 1. The public signals come next, then the private signals.
+ * linear combination of wires. The wires are the circuit's variables, in this order: the constant 1, public signals, private signals.
  */
 
 /** A linear combination of wires. */
 export interface LinearCombination {
   readonly wires: Uint32Array;
-  /** One coefficient per wire, below the field's order. */
+  /** One coefficient per wire. Each coefficient is less than the field's order. */
   readonly coefficients: readonly bigint[];
 }
 

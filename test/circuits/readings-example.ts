@@ -1,4 +1,4 @@
-/** Builds a single-segment statement for a `readings` circuit of any size. */
+/** Builds an example statement for a `readings` circuit of any size. The example's column is short enough for a single proof. */
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { circuitFolder } from '../../circuits/build.ts';
@@ -14,8 +14,8 @@ import { PACK_CELLS } from '../../core/dataset/table/constants.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
 
 /**
- * Returns a true statement whose second cell is empty. `first` varies the readings. The summary's spread, which limits how far a value may
- * exceed `least`, is at least `spread`.
+ * Returns a true statement about a column whose second cell is empty. Different values of `first` give different readings. The statement's
+ * spread limits how far a value may exceed the least value. The parameter `spread` is a lower bound for that spread.
  */
 export function readingsExample(circuit: string, hash: FieldHash, first = 0, spread = 0): Statement {
   const [size] = circuitNamed(circuit).parameters as [number];
@@ -40,7 +40,7 @@ export function readingsExample(circuit: string, hash: FieldHash, first = 0, spr
   return { publicSignals, inputs: { summary: hashed, before, after, ...summary, ...nothing, u } };
 }
 
-/** Returns the files needed to prove with a circuit. Generates them if they are missing. */
+/** Returns the files that the prover needs for a circuit. Generates them if they are missing. */
 export async function provingFiles(circuit: string): Promise<ProvingFiles> {
   const { provingKeyPath } = await developmentKeys(circuit);
   const [witnessCalculator, provingKey] = await Promise.all([

@@ -1,6 +1,7 @@
 /**
- * True and false statements for the circuits `requirement` and `readings`. Most false statements break a single rule, so a test fails
- * if the constraint for that rule is missing. Some statements use forged commitments that no real table could produce.
+ * True and false statements for the circuits `requirement` and `readings`. Most false statements break a single rule, so a test fails if
+ * the constraint for that rule is missing. Some statements use forged commitments that no real table could produce.
+ * docs/data-and-proofs.md explains the terms fact, claim, slot, summary and segment.
  */
 
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
@@ -38,7 +39,7 @@ export interface Case {
   readonly holds: boolean;
 }
 
-/** The columns of the table that most cases are about: time, pressure, temperature, state. */
+/** The positions of the four columns that most cases use: time, pressure, temperature and state. */
 const USED = [0, 1, 2, 3];
 const ROWS = 2 * SEGMENT_CELLS + 5;
 const FAR = 1n << 200n;
@@ -59,7 +60,7 @@ export async function tableCases(hash: FieldHash): Promise<readonly Case[]> {
   ];
 }
 
-/** Returns four columns that cover every kind, with some empty cells. */
+/** Returns four columns, with at least one column of each kind (time, number and text). Some cells are empty. */
 export function exampleColumns(rows: number, seed: string): readonly FilledColumn[] {
   const random = seededRandom(seed);
   const below = (end: number): number => Number(random.bytes(6).reduce((sum, byte) => sum * 256 + byte, 0) % end);
@@ -84,13 +85,16 @@ export function commit(columns: readonly FilledColumn[], hash: FieldHash): Promi
   return commitTable(tableOf(columns), { seed: new Uint8Array(32).fill(7), original: null, datasetId: 9n }, hash);
 }
 
-/** Returns the indices of a column's facts, which are statistics such as its least value. */
+/** Returns the indices of the facts that exist for this kind of column. A fact is a statistic, such as the column's least value. */
 function placesOf({ description }: ColumnCommitment): readonly number[] {
   const kind = KINDS[Number(description.kind) - 1] as (typeof KINDS)[number];
   return factNames(kind).map((name) => placeOfFact(kind, name) as number);
 }
 
-/** Builds a slot (a requested column) with the tightest bounds that the column meets. Each claim's `by` is added to that claim's bound. */
+/**
+ * Builds a slot, which is the set of conditions for one column. Each entry of `claims` is one condition. `place` is the index of a fact,
+ * and `most` is true for an upper bound. The bound is the tightest one that the column meets, plus the optional offset `by`.
+ */
 export function slotFor(column: ColumnCommitment, claims: readonly (readonly [place: number, most: boolean, by?: bigint])[]): EncodedSlot {
   const { kind, quantity, numerator, denominator, shift } = column.description;
   const exact = (place: number, most: boolean): bigint => {
@@ -112,7 +116,7 @@ export function eightSlots(slots: readonly EncodedSlot[]): readonly EncodedSlot[
   return Array.from({ length: 8 }, (_, index) => slots[index] ?? unusedSlot);
 }
 
-/** Replaces the input at a path. */
+/** Returns a copy of `inputs` with one value changed. `path` is the input's name, followed by any array indices. */
 function withInput(inputs: WitnessInputs, path: readonly (string | number)[], change: (old: bigint) => bigint): WitnessInputs {
   const [name, ...rest] = path as [string, ...number[]];
   return { ...inputs, [name]: withPart(inputs[name] as WitnessInput, rest, change) };
@@ -146,7 +150,10 @@ class Scene {
     return { what, circuit: 'requirement', inputs, holds };
   }
 
-  /** Yields two cases per fact: the tightest bound that the fact meets, and the nearest bound that it fails. */
+  /**
+   * Yields four cases per fact, two for a lower bound and two for an upper bound. One case of each pair has the tightest bound that the
+   * fact meets, and must be accepted. The other case tightens that bound by 1, and must be refused.
+   */
   *bounds(): Generator<Case> {
     for (const position of USED) {
       const column = this.#column(position);
@@ -160,7 +167,7 @@ class Scene {
     }
   }
 
-  /** Returns the inputs of an owner who commits to a forged column and then opens the commitment correctly. */
+  /** Returns the circuit inputs of a dishonest owner. The owner forges one column and recomputes the commitment, so all hashes match. */
   #lie(position: number, change: (column: ColumnCommitment) => Partial<ColumnCommitment>): WitnessInputs {
     const columns = this.#dataset.columns.map((column, index) => {
       if (index !== position) return column;
@@ -195,7 +202,7 @@ class Scene {
 
   *forgedFacts(): Generator<Case> {
     const refuse = (what: string, inputs: WitnessInputs) => this.#case(what, false, inputs);
-    // For each column, the indices of the facts that follow from the column's summary.
+    // For each column, the indices of the facts that the circuit checks against the column's summary.
     const proved: Readonly<Record<number, readonly number[]>> = {
       0: [0, 1, 2, 6, 7, 8, 9],
       1: [0, 1, 2, 6, 7, 14, 15],
@@ -232,7 +239,7 @@ class Scene {
     yield* this.#forgedDescriptions();
   }
 
-  /** Yields invented facts and summaries that break exactly one rule. */
+  /** Yields cases with invented facts and summaries. The first case is valid, and each other case breaks exactly one rule. */
   *#inventedReadings(number: ColumnCommitment, time: ColumnCommitment): Generator<Case> {
     const count = number.facts[0] as bigint;
     const rows = BigInt(this.#dataset.rows);
@@ -284,7 +291,7 @@ class Scene {
     }
   }
 
-  /** Yields inputs that contradict each other. */
+  /** Yields one honest case, and then cases whose circuit inputs contradict each other. */
   *forgedInputs(): Generator<Case> {
     const slots = USED.map((position) =>
       slotFor(this.#column(position), [
@@ -382,7 +389,10 @@ async function contradictions(hash: FieldHash): Promise<readonly Case[]> {
   return cases;
 }
 
-/** Yields the honest segments of one column, and forged variants. */
+/**
+ * Yields cases for the circuit `readings`, which proves one segment (a run of cells) at a time. The cases are the honest segments of one
+ * column, and forged variants of those segments.
+ */
 function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash): Generator<Case> {
   const column = dataset.columns[2] as ColumnCommitment & { readonly summary: Summary };
   const proofs = readingsProofs(column, cells, hash);
@@ -391,7 +401,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   const reading = (what: string, holds: boolean, inputs: WitnessInputs): Case => ({ what, circuit: 'readings', inputs, holds });
   for (const [segment, inputs] of parts.entries()) yield reading(`segment ${segment}`, true, inputs);
 
-  /** Returns the inputs of a segment with a changed summary and matching states. */
+  /** Returns a segment's inputs after applying `change` to the summary. Recomputes the state hashes `before` and `after` to match. */
   const under = (segment: 0 | 1 | 2, change: Partial<Summary>): WitnessInputs => {
     const summary = { ...column.summary, ...change };
     const hashed = summaryHash(summary, hash);
@@ -407,7 +417,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   yield reading('the greatest spread', true, under(0, { spread: (1n << 32n) - 3n }));
   for (const spread of [(1n << 32n) - 2n, 1n << 32n, -1n]) yield reading(`a spread of ${spread}`, false, under(0, { spread }));
 
-  /** Changes one cell of the first segment, and recomputes the totals and the final state. */
+  /** Changes one cell of the first segment, and recomputes the totals and the segment's state hash `after`. */
   const forgedCell = (cell: bigint): WitnessInputs => {
     const u = (parts[0].u as readonly bigint[]).with(5, cell);
     const packs = Array.from({ length: SEGMENT_CELLS / PACK_CELLS }, (_, pack) =>

@@ -1,6 +1,6 @@
 /**
- * Checks that the circuit `requirement` agrees with core on true statements and refuses a sample of false ones. `npm run test:long`
- * runs all cases, including those of `readings`.
+ * Checks that the circuit `requirement` accepts true statements, and has the same public signals as the code in core/ computes. The circuit
+ * must also refuse a sample of false statements. `npm run test:long` runs all cases, including those of the circuit `readings`.
  */
 import { beforeAll, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';
@@ -18,7 +18,7 @@ beforeAll(async () => {
   hash = await loadPoseidon();
 });
 
-test.each([1, 2, 3, 40])('a table of %i rows meets bounds that are derived from its own facts', async (rows) => {
+test.each([1, 2, 3, 40])('a table of %i rows meets bounds that are derived from its own statistics', async (rows) => {
   const dataset = await commit(exampleColumns(rows, `${rows} rows`), hash);
   const slots = dataset.columns.map((column: ColumnCommitment) =>
     slotFor(column, [

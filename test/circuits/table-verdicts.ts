@@ -1,9 +1,9 @@
-/** Checks statements with the circuits' witness calculators. */
+/** Checks whether a circuit accepts a statement, by running the circuit's witness calculator. */
 import { expect } from 'vitest';
 import type { Case } from './table-cases.ts';
 import { calculateWitness } from './witness.ts';
 
-/** Asserts that each statement is accepted or refused as expected. A failure lists every statement with an unexpected verdict. */
+/** Asserts that each statement is accepted or refused as expected. The failure message lists every statement with an unexpected result. */
 export async function expectVerdicts(cases: readonly Case[]): Promise<void> {
   const wrong: string[] = [];
   for (const { what, circuit, inputs, holds } of cases) {

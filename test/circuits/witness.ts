@@ -6,7 +6,10 @@ import { WitnessCalculatorBuilder } from 'circom_runtime';
 import { circuitFolder } from '../../circuits/build.ts';
 import type { WitnessInputs } from '../../core/proofs/proof.ts';
 
-/** Returns the witness file. If a constraint fails, throws "Assert Failed" with the circuit's source lines. */
+/**
+ * Returns the bytes of the witness file. If a constraint fails, throws an "Assert Failed" error that points to lines in the circuit's
+ * source.
+ */
 export async function calculateWitness(circuit: string, inputs: WitnessInputs): Promise<Uint8Array> {
   let refusal = '';
   const instance = await WebAssembly.instantiate(calculatorOf(circuit), {
@@ -26,7 +29,7 @@ export async function calculateWitness(circuit: string, inputs: WitnessInputs): 
   try {
     return await calculator.calculateWTNSBin(inputs, false);
   } catch (error) {
-    // The calculator's own error hides the circuit's message, so throw the circuit's message if there is one.
+    // The calculator's own error omits the message that the circuit printed. If the circuit printed a message, throw that message instead.
     throw refusal === '' ? error : new Error(`Assert Failed: ${refusal}`, { cause: error });
   }
 }

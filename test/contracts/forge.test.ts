@@ -1,6 +1,6 @@
 /**
- * Runs the Forge tests in contracts/test once and reports each as a separate test. Also compares gas use with contracts/snapshots. To
- * update a snapshot, copy the figure from the failed test.
+ * Runs the Solidity tests in contracts/test with a single call of Forge, and reports each result as a separate Vitest test. Also compares
+ * gas use with the files in contracts/snapshots. To update such a file, copy the new figure from the failed test's output.
  */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

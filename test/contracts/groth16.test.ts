@@ -1,4 +1,4 @@
-/** Tests Groth16Verifier against proofs and keys made by snarkjs (test/vectors/groth16.json), in the EVM. */
+/** Runs the contract Groth16Verifier in an EVM, and tests it with proofs and keys that snarkjs made (test/vectors/groth16.json). */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -28,8 +28,8 @@ beforeAll(async () => {
   await evm.call(deployer, verifier, 'seal', []);
 });
 
-describe('a proof by snarkjs', () => {
-  test('converts to the same Solidity arguments as in snarkjs', () => {
+describe('a proof made by snarkjs', () => {
+  test('is converted to the same Solidity arguments by our code and by snarkjs', () => {
     const [a, b, c] = vector.solidityCallData;
     expect(proof).toEqual({ a: a.map(BigInt), b: b.map((pair: string[]) => pair.map(BigInt)), c: c.map(BigInt) });
   });
@@ -59,7 +59,7 @@ describe('a proof by snarkjs', () => {
     await expect(verify([publicSignals[0]!, FIELD_ORDER], proof)).rejects.toThrow('PublicSignalOutOfField(1)');
   });
 
-  test('stays valid when A and B are negated, so its bytes are not a unique id', async () => {
+  test('stays valid when its points A and B are negated, so its bytes cannot serve as a unique id', async () => {
     const negated: ContractProof = {
       a: [proof.a[0], baseField - proof.a[1]],
       b: [proof.b[0], [baseField - proof.b[1][0], baseField - proof.b[1][1]]],
@@ -69,7 +69,7 @@ describe('a proof by snarkjs', () => {
   });
 });
 
-describe('a key by snarkjs', () => {
+describe('a verifying key made by snarkjs', () => {
   test('is refused if nobody contributed to its set-up, because delta then equals gamma', async () => {
     // Bypass core's validation. The contract must refuse this key by itself.
     const forgeable = contractVerifyingKey(vector.keyWithoutContribution as VerifyingKey);
@@ -79,7 +79,7 @@ describe('a key by snarkjs', () => {
     await expect(evm.call(deployer, open, 'register', [circuit, forgeable])).rejects.toThrow('DeltaEqualsGamma()');
   });
 
-  test('is refused with its coordinates in the wrong order', async () => {
+  test('is refused if its coordinates are in the wrong order', async () => {
     const right = contractVerifyingKey(key);
     const wrong = { ...right, gamma: right.gamma.map(([imaginary, real]) => [real, imaginary]) };
     const open = await evm.deploy(deployer, 'groth16Verifier');

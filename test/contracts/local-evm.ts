@@ -1,4 +1,4 @@
-/** Runs the compiled contracts in an unmodified @ethereumjs/evm with Cancun rules. ethers encodes the calls. */
+/** Runs the compiled contracts in an unmodified @ethereumjs/evm with Cancun rules. The library ethers encodes the calls. */
 import { createCustomCommon, Hardfork, Mainnet } from '@ethereumjs/common';
 import { createEVM, type EVM } from '@ethereumjs/evm';
 import { Account, createAddressFromString, createZeroAddress, hexToBytes } from '@ethereumjs/util';
@@ -18,7 +18,7 @@ interface CallOutcome {
   readonly gasUsed: bigint;
 }
 
-/** A contract call reverted. `reason` is the custom error with its arguments. */
+/** The error for a contract call that reverted. `reason` is the contract's custom error with its arguments. */
 class Refused extends Error {
   readonly reason: string;
   constructor(reason: string) {

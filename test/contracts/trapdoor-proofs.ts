@@ -1,6 +1,7 @@
 /**
- * Groth16 keys with a known trapdoor, so tests can prove anything to the real verifier without a circuit.
- * alpha = a G1, beta = b G2, gamma = g G2, delta = d G2 and ic[i] = k_i G1, with known a, b, g, d and k_i.
+ * Builds Groth16 verifying keys whose secrets (the trapdoor) are known. With these secrets, tests can forge proofs without a circuit, and
+ * the real verifier accepts them. Each point of a key is a known multiple of the generator G1 or G2:
+ * alpha = 2 * G1, beta = 3 * G2, gamma = 5 * G2, delta = 7 * G2 and ic[i] = (i + 1) * G1.
  */
 import { bn254 } from '@noble/curves/bn254.js';
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
@@ -32,7 +33,7 @@ export function trapdoorKey(publicSignals: number): ContractVerifyingKey {
   };
 }
 
-/** Forges a proof under {@link trapdoorKey} by solving the verification equation for C. */
+/** Forges a proof that is valid for {@link trapdoorKey}. Picks the proof's points A and B, and solves the verification equation for C. */
 export function trapdoorProof(publicSignals: readonly bigint[]): ContractProof {
   const [a, b] = [11n, 13n];
   const sum = publicSignals.reduce((total, signal, index) => (total + signal * BigInt(index + 2)) % FIELD_ORDER, 1n);

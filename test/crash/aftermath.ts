@@ -1,6 +1,6 @@
 /**
- * Checks the state after a crash run and reports each violation as a sentence. Acknowledged data must exist and every trade must be
- * complete. No step may happen twice, and no partial result may look complete.
+ * Checks the state after a crash test, and reports each violation as a sentence. All data that a service acknowledged must exist, and every
+ * trade must be complete. No step may happen twice, and no partial result may look complete.
  */
 
 import { createHash } from 'node:crypto';
@@ -30,7 +30,7 @@ import { receiverOf } from '../../core/sharing/trade/tools.ts';
 import { replayLedger } from '../kit/ledger-replay.ts';
 import { storyShape } from '../kit/story-network.ts';
 
-/** Counts and violations for the report. */
+/** The violations that the checks found, and the number of checked items of each kind. */
 export interface Aftermath {
   readonly violations: string[];
   transactions: number;
@@ -47,13 +47,13 @@ export interface Acknowledgement {
   readonly data: Readonly<Record<string, unknown>>;
 }
 
-/** Identifies the data that a finished story (one run of the demo trade) stored. */
+/** Identifies the data that a finished story has stored. A story is one run of the demo trade. */
 interface Traces {
   readonly identities: readonly string[];
   readonly ciphertextHash: Hex;
 }
 
-/** How many proxies must answer for a delivery. */
+/** The number of proxies that are needed to deliver a dataset. */
 const threshold = 2;
 
 const sentTransaction = z
@@ -63,7 +63,7 @@ const sentTransaction = z
   })
   .nullable();
 
-/** Checks the stories while the network is running. Call `examineHomes` after it has stopped. */
+/** Checks the results of the stories. The network must still be running. Call `examineHomes` after the network has stopped. */
 export async function examineStories(
   network: Network,
   stories: readonly string[],
@@ -96,7 +96,10 @@ export async function examineStories(
   return traces;
 }
 
-/** Checks that every transaction marked final in the outbox is on the chain, in the recorded block. */
+/**
+ * A member's outbox stores the transactions that the member sent. This function checks each transaction that the outbox marks as final. The
+ * transaction must be on the chain, in the block that the outbox states.
+ */
 async function examineOutbox({ documents }: Participant, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
   for (const name of await documents.list('outbox-')) {
     const sent = await documents.load(name, sentTransaction);
@@ -109,8 +112,8 @@ async function examineOutbox({ documents }: Participant, provider: JsonRpcProvid
 }
 
 /**
- * Checks that the trade was paid once. In the story, the owner also tries to make a second offer. The sale is exclusive, so that offer must
- * not be on the chain.
+ * Checks that the trade was paid once. In the story, the owner also tries to make a second offer. The buyer has exclusive use of the data,
+ * so the second offer must not be on the chain.
  */
 async function examineTrade(network: Network, story: string, owner: Participant, consumer: Participant, found: Aftermath): Promise<Traces> {
   const [allDatasets, allOffers, allPurchases] = [await datasets(owner), await sales(owner), await boughtOffers(consumer)];
@@ -186,8 +189,8 @@ async function examinePkg(
 }
 
 /**
- * Checks that every acknowledged file is complete and matches its hash, and that every partial upload has a record. Returns the stored
- * files.
+ * Checks that the proxy still has every file and share that it acknowledged, and that each file matches its hash. Each partial upload must
+ * have a record in the proxy's database. Returns the hashes of the stored files.
  */
 async function examineProxy(home: string, acknowledged: readonly Acknowledgement[], found: Aftermath): Promise<string[]> {
   const held = readColumn(join(home, 'proxy.sqlite'), 'SELECT sha256 AS value FROM ciphertext');
@@ -213,7 +216,7 @@ async function examineProxy(home: string, acknowledged: readonly Acknowledgement
   return held;
 }
 
-/** Opens every sealed document of a home and returns their number. Throws if one is damaged. */
+/** Opens every sealed document of a home and returns the number of documents. Throws if a document is damaged. */
 async function openAll(home: string, passphrase: string): Promise<number> {
   const store = await HomeStore.open(home, { passphrase });
   try {

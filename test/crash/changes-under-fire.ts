@@ -1,6 +1,7 @@
 /**
- * Runs the command `authorities change`, kills authorities or the command itself during the change, and then repeats the command.
- * After each kill, every listed authority must hold its current share. After each change, no other share may remain.
+ * Runs the command `authorities change`. During the change, the test kills the command and one authority, and then repeats the command.
+ * After each kill, every authority that the chain lists must still have its current share of the master secret. After each change, the
+ * authorities must have deleted all other shares.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -22,8 +23,8 @@ import { startSite } from '../kit/trade-network.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
 /**
- * Each kill comes just after an authority logs that it has reached one of these protocol rounds.
- * A kill at a random time would usually hit a starting process.
+ * The test kills just after an authority logs that it has reached one of these protocol rounds.
+ * A kill at a random time would usually hit a process that is still starting.
  */
 const aimedRounds = ['sealing-key', 'deal', 'part', 'signature'];
 const KILL_DELAY_MS_MAX = 150;
@@ -153,7 +154,7 @@ class ChangesUnderFire {
     this.#plan.onNote(`killed the command and authority ${victim.service.name} in the round ${round}; stored shares: ${counts.join(', ')}`);
   }
 
-  /** Waits until all authorities run, and approves their open proposals. */
+  /** Waits until each authority is running, and approves the proposals that are waiting for its operator. */
   async #approveAll(): Promise<void> {
     for (const { operator, service } of this.#authorities)
       await this.#until(`${service.name} answers`, async () => {

@@ -7,7 +7,7 @@ export async function crashAndCheck({ kills, seed }: { readonly kills: number; r
   const { aftermath, ...report } = await crash({ kills, seed, rows: 20, onNote: () => undefined });
   expect(aftermath.violations).toEqual([]);
   expect(report.kills).toBe(kills);
-  // Each trade sends at least ten transactions, from enrolment to withdrawal.
+  // Each trade sends at least ten transactions, from enrolling the members to withdrawing the coins.
   expect(aftermath.transactions).toBeGreaterThanOrEqual(10 * report.stories);
   expect(aftermath.identityKeys).toBe(2 * report.stories);
   expect(aftermath.ciphertexts).toBeGreaterThanOrEqual(2 * report.stories);

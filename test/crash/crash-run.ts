@@ -1,6 +1,6 @@
 /**
- * Repeats the story (the demo trade) while killing processes at random moments. After the requested number of kills, it finishes the
- * last story and checks the chain and all homes.
+ * Runs the demo trade repeatedly, and kills processes at random moments. One run of the demo trade is called a story. After the requested
+ * number of kills, the test lets the last story finish. It then checks the chain and all homes.
  */
 import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -14,13 +14,13 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 import { StoryUnderFire } from './story-under-fire.ts';
 
 const passphrase = 'correct horse battery staple';
-/** Limits how often the story's process is killed within one step. Otherwise proving, the longest step, would never finish. */
+/** Limits how often the test kills the story's process within one step. Without a limit, the longest step (proving) would never finish. */
 const workflowKillsPerNewsMax = 2;
 /** The longest time that the test waits for the story to make progress before the next kill. */
 const newsWaitMsMax = 8_000;
 /** A story that prints nothing for this long counts as hung. */
 const silenceMsMax = 300_000;
-/** For this long after the last kill, a step may still report that a service is down. */
+/** For this long after the last kill, a step may fail because a service is down. After that time, such a failure is a violation. */
 const recoveryMs = 30_000;
 const pollMs = 200;
 
@@ -35,12 +35,12 @@ interface CrashOptions {
 interface CrashReport {
   readonly kills: number;
   readonly stories: number;
-  /** The number of kills for each victim. `byStage` counts the kills for each stage of the story. */
+  /** The number of kills for each killed process. `byStage` has the number of kills for each stage of the story. */
   readonly byVictim: ReadonlyMap<string, number>;
   readonly byStage: ReadonlyMap<string, number>;
   /** The number of kills that hit a service that was not ready yet. */
   readonly whileStarting: number;
-  /** The number of steps that failed because a service was down, for each error code. */
+  /** Maps each error code to the number of steps that failed with that code because a service was down. */
   readonly interrupted: ReadonlyMap<string, number>;
   readonly aftermath: Aftermath;
 }
@@ -78,7 +78,7 @@ class CrashRun {
   constructor(options: CrashOptions, folder: string) {
     this.#options = options;
     this.#folder = folder;
-    // An empty cache forces the proving keys to be downloaded while processes are being killed.
+    // With an empty cache, the story must download the proving keys while the test is killing processes.
     this.#environment = { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: join(folder, 'cache') };
   }
 
@@ -165,7 +165,7 @@ class CrashRun {
     const { stage } = story;
     const starting = victim !== 'workflow' && !this.#ready.has(victim);
     this.#lastKillMs = performance.now();
-    // A story that has just ended cannot be killed, so that kill does not count.
+    // A story that has just ended cannot be killed, so do not count this attempt as a kill.
     if (!(await target?.strike())) return;
     if (victim === 'workflow') story.countKill();
     if (starting) this.#whileStarting++;
@@ -175,7 +175,7 @@ class CrashRun {
     this.#options.onNote(`kill ${this.#kills}: ${victim} in stage ${stage}${starting ? ', as it was starting' : ''}`);
   }
 
-  /** Returns the milliseconds until the story counts as hung. Throws if that time is over. */
+  /** Returns the milliseconds until the story counts as hung. Throws if no time is left. */
   #patienceLeft(story: StoryUnderFire): number {
     const left = silenceMsMax - story.silentMs;
     if (left <= 0) throw new Error(`the story hangs in stage ${story.stage}`);

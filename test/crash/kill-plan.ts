@@ -1,7 +1,7 @@
-/** Plans which process to kill and when. The seed reproduces the choices of a run, but not the machine's timing. */
+/** Plans which process to kill and when. The same seed gives the same plan, but the timing of the processes still varies between runs. */
 import { seededRandom } from '../kit/seeded-random.ts';
 
-/** The processes that can be killed. */
+/** The processes that can be killed. `workflow` is the process that runs the demo trade. */
 const victims = ['group 1', 'group 2', 'group 3', 'group 4', 'PKG', 'proxy 1', 'proxy 2', 'proxy 3', 'proxy 4', 'workflow'] as const;
 type Victim = (typeof victims)[number];
 
@@ -9,13 +9,14 @@ export interface PlannedKill {
   readonly victim: Victim;
   /**
    * The event that starts the delay before the kill. `next-news` is the next progress line that the demo trade prints. A kill soon after
-   * such a line hits the short, risky steps. A kill at a random time would usually hit proving, the longest step.
+   * such a line is likely to hit one of the short, risky steps. A kill at a random time would usually hit the longest step, which is
+   * proving.
    */
   readonly after: 'last-kill' | 'next-news';
   readonly delayMs: number;
 }
 
-/** The relative frequency of each victim. A group is three validators in one process. */
+/** How often each process is killed, relative to the others. A group is three validators in one process. */
 const weights: Readonly<Record<Victim, number>> = {
   'group 1': 1,
   'group 2': 1,

@@ -1,6 +1,6 @@
 /**
- * A child process that can be killed and restarted at any moment. At most one child is alive, and every unexpected exit is reported
- * through `onEnd`.
+ * Runs a child process that a test can kill and restart at any moment. At most one instance of the process runs at a time. The callback
+ * `onEnd` is called for every exit that the test did not cause.
  */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,7 +13,7 @@ interface UnderFire {
   readonly spawn: () => ChildProcess;
   /** Called for each line of standard output. */
   readonly onLine?: (line: string) => void;
-  /** Called when the process exits by itself. `tail` is its last output. Returns whether to restart it. */
+  /** Called when the process exits by itself. `tail` is the end of its output. Return true to restart the process. */
   readonly onEnd: (code: number | null, signal: string | null, tail: string) => boolean;
 }
 
@@ -44,7 +44,7 @@ export class ProcessUnderFire {
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       tail = (tail + text).slice(-tailLength);
     });
-    // 'close' comes after the last line of output.
+    // Wait for the event 'close', because Node emits it only after the last line of output.
     this.#ended = once(child, 'close').then(([code, signal]) => {
       this.#child = undefined;
       if (this.#struck) return;
@@ -56,7 +56,7 @@ export class ProcessUnderFire {
     return this.#child !== undefined;
   }
 
-  /** Sends SIGKILL and restarts the process at once. Returns false if it had already exited. */
+  /** Sends SIGKILL and restarts the process at once. If the process has already exited, does nothing and returns false. */
   async strike(): Promise<boolean> {
     const struck = await this.#end('SIGKILL');
     if (struck) this.start();

@@ -1,4 +1,4 @@
-/** Runs one story (the demo trade), restarts it after each kill until it completes, and tracks its output. */
+/** Runs one story (the demo trade) and tracks its output. Restarts the story after each kill, until the story is complete. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { StoryLine } from '../kit/story-process.ts';
@@ -6,7 +6,7 @@ import { ProcessUnderFire } from './process-under-fire.ts';
 
 const script = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
 
-/** The error codes with which a step fails if a service is down. Such a step is retried. */
+/** If a service is down, a step fails with one of these error codes. The story then retries the step. */
 const interruptions = new Set(['SERVICE_UNREACHABLE', 'SERVICE_STOPPING', 'SERVICE_BUSY', 'CHAIN_UNREACHABLE']);
 
 interface StoryOptions {
@@ -25,7 +25,7 @@ export class StoryUnderFire {
   readonly process: ProcessUnderFire;
   /** Resolves when the story is complete. */
   readonly finished: Promise<void>;
-  /** The number of steps that failed because a service was down, for each error code. */
+  /** Maps each error code to the number of steps that failed with that code because a service was down. */
   readonly interrupted = new Map<string, number>();
   readonly #options: StoryOptions;
   readonly #heard = new Set<string>();
@@ -73,7 +73,7 @@ export class StoryUnderFire {
     this.#killsSinceNews++;
   }
 
-  /** Waits until the story completes or prints a new line. Lines that it repeats after a restart do not count. */
+  /** Waits until the story completes or prints a new line. Ignores lines that the story repeats after a restart. */
   nextNews(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -90,7 +90,8 @@ export class StoryUnderFire {
   }
 
   #fail(code: string, text: string): void {
-    // A purchase may wait for fragments from proxies that are down. No step has failed, but the story must run again.
+    // The story's check of the fragments fails if the buyer is still waiting for proxies that are down. The purchase itself has not failed,
+    // but the story must run again.
     const waiting = code === 'STORY_CHECK_FAILED' && text.startsWith('fragments proved');
     if (!this.#options.underFire() || !(interruptions.has(code) || waiting))
       this.#options.onViolation(`the story failed: ${code}: ${text}`);
@@ -110,7 +111,7 @@ export class StoryUnderFire {
 function spawnStory({ folder, data, passphrase, environment }: StoryOptions): ChildProcess {
   const child = spawn(process.execPath, [script, folder, data], { env: environment, stdio: ['ignore', 'pipe', 'pipe', 'pipe'] });
   const pipe = child.stdio[3] as NodeJS.WritableStream;
-  pipe.on('error', () => undefined); // A broken pipe is ignored, because the early exit is reported anyway.
+  pipe.on('error', () => undefined); // The pipe breaks if the child exits early. `onEnd` reports that exit.
   pipe.end(`${passphrase}\n`);
   return child;
 }

@@ -6,9 +6,9 @@ import type { RunningApp } from './app.ts';
 import { ask, until } from './bridge.ts';
 import { inMain } from './in-main.ts';
 
-/** Returns the process ids for a service kind or a service id. */
+/** Returns the ids of a service's processes. `service` is either a kind of service or the id of one service. */
 export async function pidsOf(app: ElectronApplication, service: ServiceKind | string): Promise<number[]> {
-  // Electron reports the name that the supervisor gave each utility process.
+  // The app's supervisor starts each service as a named utility process, and Electron reports that name.
   return (await processes(app)).filter(({ name }) => name.startsWith(`vouchsafe-${service}`)).map(({ pid }) => pid);
 }
 
@@ -24,7 +24,7 @@ export async function killService(app: ElectronApplication, service: ServiceKind
   for (const pid of pids) process.kill(pid, 'SIGKILL');
 }
 
-/** Kills a service after each restart, until the supervisor gives up. Returns the number of kills. */
+/** Kills a service after each restart, until the app's supervisor stops restarting it. Returns the number of kills. */
 export async function killAtEachStart({ app, window }: RunningApp, id: string): Promise<number> {
   const killed = new Set<number>();
   await until(
@@ -75,7 +75,7 @@ export async function killApp({ app }: RunningApp): Promise<void> {
   await gone;
 }
 
-/** Waits until a service is running and has restarted at least `restarts` times. */
+/** Waits until all services of this kind are running, and one of them has restarted at least `restarts` times. */
 export async function restarted({ window }: RunningApp, kind: ServiceKind, restarts = 1): Promise<ServiceView[]> {
   return until(
     `the restart of ${kind}`,

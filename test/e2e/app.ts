@@ -10,7 +10,7 @@ import { ask } from './bridge.ts';
 import { inMain } from './in-main.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
-/** The temporary folder of this run. scripts/e2e.mjs provides a folder that the test user owns. */
+/** The temporary folder of this run. scripts/e2e.mjs provides a folder that belongs to the system user who runs the tests. */
 const folder = process.env.VOUCHSAFE_E2E_FOLDER ?? tmpdir();
 const screenshots = join(folder, 'screenshots');
 const executable = join(process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(project, 'node_modules/electron/dist'), 'electron');
@@ -18,7 +18,7 @@ const executable = join(process.env.ELECTRON_OVERRIDE_DIST_PATH ?? join(project,
 const hasSandbox = process.getuid?.() !== 0;
 
 interface LaunchOptions {
-  /** The data folder of an earlier start. The default is a new folder. */
+  /** The app's data folder, for example from an earlier start. The default is a new folder. */
   readonly userData?: string;
   /** `none` starts the app without the system's keyring. */
   readonly keyring?: 'system' | 'none';
@@ -34,7 +34,7 @@ export interface RunningApp {
   readonly app: ElectronApplication;
   readonly window: Page;
   readonly userData: string;
-  /** Returns the terminal output of main and the services. */
+  /** Returns the terminal output of the main process and the services. */
   readonly output: () => string;
   /** Quits the app normally. */
   close(): Promise<void>;
@@ -55,7 +55,7 @@ interface BareStart {
   end(): void;
 }
 
-/** Starts the app without Playwright, to test a second instance or a failing start. */
+/** Starts the app without Playwright, to test a second instance or a start that fails. */
 export function startBare(userData: string, options: Omit<LaunchOptions, 'userData'> = {}): BareStart {
   const child = spawn(executable, [...(hasSandbox ? [] : ['--no-sandbox']), ...words(userData, options)], { env: environmentFor(options) });
   let text = '';
@@ -101,7 +101,7 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
   return { app, window, userData, output: () => text, close: () => app.close() };
 }
 
-/** Saves a screenshot of `page` or the main window, at its current zoom, for manual review. */
+/** Saves a screenshot at the current zoom, for manual review. The screenshot shows `page`, or the main window by default. */
 export async function picture(app: ElectronApplication, name: string, page?: Page): Promise<void> {
   mkdirSync(screenshots, { recursive: true });
   const png = await inMain(async () => {

@@ -1,4 +1,4 @@
-/** Tests a full disk. The app must report it, keep its data, and work again once there is space. */
+/** Tests a full disk. The app must report the problem, keep its data, and work again once there is space. */
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, statfsSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -84,7 +84,7 @@ describe('a full disk', () => {
     expect(list(datasets).length).toBe(folders.length + 1);
   });
 
-  test('settings that cannot be saved stay unchanged, and the saved settings still load', async () => {
+  test('changing a setting fails and leaves the settings unchanged, and succeeds once there is space', async () => {
     const { window } = running;
     const path = join(smallDisk as string, 'user-data', 'installation.json');
     const kept = readFileSync(path, 'utf8');

@@ -1,4 +1,4 @@
-/** Tests invalid files. The window must explain the problem, keep nothing, and accept the next valid file. */
+/** Tests invalid files. The app must explain the problem, store nothing from the file, and accept the next valid file. */
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -123,7 +123,7 @@ describe('invalid network files', () => {
   test.each<[string, () => string, string, RegExp]>([
     ['plain text', () => 'this is a letter, not a network\n', 'NETWORK_FILE_MALFORMED', /network/],
     ['unrelated JSON', () => '{"name":"a","version":"1.0.0"}', 'NETWORK_FILE_MALFORMED', /network/],
-    ['a changed name under the old signature', () => changed(good(), 'name'), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
+    ['a file whose name field was changed after signing', () => changed(good(), 'name'), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
     ['a replaced signer', () => withSigner(good(), otherKey()), 'NETWORK_FILE_SIGNATURE_INVALID', /sign/],
     ['an oversized file', () => JSON.stringify({ ...good(), more: 'x'.repeat(1 << 20) }), 'NETWORK_FILE_MALFORMED', /far larger/],
   ])('refuses %s', async (name, make, code, words) => {

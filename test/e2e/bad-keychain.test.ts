@@ -1,6 +1,6 @@
 /**
- * Tests a keychain that is reset or missing after a restart. The app must report it, keep the sealed key unchanged, and offer a restore
- * from a backup or the recovery phrase.
+ * Tests a restart after which the system's keychain is missing or has been reset. The app then cannot decrypt its own sealed key. The app
+ * must report the problem and leave the sealed key unchanged. It must offer to restore from a backup or the recovery phrase.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -60,7 +60,7 @@ test('the app stays locked without the keychain, and unlocks when the keychain i
   await running.close();
 });
 
-test('after a keychain reset the sealed key is unreadable but kept, and a backup restores the profile', async () => {
+test('after a keychain reset, the app keeps the unreadable key, and a backup restores the profile', async () => {
   const before = kept();
   expect(resetKeyring()).toBeGreaterThan(0);
   running = await launch({ userData });

@@ -1,4 +1,7 @@
-/** Tests deep links and a second instance of the app. No link is lost, and none is followed without the user's confirmation. */
+/**
+ * Tests deep links (vouchsafe:// URLs) and a second instance of the app.
+ * The app must not lose a link, and must ask the user before it follows a link.
+ */
 import { generateKeyPairSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,7 +46,7 @@ afterAll(() => running.close());
 const question = () => running.window.getByRole('dialog').filter({ hasText: 'Open this link?' });
 const route = () => running.window.evaluate(() => location.hash);
 
-/** Opens a link as the system does: starts a second instance of the app, which passes the link to the first and exits. */
+/** Opens a link as the system does, by starting a second instance of the app. That instance passes the link to the first one and exits. */
 async function openLink(link: string): Promise<void> {
   const second = startBare(running.userData, { words: [link] });
   expect(await second.ended, second.output()).toBe(0);
@@ -123,7 +126,7 @@ describe('with a profile', () => {
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
   });
 
-  test('an invitation accepts only a network file from the signer that is given in the link', async () => {
+  test('after an invitation link, the user can join only with a network file that has the signer given in the link', async () => {
     const { window } = running;
     const [network] = (await ask(window, 'app.get', {})).networks;
     const path = join(running.userData, 'networks', network?.id ?? '', 'network.json');
@@ -146,7 +149,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();
   });
 
-  test('a link that arrives while the app is locked waits for the unlock', async () => {
+  test('the app holds back a link that arrives while it is locked, and asks about the link after unlocking', async () => {
     const { window } = running;
     await ask(window, 'lock.lock', {});
     await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
@@ -157,7 +160,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').waitFor();
   });
 
-  test('a second instance brings the first to the front and exits', async () => {
+  test('a second instance of the app makes the first instance show its window, and then exits', async () => {
     await running.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());
     const second = startBare(running.userData);
     expect(await second.ended, second.output()).toBe(0);

@@ -1,6 +1,6 @@
 /**
- * Tests services that keep crashing, have damaged files or have a wrong clock. The window must report the problem while the rest keeps
- * working. Once the cause is fixed, the service must recover with all its data.
+ * Tests services that keep crashing, have damaged files or have a wrong clock. The window must report the problem while the rest of the
+ * app keeps working. Once the cause is fixed, the service must recover with all its data.
  */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,12 +31,12 @@ const stateOf = async (id: string) => (await ask(running.window, 'app.services',
 const open = (screen: string) => running.window.getByRole('navigation').getByRole('link', { name: screen, exact: true }).click();
 
 describe('a service that crashes at each start', () => {
-  test('a vault is reported as failing after four crashes, and a button restarts it', async () => {
+  test('the vault process of a profile is reported as failing after four crashes, and a button restarts it', async () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
     const before = await ask(window, 'dataset.list', {});
     expect(await killAtEachStart(running, id)).toBe(4);
-    // The error appears above every screen, even a screen with cached data. Calls from the window do not restart the vault.
+    // The error appears at the top of every screen, even a screen with cached data. Calls from the window do not restart the vault.
     await open('My data');
     expect(await alertOf(window, 'SERVICE_FAILING')).toMatch(/ended 4 times.*Your saved data is safe.*Services and logs/s);
     await picture(app, 'service-failing');
@@ -101,21 +101,21 @@ describe('damaged files', () => {
     writeFileSync(path, bad);
     return () => writeFileSync(path, good);
   }
-  /** Returns the largest file in `folder` with the suffix `end`. */
+  /** Returns the largest file in `folder` whose name ends with `end`. */
   const largest = (folder: string, end: string) =>
     readdirSync(folder)
       .filter((name) => name.endsWith(end))
       .map((name) => join(folder, name))
       .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
-  test('a ledger that is damaged twice stops only its validator group, which recovers once the files are restored', async () => {
+  test('if a ledger is damaged a second time, only its validator group stops, and recovers once the files are restored', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';
     await ask(window, 'ownNetwork.stop', { networkId: network });
     const ledger = join(running.userData, 'networks', network, damaged, 'ledger');
-    // A validator repairs its ledger automatically only once. If this folder exists, the validator assumes that it has already made that
-    // repair.
+    // A validator replaces a damaged ledger automatically, but only once. It keeps the old ledger in the folder `ledger-damaged`. Create
+    // that folder, so the validator treats the following damage as the second one.
     mkdirSync(`${ledger}-damaged`);
     const heal = damage(largest(ledger, '.ldb') ?? largest(ledger, '.log'));
     await handsAt(window).become('Operator');
@@ -147,7 +147,7 @@ describe('damaged files', () => {
     );
   });
 
-  test('a damaged identity blocks only its profile, which recovers once the file is restored', async () => {
+  test('a damaged identity file disables only its own profile, which works again once the file is restored', async () => {
     const { window, app } = running;
     const id = `vault-${sample.owner}`;
     await handsAt(window).become('Ada');
@@ -196,7 +196,7 @@ describe('a clock that is an hour off', () => {
   let validator: Validator | undefined;
   afterAll(() => validator?.stop());
 
-  /** Serves the sample's chain from this process, with its time shifted by `offsetMs`. */
+  /** Runs a validator of the sample network in the test's own process. The validator's clock is shifted by `offsetMs`. */
   async function chainAt(offsetMs: number): Promise<void> {
     await validator?.stop();
     const home = join(running.userData, 'networks', network, 'validator-1-1');

@@ -1,9 +1,9 @@
-/** Calls the app through its IPC bridge, for steps that a test need not perform on the screen. */
+/** Calls the app through its IPC bridge, so a test can perform a step without clicking through the screens. */
 import type { Page } from '@playwright/test';
 import { english } from '../../core/base/sentence.ts';
 import type { Answer, ChannelName, RequestOf, ResponseOf } from '../../electron/ipc-contract.ts';
 
-/** Calls a channel as the window does. On failure, throws an error with the app's error code and message. */
+/** Calls an IPC channel as the window does. On failure, throws an error with the app's error code and message. */
 export async function ask<Name extends ChannelName>(window: Page, channel: Name, request: RequestOf<Name>): Promise<ResponseOf<Name>> {
   const answer = await window.evaluate(
     ([name, value]) => {
@@ -14,7 +14,7 @@ export async function ask<Name extends ChannelName>(window: Page, channel: Name,
   );
   const checked = answer as Answer<ResponseOf<Name>>;
   if (checked.ok) return checked.value;
-  // The stack trace of a bug is only in the log, so add the log to the error.
+  // PROGRAM_FAULT means a bug in the app. Only the app's log has the stack trace, so add the last log lines to the error.
   const log = checked.error.code === 'PROGRAM_FAULT' ? (await ask(window, 'app.logs', { service: null })).slice(-10) : [];
   const lines = log.map(({ service, text }) => `\n  ${service}: ${text}`).join('');
   throw new Error(`${channel}: ${checked.error.code}: ${english(checked.error.what)} ${english(checked.error.remedy)}${lines}`);

@@ -1,4 +1,7 @@
-/** Tests a buyer's path by mouse and keyboard, from the catalogue to a saved file. Each test depends on the previous test. */
+/**
+ * Tests a buyer's steps by mouse and keyboard, from searching the catalogue to saving the bought data.
+ * Each test depends on the previous test.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
@@ -57,7 +60,7 @@ test('an owner attaches terms and lists a dataset', async () => {
   expect(await ask(running.window, 'catalogue.list', {})).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
 });
 
-test('an example file fills the form, and the form says whether the file would meet the request', async () => {
+test('the app fills in the request form from an example file, and says whether that file would meet the request', async () => {
   const example = join(newFolder(), 'Our press.csv');
   writeFileSync(example, 'time,Oil (°C)\n2026-01-01 10:00,61.5\n2026-01-01 10:05,88.25\n2026-01-01 10:10,70\n');
   await hands.become('Carl');
@@ -127,7 +130,7 @@ test('the chart shades the requested range, and zooms in and out', async () => {
   await expect.poll(described, { timeout: 60_000 }).toBe(whole);
 });
 
-test('the buyer saves the data with a note, and opens its folder', async () => {
+test('the buyer saves the data with a note on its origin, and opens the folder of the saved file', async () => {
   const { app, window } = running;
   const path = join(newFolder(), 'press.csv');
   await tab('Origin & terms');
@@ -153,7 +156,7 @@ test('the buyer saves the data with a note, and opens its folder', async () => {
   await sees('The saved file was moved or deleted.');
 });
 
-test('the history shows the payment, and a copy of the request shows what was paid', async () => {
+test('the history shows the payment, and a copy of the request shows the price of the earlier sale', async () => {
   await hands.open('Coins & history');
   await sees('The locked price of 5 coins went to the owner.');
   await look('history');
@@ -201,6 +204,6 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
 });
 
-test('all visited screens pass the accessibility checks of axe, and nothing overflows', () => {
+test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
   expect(faults).toEqual([]);
 });

@@ -1,9 +1,10 @@
-/** Drops files on the window as a file manager does. Chromium gets their paths, and the page receives `File` objects. */
+/** Drops files on the window as a file manager does. Chromium gets the files' paths, and the page receives `File` objects. */
 import type { Page } from '@playwright/test';
 
-/** Drops the files at `paths` on the drop zone with the text `zone`. */
+/** Drops the files at `paths` on the drop zone that shows the text `zone`. */
 export async function drop(window: Page, zone: string, ...paths: string[]): Promise<void> {
-  // Aim at the zone's visible text. The element with the zone's accessible label exists only for keyboard users and is too small to hit.
+  // Aim at the zone's visible text. Another element has the zone's accessible label, but that element is too small to hit. It exists only
+  // for keyboard users.
   const target = window.locator('p').filter({ hasText: zone }).first();
   await target.scrollIntoViewIfNeeded();
   const box = await target.boundingBox();

@@ -1,4 +1,4 @@
-/** Tests that messages from core and main appear in German as soon as the language setting changes. */
+/** Tests that messages from core/ and from Electron's main process appear in German as soon as the language setting changes. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -22,7 +22,7 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-test('the menu and the tray follow the language of the settings', async () => {
+test('the menu and the tray use the language that is chosen in the settings', async () => {
   const { window } = running;
   expect(await shell.menu()).toEqual(['Datei', 'Bearbeiten', 'Ansicht', 'Gehe zu', 'Fenster']);
   expect(await shell.tray()).toEqual(['Vouchsafe öffnen', 'Jetzt sperren', 'Beenden']);
@@ -39,7 +39,7 @@ test('an invalid link shows a German error', async () => {
   expect(said).toMatch(/^Den geöffneten Link kennt Vouchsafe nicht\.\n.*es wurde nichts geändert\. Bitten Sie den Absender/);
 });
 
-test('the secret window shows its question and its errors in German', async () => {
+test('the passphrase window shows its question and its errors in German', async () => {
   const { app, window } = running;
   await window.getByRole('button', { name: /^Mit Beispieldaten/ }).click();
   await window.getByText('Der Schlüsselbund und eine Passphrase').click();

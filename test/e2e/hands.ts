@@ -29,7 +29,7 @@ export function handsAt(window: Page) {
         await window.keyboard.type(text);
       }
     },
-    /** Switches to a profile or to "Operator" in the title bar. Does nothing if that entry is already active. */
+    /** Uses the title bar's menu to switch to a profile or to "Operator". Does nothing if that entry is already active. */
     async become(name: string): Promise<void> {
       if (await window.getByRole('button', { name: `Profile ${name}; switch`, exact: true }).isVisible()) return;
       await window.getByRole('button', { name: /^Profile .*; switch$/ }).click();

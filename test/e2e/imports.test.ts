@@ -1,4 +1,4 @@
-/** Tests the import: the preview, folders, and large files, which are streamed while the window stays responsive. */
+/** Tests importing data: the preview, folders and large files. The app streams a large file, and the window must stay responsive. */
 
 import { once } from 'node:events';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -39,7 +39,7 @@ async function openImport(): Promise<void> {
   await zone.waitFor();
 }
 
-/** Writes a file with one pump reading every ten minutes. `more` can override single rows. */
+/** Writes a file with one pump reading every ten minutes. If `more` returns a text for a row, that text replaces the row. */
 function pumpFile(name: string, more: (row: number) => string | undefined = () => undefined): string {
   const rows = Array.from({ length: 500 }, (_, row) => {
     const time = new Date(Date.UTC(2026, 0, 1, 0, 10 * row)).toISOString().slice(0, 16).replace('T', ' ');
@@ -75,7 +75,7 @@ test('the preview shows the first rows, the rows with problems, and statistics f
   await window.getByRole('row', { name: /^temperature .*Number/ }).waitFor();
 });
 
-test('changes to sheet, range, time, sensor and column type apply to the dataset', async () => {
+test('the import uses the sheet, cell range, time column, sensor column and column type that the user chose', async () => {
   const { window } = running;
   const sheet = (...lines: string[]) =>
     lines
@@ -179,7 +179,7 @@ test('files with the same columns become one dataset', async () => {
   await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
 });
 
-test('new files in a watched folder become datasets that can be offered, but not until the app is unlocked', async () => {
+test('new files in a watched folder are imported and recorded, but only while the app is unlocked', async () => {
   const { app, window } = running;
   const watched = join(folder, 'measured');
   mkdirSync(watched);
@@ -292,7 +292,7 @@ async function rows(name: string, count: number, head: string, row: (at: number)
   return path;
 }
 
-/** Returns the working set size of the app's largest process. */
+/** Returns the physical memory (working set) that the app's largest process uses. */
 function memoryKilobytes(): Promise<number> {
   return running.app.evaluate(({ app }) => Math.max(...app.getAppMetrics().map(({ memory }) => memory.workingSetSize)));
 }

@@ -1,4 +1,6 @@
-/** When Playwright calls into the main process, the call's result can be garbage-collected before Playwright reads it. */
+/**
+ * Retries Playwright's calls into Electron's main process. The result of such a call can be garbage-collected before Playwright reads it.
+ */
 
 /** Runs the call, and repeats it if its result was lost. The call must be safe to repeat. */
 export async function inMain<Result>(call: () => Promise<Result>): Promise<Result> {

@@ -1,4 +1,4 @@
-/** Shared steps for tests with several installations on one machine. */
+/** Shared steps for tests with several installations of the app on one machine. */
 import { expect } from 'vitest';
 import { launch, type RunningApp } from './app.ts';
 import { ask } from './bridge.ts';
@@ -41,7 +41,7 @@ export async function runAuthority({ window }: RunningApp, company: string, host
   return window.getByText(/^https?:\S+#[0-9a-f]{32}$/).innerText();
 }
 
-/** Checks that the only waiting proposal contains the text `words`, and approves the proposal. */
+/** Checks that the waiting proposal contains the text `words`, and approves it. Exactly one proposal must be waiting. */
 export async function approveProposal({ window }: RunningApp, words: string | RegExp): Promise<void> {
   const { open, press, agree } = handsAt(window);
   await open('Authorities');

@@ -7,7 +7,7 @@ function send(object: string, method: string, ...values: string[]): string {
   return execFileSync('dbus-send', ['--session', '--print-reply', `--dest=${service}`, object, method, ...values], { encoding: 'utf8' });
 }
 
-/** Deletes every entry of the keyring, as a reset does. Returns the number of entries. */
+/** Deletes every entry of the keyring, as a reset does. Returns the number of deleted entries. */
 export function resetKeyring(): number {
   const found = send('/org/freedesktop/secrets', 'org.freedesktop.Secret.Service.SearchItems', 'dict:string:string:');
   const items = [...found.matchAll(/object path "([^"]+)"/g)].map(([, path]) => path as string);

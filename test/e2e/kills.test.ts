@@ -1,6 +1,6 @@
 /**
- * Kills single processes during their work, and then the whole app. Finished work must survive, interrupted work must resume, and
- * partial results must never look complete.
+ * Kills individual processes while they work, and later kills the whole app. Finished work must survive, interrupted work must
+ * resume, and partial results must never look complete.
  */
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -37,7 +37,7 @@ describe('kill -9', () => {
   afterAll(() => running.close());
 
   const tasks = () => ask(running.window, 'app.tasks', {});
-  /** Waits until a task of this kind satisfies `isThere`. */
+  /** Waits until a task of this kind is running and satisfies `isThere`. */
   const at = (kind: string, isThere: (task: TaskView) => boolean) =>
     until(`a step of ${kind}`, tasks, (all) => all.some((task) => task.kind === kind && task.state === 'running' && isThere(task)));
   const become = (profileId: string) => ask(running.window, 'profile.switch', { profileId });
@@ -65,7 +65,7 @@ describe('kill -9', () => {
     );
   });
 
-  test('killing the vault while it publishes a dataset: publishing resumes automatically', async () => {
+  test('killing the vault process of a profile while it publishes a dataset: publishing resumes automatically', async () => {
     const { app, window } = running;
     datasetId = await importFewRows(running, 'Few rows');
     const sharing = interrupted(ask(window, 'dataset.publish', { datasetId }));
@@ -95,7 +95,7 @@ describe('kill -9', () => {
     expect(await ask(window, 'requirement.mine', {})).toHaveLength(1);
   });
 
-  test('killing the validators, the PKG and the proxies while a dataset is published: they restart and publishing resumes', async () => {
+  test('killing the validators, the PKG and the proxies during publishing: the services restart and publishing resumes', async () => {
     const { app, window } = running;
     await become(sample.owner);
     await ask(window, 'catalogue.add', { datasetId, title: 'Few rows', keywords: [] });
@@ -181,7 +181,7 @@ describe('kill -9', () => {
       location.hash = '/datasets';
     });
     await window.getByRole('row', { name: /Few rows/ }).waitFor();
-    // This call never returns, because its page is killed.
+    // This call never returns, because the test kills the renderer that makes the call.
     void interrupted(ask(window, 'offer.make', { requestId, datasetId, columns: null }));
     await at('offer.make', ({ progress }) => progress?.step === 'prove');
     const inPage = (code: string) =>
@@ -223,7 +223,7 @@ describe('kill -9', () => {
     ['commits and encrypts', ['imported', 'committed']],
     ['uploads', ['encrypted']],
     ['records', ['uploaded']],
-  ])('killing the whole app while it %s: the next start resumes, and the dataset is recorded', async (what, steps) => {
+  ])('killing the whole app while it %s a dataset: the next start resumes the work and records the dataset', async (what, steps) => {
     const { window } = running;
     const killed = await importFewRows(running, `Rows that it ${what}`, 1500);
     void interrupted(ask(window, 'dataset.publish', { datasetId: killed }));

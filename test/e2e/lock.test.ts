@@ -1,4 +1,4 @@
-/** Tests locking and unlocking in the real window, and checks the screen, the calls and the processes while the app is locked. */
+/** Tests locking and unlocking in the real window. While the app is locked, the tests check its screen, IPC calls and processes. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -58,7 +58,7 @@ describe('the lock', () => {
     await window.getByRole('navigation').first().waitFor();
   }
 
-  test('the button locks the app, which hides user data and refuses calls', async () => {
+  test('the lock button locks the app, and the locked app hides user data and refuses IPC calls', async () => {
     const { app, window } = running;
     await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
@@ -72,7 +72,7 @@ describe('the lock', () => {
       const answer = ask(window, channel as ChannelName, request as never);
       await expect(answer, channel).rejects.toThrow('LOCKED');
     }
-    // None of these calls may have started a process.
+    // Check that the refused calls did not start a process.
     await locked();
     const rest = [
       await ask(window, 'app.tasks', {}),
@@ -133,7 +133,7 @@ describe('the lock', () => {
   });
 
   test.each(['suspend', 'lock-screen'] as const)(
-    'the system’s %s event locks the app, even while the secret window is open',
+    'the system’s %s event locks the app, even while the passphrase window is open',
     async (event) => {
       const { app, window } = running;
       await window.evaluate(() => {
@@ -196,7 +196,7 @@ describe('the lock', () => {
     );
   });
 
-  test('readings are proved while the app is locked, and the processes exit after the last proof', async () => {
+  test('the app keeps proving readings while it is locked, and the processes with user data exit after the last proof', async () => {
     const { app, window, userData } = running;
     await ask(window, 'profile.switch', { profileId: owner });
     const datasetId = await importFewRows(running, 'Many rows', 20_000);
@@ -219,7 +219,8 @@ describe('the lock', () => {
       (pids) => pids.length === 0,
     );
     await locked();
-    // There is one proof per segment. The readings have seven segments, and so do the times.
+    // The app splits each column into segments, and makes one proof per segment. The value column and the time column each have seven
+    // segments.
     expect(proofs()).toBe(14);
     await unlock();
     await recorded(window, datasetId);

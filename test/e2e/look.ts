@@ -1,6 +1,7 @@
 /**
- * Checks a window in several variants: in both themes, at its smallest size, at 200 % zoom, and in German, whose texts are longer. Each
- * variant must pass the axe accessibility check and must not overflow. A screenshot of each variant is saved.
+ * Checks a window's accessibility and layout at the window's smallest size. The light and the dark theme must pass the accessibility check
+ * of axe-core. No content may overflow in English or in German (whose texts are longer), at 100 % or 200 % zoom. The check also saves
+ * screenshots of these variants.
  */
 
 import { readFileSync } from 'node:fs';
@@ -80,7 +81,7 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
     const runner = Reflect.get(window, 'axe') as { run(context: { readonly exclude: readonly string[] }): Promise<Result> };
     // Skip screen reader announcements. They stay in the page for several seconds, and may refer to an element that is already gone.
     const { violations } = await runner.run({ exclude: ['[data-live-announcer]'] });
-    // axe requires a scrolling list to be focusable. That is unnecessary if the user controls the list from the focused field.
+    // axe requires a scrolling list to be focusable. Ignore that rule for a list that the user controls from the focused input field.
     const led = document.activeElement?.getAttribute('aria-controls') ?? null;
     const isLed = (id: string, html: string) => id === 'scrollable-region-focusable' && led !== null && html.includes(`id="${led}"`);
     return violations.flatMap(({ id, nodes }) =>
@@ -93,7 +94,7 @@ async function accessibilityFaults(window: Page): Promise<string[]> {
 
 /**
  * Returns layout problems: elements outside the window, horizontal scrolling, clipped buttons or titles, and unreachable parts of
- * overlays.
+ * overlays such as dialogs.
  */
 function overflows(window: Page): Promise<string[]> {
   return window.evaluate(() => {
@@ -109,8 +110,8 @@ function overflows(window: Page): Promise<string[]> {
       if (right > edge + 1 || left < -1)
         faults.push(`${told(element)} reaches from ${Math.round(left)} to ${Math.round(right)} of ${edge}`);
       const { overflowX, color } = getComputedStyle(element);
-      // Ignore transparent text. The narrow navigation rail shows divider lines in place of titles. It keeps the titles as transparent text
-      // for screen readers.
+      // Ignore transparent text. When the navigation rail is narrow, it shows divider lines instead of its section titles. The titles stay
+      // in the page as transparent text for screen readers.
       const cuts = ['hidden', 'clip'].includes(overflowX) && !color.endsWith(', 0)');
       if (cuts && element.matches('h1, h2, button, label') && element.scrollWidth > element.clientWidth + 1)
         faults.push(`${told(element)} cuts its words off: ${element.scrollWidth} in ${element.clientWidth}`);

@@ -1,7 +1,9 @@
 /** Replaces the system's message boxes and save dialog, which a test cannot read or click. */
 import type { ElectronApplication } from '@playwright/test';
 
-/** Answers all further message boxes with OK. Returns a function that lists the texts shown since that function was last called. */
+/**
+ * Answers all further message boxes with OK, and collects their texts. Returns a function that returns the collected texts and clears them.
+ */
 export async function readMessageBoxes(app: ElectronApplication): Promise<() => Promise<string[]>> {
   await app.evaluate(({ dialog }) => {
     const said: string[] = [];

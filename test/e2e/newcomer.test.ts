@@ -17,7 +17,10 @@ beforeAll(async () => {
 });
 afterAll(() => running.close());
 
-/** Follows the checklist to a step, and switches profiles when asked to. Returns the quoted strings in the step's text. */
+/**
+ * Opens the checklist's step number `step`. Switches profiles first if the checklist asks for that. Returns the quoted strings in the
+ * step's instructions, such as button labels and values to type.
+ */
 async function reach(guide: Locator, step: number): Promise<string[]> {
   const onHome = guide.getByText(`${step - 1} of 5 done`);
   const button = guide.getByRole('button').first();

@@ -1,6 +1,6 @@
 /**
- * Tests that an owner can import, encrypt, check and prove while offline. The app shows the steps that need the network as pending, and
- * performs them when the network is back.
+ * Tests that an owner can import, encrypt, check and prove data while offline. If a step needs the network, the app shows the step as
+ * pending. The app performs the pending steps when the network is back.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launch, picture, type RunningApp } from './app.ts';
@@ -28,7 +28,7 @@ describe('with the network stopped', () => {
     await ask(window, 'profile.switch', { profileId: sample.owner });
     ready = await importFewRows(running, 'Recorded rows');
     await record(window, ready);
-    // Load the request now, because only requests that were seen online are available offline.
+    // Load the request now, because the offline app shows only the requests that it has already loaded.
     expect(await ask(window, 'requirement.open', {})).toHaveLength(1);
     networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     await ask(window, 'ownNetwork.stop', { networkId });
@@ -43,7 +43,7 @@ describe('with the network stopped', () => {
     await window.getByRole('row', { name: /Recorded rows/ }).waitFor();
   });
 
-  test('an owner imports and encrypts, and the upload waits', async () => {
+  test('an owner imports and encrypts a dataset, and the upload waits for the network', async () => {
     const { window } = running;
     fresh = await importFewRows(running, 'Offline rows', 60);
     await window.getByRole('row', { name: /Offline rows/ }).click();

@@ -53,7 +53,7 @@ describe('an operator', () => {
     await ask(running.window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
   }
 
-  test('has separate screens, and is told that other computers cannot join the sample network', async () => {
+  test('has operator screens, and is told that other computers cannot join the sample network', async () => {
     const { window } = running;
     await hands.become('Operator');
     await says(window, 'Network is working');
@@ -124,7 +124,7 @@ describe('an operator', () => {
     await window.keyboard.press('Escape');
   });
 
-  test('sees the chain continue with one group stopped and halt with two, then restarts both groups', async () => {
+  test('sees that the chain continues if one group stops and halts if two groups stop, then restarts both groups', async () => {
     const { window } = running;
     await goTo('/validators');
     await hands.pick('Actions for group 2', 'Stop group 2');
@@ -170,14 +170,14 @@ describe('an operator', () => {
     expect(await window.getByText('LEDGER_PORT_TAKEN').count()).toBe(0);
   });
 
-  test('opens a block, sees its transactions, and verifies it from the genesis document', async () => {
+  test('opens a block, sees its transactions, and verifies the block, starting from the genesis document', async () => {
     const { window } = running;
     await giveCoins();
     await goTo(`/network/${networkId}/blocks`);
     expect.soft(await lookAt(running, 'operator-blocks')).toEqual([]);
     const blocks = window.getByRole('grid', { name: 'Blocks', exact: true });
-    // Find the transfer's block by the gas that it used. It need not be the newest block, because on a slow machine a view change may have
-    // added an empty block.
+    // Find the transfer's block by its gas use of 21,000. That block may not be the newest one, because a view change on a slow machine can
+    // add an empty block.
     await blocks.getByRole('row').filter({ hasText: '21,000' }).first().focus();
     await window.keyboard.press('Enter');
     await says(window, 'It is final: 3 of 4 groups signed it');
@@ -259,7 +259,7 @@ describe('an operator', () => {
     await window.getByText(/^It votes in group 4/).waitFor({ timeout: 60_000 });
   });
 
-  test('removes a validator from a group above the minimum size, and replaces another validator', async () => {
+  test('removes a validator from a group that has more than three validators, and replaces another validator', async () => {
     const { window } = running;
     const open = async (group: number, member: number) => {
       const members = window.getByRole('grid', { name: `Validators of Group ${group}`, exact: true });
@@ -298,7 +298,7 @@ describe('an operator', () => {
     expect.soft(await lookAt(running, 'operator-block-of-change')).toEqual([]);
   });
 
-  test('reads the logs of the services, and saves them without identifying data', async () => {
+  test('reads the logs of the services, and saves a copy that contains no identifying data', async () => {
     const { window, app } = running;
     await goTo(`/network/${networkId}/services`);
     const log = window.getByRole('region', { name: 'Lines of the log', exact: true });

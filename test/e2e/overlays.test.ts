@@ -34,7 +34,7 @@ describe('accessibility and layout of overlays', () => {
   afterAll(() => running.close());
 
   const look = async (name: string) => void faults.push(...(await lookAt(running, name)));
-  /** Calls `asking` to open the secret window. Then checks the window and closes it without an answer. */
+  /** Calls `asking`, which must open the secret window. Then checks that window and closes it without entering anything. */
   async function lookAtQuestion(name: string, asking: () => Promise<unknown>): Promise<void> {
     const asked = asking();
     const page = await secretPage(running.app);
@@ -48,7 +48,7 @@ describe('accessibility and layout of overlays', () => {
   /** Checks the open confirmation dialog, then cancels it. */
   async function lookAndCancel(name: string): Promise<void> {
     const { window } = running;
-    // Find the dialog by its Cancel button. A menu that is still fading out also has the role `dialog`.
+    // Find the dialog by its Cancel button, because a menu that is still fading out also has the role `dialog`.
     const cancel = window.getByRole('button', { name: 'Cancel', exact: true });
     const question = window.getByRole('dialog').or(window.getByRole('alertdialog')).filter({ has: cancel });
     await question.waitFor();
@@ -111,7 +111,7 @@ describe('accessibility and layout of overlays', () => {
       carl = profiles.find(({ name }) => name === 'Carl')?.id ?? '';
     }));
 
-  test('the lock screen, the palette, the profile menu and a deep link', () =>
+  test('the lock screen, the command palette, the profile menu and a deep link', () =>
     withoutFaults(async () => {
       const { app, window, userData } = running;
       await window.getByRole('button', { name: 'Lock now' }).click();

@@ -1,4 +1,7 @@
-/** Tests an owner's path: import data, find requests, get paid. Each visited screen is checked for accessibility and layout (look.ts). */
+/**
+ * Tests an owner's steps: importing data, finding requests and getting paid.
+ * Each visited screen is checked for accessibility and layout (look.ts).
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
@@ -70,7 +73,7 @@ test('an imported file opens with its chart, statistics and gaps', async () => {
   await look('dataset');
 });
 
-test('only matching requests notify the owner and are counted on Home and in the navigation', async () => {
+test('the owner is notified only of matching requests, and Home and the navigation show how many match', async () => {
   const shell = await hearShell(running.app);
   await hands.become('Carl');
   await publish('Low pressure', 'outlet', 'bar', '3');
@@ -85,7 +88,7 @@ test('only matching requests notify the owner and are counted on Home and in the
   await look('home');
 });
 
-test('a request says what each dataset lacks, and one click selects a column with a different name', async () => {
+test('the request screen shows why a dataset does not match, and one click accepts a column with a different name', async () => {
   await hands.open('Requests');
   await look('requests');
   await hands.choose(/Low pressure.*Does not fit/);
@@ -99,7 +102,7 @@ test('a request says what each dataset lacks, and one click selects a column wit
   await hands.button('Offer').waitFor({ timeout: PATIENCE_MS });
 });
 
-test('the dataset filter stays set from the list of requests to the offer', async () => {
+test('the app keeps the chosen dataset as a filter while the owner goes from the list of requests to an offer', async () => {
   await search('north', /North pump/);
   await see('Asked for: at most 4 bar');
   await window.getByRole('button', { name: /Request shown in the chart/ }).click();
@@ -141,7 +144,7 @@ test('the price arrives in the balance, and the checklist is gone', async () => 
   await look('home-paid');
 });
 
-test('the search finds requests, settings and people, and the statement shows the name that the owner gave the buyer', async () => {
+test('the search finds requests, settings and people, and the earnings statement shows the name given to the buyer', async () => {
   await search('winter', /Water pressure/);
   await see('You have offered this dataset');
   await search('passphrase', /Passphrase/);
@@ -212,7 +215,7 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
 });
 
-test('exclusively sold data matches no other request, even through another dataset with the same data', async () => {
+test('after an exclusive sale, no dataset that contains the sold data matches another request', async () => {
   await hands.become('Ada');
   await hands.button('Matching requests 0').waitFor();
   await hands.open('Requests');

@@ -28,7 +28,7 @@ describe('refused actions', () => {
     return BigInt((await ask(running.window, 'identity.get', {})).pseudonyms[0]?.balance ?? 0);
   }
 
-  test('a request that contradicts itself stays a draft on the screen', async () => {
+  test('a request with contradictory bounds shows an error and is not published', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await hands.become('Carl');
@@ -50,7 +50,7 @@ describe('refused actions', () => {
     await window.getByLabel('What it measures').fill('value');
     await hands.type({ 'At least': '0', 'At most': '110', Price: '50000' });
     await window.getByText('Your balance is lower than the price', { exact: false }).waitFor();
-    // Publishing locks no money.
+    // Publishing succeeds, because it does not lock the price yet.
     await hands.press('Publish');
     await hands.agree('Publish');
     await window
@@ -60,7 +60,7 @@ describe('refused actions', () => {
     expect(before - (await balance())).toBeLessThan(COIN / 100n);
   });
 
-  test('data that fails a request shows each failed condition, and cannot be offered', async () => {
+  test('if data does not meet a request, the app shows each failed condition and has no Offer button', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await ask(window, 'profile.switch', { profileId: sample.consumer });
@@ -88,7 +88,7 @@ describe('refused actions', () => {
     expect(await balance()).toBe(before);
   });
 
-  test('an address with a typing error gets no coins', async () => {
+  test('the operator cannot send coins to a malformed address', async () => {
     const { window } = running;
     const hands = handsAt(window);
     await hands.become('Operator');

@@ -22,7 +22,7 @@ afterAll(() => running.close());
 async function expectNothingLeft(): Promise<void> {
   const { networks, profiles, activeProfile } = await ask(running.window, 'app.get', {});
   expect({ networks, profiles, activeProfile }).toEqual({ networks: [], profiles: [], activeProfile: null });
-  // Wait, because the app first removes a network or profile from its list, and deletes the folder afterwards.
+  // Wait for the folders to disappear. The app first removes a network or profile from its list, and deletes the folder afterwards.
   await until(
     'the end of the folders',
     async () => ['networks', 'profiles'].flatMap((folder) => readdirSync(join(running.userData, folder))),
@@ -30,7 +30,7 @@ async function expectNothingLeft(): Promise<void> {
   );
 }
 
-test('the sample set-up cannot run twice at once, and leaves nothing behind if cancelled while creating profiles', async () => {
+test('the sample set-up cannot run twice at once, and leaves nothing behind if it is cancelled after creating a profile', async () => {
   const { window } = running;
   const { press, button } = handsAt(window);
   await window.getByRole('button', { name: /^Try with sample data/ }).click();

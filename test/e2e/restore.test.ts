@@ -1,6 +1,7 @@
 /**
- * Sets up an installation without a keyring, then restores its profile and network in an empty installation. The profile is restored from
- * the recovery phrase and from a backup. All passphrases and recovery phrases are typed into the app's real window for secrets.
+ * Sets up the app on a system without a keyring. Then restores the profile and the network in a second, empty installation. The tests
+ * restore the profile twice: once from the recovery phrase, and once from a backup. They type all passphrases and recovery phrases into the
+ * separate window that the app uses for secrets.
  */
 
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
@@ -57,7 +58,8 @@ describe('backup and restore', () => {
     expect(await choosePassphrase(app, passphrase)).toContain('This system has no secure keychain');
     await window.getByLabel('Name of the network').waitFor();
     expect((await ask(window, 'app.get', {})).keychain).toMatchObject({ mode: 'passphrase', available: false });
-    // The header of the sealed key must specify lock type 1 (passphrase), and Argon2id with 64 MiB, three passes and one lane.
+    // The header of the sealed key must specify lock type 1, which means a passphrase. It must also specify the Argon2id parameters: 64
+    // MiB, three passes and one lane.
     const { state } = JSON.parse(readFileSync(join(first.userData, 'installation.json'), 'utf8'));
     const sealed = Buffer.from(state.keychain.sealed, 'base64');
     expect(sealed.subarray(0, 8).toString()).toBe('vouchdoc');
@@ -145,7 +147,7 @@ describe('backup and restore', () => {
     await ask(window, 'ownNetwork.saveFile', { networkId: network?.id ?? '' });
   });
 
-  test('the recovery phrase restores identity and history, also after a failed attempt', async () => {
+  test('the recovery phrase restores identity and history, even after a failed attempt', async () => {
     second = await launch();
     const { app, window } = second;
     window.setDefaultTimeout(120_000);
@@ -225,7 +227,7 @@ describe('backup and restore', () => {
     expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
   });
 
-  test('after the first machine is lost, its network is restored and runs on the second', async () => {
+  test('after the first machine is lost, its network is restored and runs on the second machine', async () => {
     await first.close();
     const { app, window } = second as RunningApp;
     await window.evaluate(() => {

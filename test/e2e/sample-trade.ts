@@ -1,4 +1,4 @@
-/** Sets up the sample network, its two profiles and a complete trade through the IPC bridge, as a fixture for other tests. */
+/** A fixture for other tests. Uses the IPC bridge to set up the sample network, its two profiles and a complete trade. */
 import type { Page } from '@playwright/test';
 import { ask, until } from './bridge.ts';
 
