@@ -1,8 +1,8 @@
 /**
- * Defines every IPC channel of the windows. The bridge, the router, the services and the renderer's client all derive from these tables.
+ * Defines all IPC channels of the app's windows. The preload script, the router, the services and the renderer all use these definitions.
  * In both directions, a message that does not match its schema is refused.
  * Invariant: only `secretContract` may carry a key, a recovery phrase or a passphrase.
- * The channels of `secretContract` are available only to the secret window, which shows and asks for such secrets.
+ * Only the secret window may use the channels of `secretContract`. That separate window shows such secrets, and asks the user for them.
  */
 
 import { z } from 'zod';
@@ -87,7 +87,7 @@ import {
 
 /**
  * The process that handles a call. `vault` is the process that holds the keys of the active profile.
- * `operator` is the operator process of the network with the request's `networkId`.
+ * `operator` is the process that manages a local network. The request's `networkId` selects that network.
  */
 export type Answerer = 'main' | 'vault' | 'data' | 'operator';
 
@@ -95,7 +95,9 @@ export interface Channel<Request extends z.ZodType = z.ZodType, Response extends
   readonly answeredBy: Answerer;
   readonly request: Request;
   readonly response: Response;
-  /** If set, the call appears in the tasks drawer with its progress. If `cancellable` is true, the user can cancel the call there. */
+  /**
+   * If set, the call appears with its progress in the window's list of tasks. If `cancellable` is true, the user can cancel the call there.
+   */
   readonly task?: { readonly cancellable: boolean };
 }
 
@@ -115,7 +117,10 @@ const nothing = z.strictObject({});
 const done = z.strictObject({});
 const name = line(80).trim().min(1);
 const token = localId;
-/** The tokens of further files to import. These files are joined with the first file into one table. */
+/**
+ * Further files to import. The import joins these files with the first file into one table.
+ * The window refers to each file by a token, which is a random id (main/files.ts).
+ */
 const moreFiles = z.array(token).max(499).exactOptional();
 const place = z
   .int()
@@ -138,7 +143,7 @@ const validatorChange = z.discriminatedUnion('kind', [
 const authorityAddresses = z.array(line(400)).max(authoritiesMax);
 /**
  * `name` gives this company's authority a new name.
- * `renew` gives all authorities new shares, even if the list of authorities does not change.
+ * `renew` gives all authorities new shares of the master secret, even if the list of authorities does not change.
  */
 const authoritiesChange = z.strictObject({
   add: authorityAddresses,
@@ -174,7 +179,7 @@ export const contract = {
   /** Opens the secret window if a passphrase is needed. */
   'lock.unlock': call('main', nothing, appView),
   /**
-   * Starts with an empty installation, for the case that the keychain cannot provide the key that encrypts the app's data.
+   * Starts over with an empty installation. This is allowed only if the system's keychain cannot decrypt the key to the app's data.
    * The old installation file is renamed, and `keptAs` is its new name.
    */
   'lock.startOver': call('main', nothing, z.strictObject({ keptAs: z.string().max(4096) })),
@@ -219,7 +224,8 @@ export const contract = {
     z.array(fileView),
   ),
   /**
-   * Only the preload script may call this channel, so a page cannot pass a path of its choice. Electron supplies the dropped file's `path`.
+   * Registers a file that the user dropped on the window. Only the preload script may call this channel.
+   * That script gets `path` from Electron, so a page cannot pass a path of its choice.
    */
   'file.dropped': call('main', z.strictObject({ path: z.string().min(1).max(4096) }), fileView),
   /** Shows a save dialog and writes an account statement. The path is null if the user cancels. */
@@ -259,7 +265,7 @@ export const contract = {
     }),
     datasetView,
   ),
-  /** Makes a copy in which columns without a unit get the unit that the request asks for. */
+  /** Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for. */
   'dataset.copyWithUnits': task('vault', datasetRef.extend({ requestId: id32 }), datasetView, false),
   'preset.list': call('vault', nothing, z.array(presetView)),
   'preset.remove': call('vault', z.strictObject({ name: line(200) }), done),
@@ -311,7 +317,10 @@ export const contract = {
   'requirement.offers': call('vault', requirementRef, z.array(offerView)),
 
   // Trades
-  /** For each requested column, `columns` has the index of a column of the dataset. If `columns` is null, columns are matched by title. */
+  /**
+   * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
+   * If `columns` is null, the vault matches the columns by their titles.
+   */
   'offer.dryRun': call(
     'vault',
     z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
@@ -340,7 +349,7 @@ export const contract = {
     offerRef.extend({ note: noteWordsView.exactOptional() }),
     z.strictObject({ path: z.string().max(4096).nullable() }),
   ),
-  /** Like `received.save`, but converts the table to `format` and writes a description of the table's columns next to the saved file. */
+  /** Like `received.save`, but converts the table to `format`. Also writes a description of the table's columns next to the saved file. */
   'received.export': task(
     'vault',
     z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats), note: noteWordsView.exactOptional() }),
@@ -386,7 +395,7 @@ export const contract = {
   'network.checkKeys': call('vault', nothing, done),
   /**
    * `mine` has the codes (short hashes) of this profile's contributions.
-   * `dropped` is true if one of these contributions is missing from the proving keys.
+   * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
    */
   'ceremony.get': call('vault', nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
   'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView.extend({ isRehearsal: z.boolean() })),
@@ -420,12 +429,12 @@ export const contract = {
     z.array(blockView).max(100),
   ),
   'ownNetwork.block': call('operator', blockRef, blockDetailView),
-  /** Verifies that a block is final, trusting only the genesis document. */
+  /** Verifies that a block is final. The check trusts only the chain's initial settings (the genesis document). */
   'ownNetwork.checkBlock': call('operator', blockRef, blockProofView),
   'ownNetwork.validators': call('operator', networkRef, validatorsView),
   /**
    * Adds, removes or replaces a validator.
-   * Once the change is final, returns the number of the last block that the old list of validators made.
+   * Waits until the change is final. Returns the number of the last block that was made under the old list of validators.
    */
   'ownNetwork.changeValidators': task('operator', z.strictObject({ networkId: localId, change: validatorChange }), final, false),
   'ownNetwork.misbehaviour': call('operator', networkRef, z.array(misbehaviourView)),
@@ -443,7 +452,7 @@ export const contract = {
       applicationId: applicationIdText,
       outcome: z.enum(['approve', 'refuse', 'revoke']),
       reason: z.string().max(500),
-      /** Applies only to an approval. The coins are sent once the member has enrolled. */
+      /** The coins that an approved member receives after enrolling. The other outcomes ignore this field. */
       startingCoins: amount.exactOptional(),
     }),
     applicationView,
@@ -468,7 +477,8 @@ export const contract = {
   ),
   'ownNetwork.proxies': call('operator', networkRef, z.array(proxyStorageView)),
 
-  // Authorities. If a call still needs the approval of other companies, it fails with `AUTHORITIES_WAITING`. Its proposal stays open.
+  // Authorities. If a call still needs the approval of other companies, it fails with `AUTHORITIES_WAITING`.
+  // The proposed change stays open, so the other companies can still approve it.
   /** Creates and starts a company's authority, which joins a network later. Port 0 picks a free port. */
   'ownNetwork.createAuthority': task(
     'main',
@@ -476,24 +486,29 @@ export const contract = {
     networkRef,
     false,
   ),
-  /** Returns the address with which other companies invite this authority. */
+  /** Returns this authority's address. Other companies need the address to invite the authority into their network. */
   'ownNetwork.address': call('operator', networkRef, line(400).nullable()),
   'ownNetwork.authorities': call('operator', networkRef, authoritiesView),
   /** Returns the names of the companies at these addresses. */
   'ownNetwork.companies': call('operator', networkRef.extend({ addresses: authorityAddresses }), z.array(line(80))),
-  /** Changes the list of authorities. If a version 1 PKG still holds the whole master secret, this also splits that secret. */
+  /**
+   * Changes the list of authorities.
+   * If a version 1 PKG still holds the whole master secret, the call also splits that secret among the authorities.
+   */
   'ownNetwork.changeAuthorities': task(
     'operator',
     networkRef.extend({ change: authoritiesChange }),
     z.strictObject({ faulty: z.array(line(80)) }),
     false,
   ),
-  /** Sets the chain node that the authority reads, and restarts the authority. */
+  /** Sets the URL of the node from which the authority reads the chain, and restarts the authority. */
   'ownNetwork.setNode': call('main', networkRef.extend({ url: line(300).nullable() }), done),
   'ownNetwork.proposals': call('operator', networkRef, z.array(proposalView)),
   'ownNetwork.decideProposal': task('operator', networkRef.extend({ id: id32, outcome: z.enum(['approved', 'refused']) }), done, false),
   'ownNetwork.ceremony': call('operator', networkRef, ceremonyView.nullable()),
-  /** `file` holds the result of an earlier phase 1 (powers of tau). Without it, the members contribute to both phases of the ceremony. */
+  /**
+   * `file` holds the result of an earlier phase 1 (powers of tau). Without `file`, the members contribute to both phases of the ceremony.
+   */
   'ownNetwork.beginCeremony': task('operator', networkRef.extend({ file: token.exactOptional() }), done),
   'ownNetwork.finishCeremony': task('operator', networkRef, done),
   'ownNetwork.cancelCeremony': call('operator', networkRef, done),
@@ -513,7 +528,10 @@ export const contract = {
     }),
     z.strictObject({ validatorId: localId, listed: listedValidatorView }),
   ),
-  /** Waits until the validator has reached `height`. Returns the URL at which programs on this computer can reach the validator. */
+  /**
+   * Waits until the validator has synced the chain up to block `height`.
+   * Returns the URL at which programs on this computer can reach the validator.
+   */
   'validator.follow': task('main', z.strictObject({ validatorId: localId, height: z.int().min(0) }), z.strictObject({ url: line(300) })),
   'validator.start': task('main', validatorRef, done, false),
   'validator.stop': task('main', validatorRef, done, false),
@@ -527,7 +545,7 @@ export type ChannelName = keyof typeof contract;
 export type RequestOf<Name extends ChannelName> = z.infer<(typeof contract)[Name]['request']>;
 export type ResponseOf<Name extends ChannelName> = z.infer<(typeof contract)[Name]['response']>;
 
-/** The events that main sends to the main window. */
+/** The events that the main process sends to the main window. */
 export const events = {
   /** The answer of `app.get` has changed. */
   'app.changed': nothing,
@@ -538,7 +556,7 @@ export const events = {
    * It carries the new progress, so that the window does not have to reload the task list each time.
    */
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
-  /** Data of the active profile or of a local network has changed. The window reloads these topics. */
+  /** Data of the active profile or of a local network has changed. The window reloads the kinds of data that `topics` lists. */
   'data.changed': z.strictObject({
     topics: z.array(
       z.enum([
@@ -559,12 +577,12 @@ export const events = {
   }),
   /**
    * Asks the window to show an item. If the user clicked a notification, the window waits until `profile` is active.
-   * If the user opened a deep link, `profile` is null, and the window asks the user first.
+   * If the user opened a `vouchsafe:` link, `profile` is null. The window then asks the user before it shows the item.
    */
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
   /** The user has opened an invitation link. The window asks the user before it follows the link. */
   'app.invited': invitationView,
-  /** A menu command for the window to run. `home` and the commands listed after it each open a screen. */
+  /** A menu command for the window to run. The commands from `home` to `activity` each open a screen. */
   'app.command': z.strictObject({
     command: z.enum([
       'palette',
@@ -601,7 +619,7 @@ export type SecretPurpose = z.infer<typeof secretPurpose>;
 /** The channels of the secret window. The main process answers them itself. */
 export const secretContract = {
   'secret.purpose': call('main', nothing, z.strictObject({ purpose: secretPurpose, language: settingsView.shape.language })),
-  /** Submits the typed text, or null to cancel. If the returned `problem` is null, main closes the window. */
+  /** Submits the typed text, or null to cancel. If the returned `problem` is null, the main process closes the window. */
   'secret.give': call('main', z.strictObject({ text: z.string().max(1024).nullable() }), z.strictObject({ problem: said.nullable() })),
 } as const satisfies Record<string, Channel>;
 

@@ -1,5 +1,5 @@
 /**
- * Translates the sentences of `core` and of the main process (core/base/sentence.ts). The English text is in the source code.
+ * Translates the messages that `core` and the main process create (core/base/sentence.ts). The English text is in the source code.
  * `texts/de.json` has the German text for every sentence template.
  */
 import { type Said, type Speech, spoken } from '../core/base/sentence.ts';

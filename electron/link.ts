@@ -15,13 +15,13 @@ export interface Port {
   on(event: 'message', listener: (message: unknown) => void): unknown;
 }
 
-/** Cancellation and progress for one call to a handler. */
+/** Lets a handler notice that its call was cancelled, and report progress. */
 export interface CallContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
 }
 
-/** Answers calls by name. */
+/** Maps the name of each method to the function that handles its calls. */
 export type Handlers = Readonly<Record<string, (value: never, context: CallContext) => unknown>>;
 
 const id = z.int().min(0);
@@ -48,7 +48,7 @@ interface Waiting {
   readonly onProgress: (progress: unknown) => void;
 }
 
-/** One end of a port. */
+/** One end of the connection between two processes. */
 export class Link {
   readonly #port: Port;
   readonly #waiting = new Map<number, Waiting>();
@@ -84,7 +84,7 @@ export class Link {
   }
 
   /**
-   * Calls the other end. The result's type is not checked. If cancelled, throws `signal.reason`.
+   * Calls a method of the other process. The result's type is not checked. If cancelled, throws `signal.reason`.
    * @throws the handler's AppError, or `SERVICE_ENDED` if the other process exits first
    */
   call<Result>(
@@ -194,7 +194,7 @@ export function viewOfError(error: unknown): ErrorView {
     };
   if (isAppError(error)) {
     // Truncate each sentence, because an error can quote long text, such as a contract's revert reason.
-    // The other process would drop an answer that is too large, and the call would then never end.
+    // The calling process would drop an answer that is too large, and would then wait forever.
     const bounded = (sentence: Sentence): Said => {
       const text = english(sentence);
       return text.length > sentenceLengthMax ? text.slice(0, sentenceLengthMax) : plainly(sentence);

@@ -1,8 +1,8 @@
 /**
- * The outbox stores each signed transaction before sending it, under the name of the workflow step that made it.
+ * The outbox stores each signed transaction before sending it. The name of the workflow step identifies the stored transaction.
  * After a crash, the step resends the same bytes instead of signing again.
  * Invariant: a step has at most one pending transaction.
- * A step signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step on purpose.
+ * A step signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step deliberately.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
@@ -50,16 +50,17 @@ export class Outbox {
   }
 
   /**
-   * Like {@link perform}, but for a step that can be repeated on purpose. A pending transaction with this name is completed first. If
-   * that transaction made the same call, no new transaction is sent.
+   * Like {@link perform}, but sends a new transaction even if step `name` already has a final transaction.
+   * If the step still has a pending transaction, this method completes that transaction first.
+   * If the pending transaction makes the same contract call as `call`, this method sends no new transaction.
    */
   performAgain(name: string, account: { address: Hex; privateKey: Uint8Array }, call: ContractCall): Promise<FinalTransaction> {
     return this.#enqueue(account.address, () => this.#perform(name, account, call, 'again'));
   }
 
   /**
-   * Completes transactions left pending by a crash or an outage, and drops those that revert.
-   * This is needed because some steps, such as a payment, are not part of a workflow that would retry them.
+   * Completes the transactions that are still pending after a crash or an outage. Drops a transaction if it reverts.
+   * Some steps, such as a payment, do not belong to a workflow. Without this method, nothing would retry those steps.
    */
   async finish(signal?: AbortSignal): Promise<void> {
     const unfinished = async (document: string): Promise<Entry | undefined> => {

@@ -13,7 +13,7 @@ export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
 const identityKeyBytesMax = 256;
 
-/** Returns a schema for one line of user input without invisible characters. */
+/** Returns a schema for one line of user input. The schema refuses invisible characters. */
 const personText = (lengthMax: number) =>
   z
     .string()
@@ -42,7 +42,7 @@ export const applicationRequestSchema = z.strictObject({
 });
 export type ApplicationRequest = z.infer<typeof applicationRequestSchema>;
 
-/** The answer to `GET /v3/applicant`: the details with which the signer applied. */
+/** The answer to `GET /v3/applicant`. It contains the name, contact and roles from the caller's own application. */
 export const applicantSchema = applicationRequestSchema.omit({ version: true });
 export type Applicant = z.infer<typeof applicantSchema>;
 
@@ -92,12 +92,12 @@ export type PseudonymList = z.infer<typeof pseudonymListSchema>;
 export const enrolmentsRequestSchema = z.strictObject({
   version,
   applicationId: hexOfLength(16),
-  /** Each pseudonym comes with a proof of possession, which is a 65-byte signature by its chain key. */
+  /** `possession` is a 65-byte signature by the pseudonym's account. It proves that the applicant has that account's private key. */
   pseudonyms: z
     .array(pseudonymSchema.extend({ possession: hexOfLength(65) }))
     .min(1)
     .max(enrolmentBatchMax),
-  /** The expiry that all authorities should sign. The client sets this field if the authorities' earlier answers had different expiries. */
+  /** The expiry date that all authorities should sign. The client sets this field on a retry, if the authorities chose different dates. */
   expiry: z.int().positive().optional(),
 });
 
@@ -110,7 +110,7 @@ export const revocationListSchema = z.strictObject({
 });
 export type RevocationList = z.infer<typeof revocationListSchema>;
 
-/** `POST /v1/identity-keys`, signed with the request key of the pseudonym in `identity`. */
+/** `POST /v1/identity-keys`. The pseudonym that appears in `identity` signs this request, using its key for HTTP requests. */
 export const identityKeyRequestSchema = z.strictObject({ version, identity: z.string().max(identityLengthMax) });
 /** `box` holds the encrypted identity key. See {@link identityKeyLabel}. */
 export const identityKeyAnswerSchema = z.strictObject({
@@ -119,12 +119,12 @@ export const identityKeyAnswerSchema = z.strictObject({
   box: hexUpTo(identityKeyBytesMax + boxOverheadBytes),
 });
 
-/** Returns the label of the message box in which the PKG sends the key of `identity`. */
+/** Returns the label for the encrypted message (box) that contains the key of `identity`. The label binds the box to this use. */
 export function identityKeyLabel(identity: string): BoxLabel {
   return { purpose: 'identity-key', context: utf8(identity) };
 }
 
-/** Returns the error that is sent to a client that still treats this service as the network's only PKG. */
+/** Returns the error for an outdated client. Such a client asks only one PKG, although the network has several authorities. */
 export function updateNeeded(): AppError {
   return new AppError('PKG_UPDATE_NEEDED', {
     what: 'This network now has several authorities, and your program asks only one.',

@@ -1,6 +1,6 @@
 /**
  * HTTP bodies between a proxy and its clients (docs/formats-http.md, "Proxy over HTTP").
- * Also defines the statements that a proxy signs when it makes a fragment, and when it deletes a share.
+ * Also defines the bytes that a proxy signs for a fragment, and for the deletion of a share.
  */
 import { z } from 'zod';
 import { fromHex, type Hex } from '../base/bytes.ts';
@@ -30,18 +30,18 @@ export const proxyInfoSchema = z.strictObject({
   sharingMarket: hexOfLength(20),
   /** The Ed25519 key that identifies the proxy in grants. It signs fragments and deletion receipts. */
   signingKey: hexOfLength(32),
-  /** The X25519 key with which owners encrypt this proxy's shares. */
+  /** The proxy's public X25519 key. An owner uses this key to encrypt a share for the proxy. */
   messageKey: hexOfLength(32),
   ciphertextBytesMax: z.int().positive(),
   uploadChunkBytesMax: z.int().positive(),
 });
 export type ProxyInfo = z.infer<typeof proxyInfoSchema>;
 
-/** `PUT` and `GET /v1/headers/:headerHash`: encoded header and source context. */
+/** The body of `PUT` and `GET /v1/headers/:headerHash`. It holds the encoded header and the header's context (`SourceContext`). */
 export const storedHeaderSchema = z.strictObject({ version, header: hexUpTo(headerBytesMax), context: hexUpTo(contextBytesMax) });
 export type StoredHeader = z.infer<typeof storedHeaderSchema>;
 
-/** `PUT /v1/grants/:offerId`: encoded grant and grant context, and this proxy's share in an encrypted message (a box). */
+/** The body of `PUT /v1/grants/:offerId`. It holds the encoded grant, the grant's context, and this proxy's encrypted share. */
 export const grantRequestSchema = z.strictObject({
   version,
   grant: hexUpTo(grantBytesMax),
@@ -83,7 +83,7 @@ export function uploadIdOf(owner: Hex, sha256: Hex): string {
   return `${sha256.slice(2)}-${owner.slice(2)}`;
 }
 
-/** Returns the label of the message box in which a proxy receives its share. */
+/** Returns the label for the encrypted message (box) that contains a proxy's share. The label binds the box to this grant. */
 export function proxyShareLabel(context: GrantContext): BoxLabel {
   return { purpose: 'proxy-share', context: encodeGrantContext(context) };
 }

@@ -3,7 +3,7 @@ import { AppError } from '../base/app-error.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 
-/** An item with the keys of the pseudonym that it belongs to. */
+/** An item to restore, such as an offer. `keys` are the keys of the pseudonym that owns the item. */
 export type Keyed<Item> = { readonly keys: PseudonymKeys; readonly item: Item };
 
 /** The state of a restored item. `known` is true if the home directory already had the item. */

@@ -1,4 +1,4 @@
-/** Ports for the PKG and the proxies. pkg-client.ts and proxy-client.ts implement them over HTTP. */
+/** Interfaces (ports) for calling the PKG and the proxies. pkg-client.ts and proxy-client.ts implement them over HTTP. */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
@@ -23,8 +23,8 @@ const temporaryServiceErrors: readonly string[] = [
 export const passingErrors: readonly string[] = [...temporaryServiceErrors, 'CHAIN_UNREACHABLE', 'CHAIN_LIMIT_REACHED'];
 
 /**
- * Chooses the error to report when too few proxies succeed. A temporary error is preferred, because only temporary errors are retried.
- * Otherwise a permanent refusal by one proxy would prevent the retry.
+ * Chooses the error to report when too few proxies succeed. Prefers a temporary error, because a step is retried only after such an error.
+ * Without this preference, one proxy's permanent error could hide the temporary errors of other proxies, and prevent the retry.
  */
 export function failureToTell(failures: readonly AppError[]): AppError | undefined {
   return failures.find(({ code }) => temporaryServiceErrors.includes(code)) ?? failures[0];
@@ -33,7 +33,7 @@ export function failureToTell(failures: readonly AppError[]): AppError | undefin
 /** The result or the failure of one service. `position` is the index of the service in the list of services, starting at 0. */
 export type Answer<Value> = { readonly position: number } & ({ readonly value: Value } | { readonly failure: AppError });
 
-/** Calls the services in parallel and yields results as they arrive. Leaving the loop cancels the remaining calls. */
+/** Calls the services in parallel and yields results as they arrive. If the caller stops iterating, the remaining calls are cancelled. */
 export async function* answersOf<Service, Value>(
   services: readonly Service[],
   ask: (service: Service, position: number, signal: AbortSignal) => Promise<Value>,
@@ -72,7 +72,7 @@ export interface PkgPort {
   identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey>;
 }
 
-/** A client of one proxy, acting as one pseudonym. Proxies are not fully trusted, so the caller must verify even signed answers. */
+/** A client that calls one proxy on behalf of one pseudonym. A proxy may lie, so the caller must verify even signed answers. */
 export interface ProxyPort {
   /** Uploads a file, or resumes an interrupted upload. The call is harmless if the proxy already has the file. */
   uploadCiphertext(file: TransferOptions & { readonly path: string; readonly sha256: Hex; readonly bytes: number }): Promise<void>;

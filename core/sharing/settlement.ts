@@ -1,6 +1,6 @@
 /**
- * Monthly account statements for a network that runs its own chain. They list each member's purchases, sales and net amount.
- * Invariant: the net amounts of one month add up to zero. Coins from the treasury are not counted.
+ * Monthly account statements for a network that runs its own chain. Each statement lists every member's purchases, sales and net amount.
+ * Invariant: in each month, the net amounts of all members add up to zero. The statements leave out coins from the treasury.
  */
 import type { Hex } from '../base/bytes.ts';
 
@@ -34,7 +34,10 @@ export interface PaidMark {
   readonly atMs: number;
 }
 
-/** One member's totals for one month, in wei. `owed` and `open` are negative if the member has to pay. */
+/**
+ * One member's totals for one month, in wei. `owed` is the member's net amount, and `open` is `owed` minus `paid`.
+ * A negative `owed` or `open` means that the member has to pay.
+ */
 export interface SettlementLine extends Omit<SettledMember, 'addresses'> {
   readonly bought: bigint;
   readonly sold: bigint;

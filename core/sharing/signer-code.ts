@@ -1,4 +1,4 @@
-/** Formats a short fingerprint of the key that signed a network file, so that people can compare the fingerprint on the phone. */
+/** Formats a short fingerprint of the key that signed a network file. Two people can compare the fingerprint in a phone call. */
 
 /**
  * Returns the first 80 bits of the key, in groups of four hexadecimal digits.

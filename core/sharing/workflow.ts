@@ -1,5 +1,6 @@
 /**
- * Runs workflows as state machines. Each state specifies which party must act next, and has a step that tries to reach the next state.
+ * Runs workflows as state machines. Each state specifies which party must act next.
+ * A state's *step* is the function that tries to reach the next state.
  * Invariant: the workflow's record is saved before the next step begins. Every step is idempotent, so it can be repeated after a crash.
  */
 import { isAppError } from '../base/app-error.ts';
@@ -7,7 +8,7 @@ import { isAppError } from '../base/app-error.ts';
 /** The party that must act before a workflow can leave a state. */
 export type Party = 'me' | 'owner' | 'consumer' | 'proxies' | 'pkg' | 'nobody';
 
-/** The next record, or undefined if the machine must wait. */
+/** The result of a step: the workflow's updated record, or undefined if the workflow must wait. */
 export type Outcome<Work> = Work | undefined;
 
 /** One state of a machine. */
@@ -20,7 +21,7 @@ export interface Stage<Work> {
 /** A state machine. The `state` field of the workflow's record selects the current entry of `stages`. */
 export interface Machine<State extends string, Work extends { readonly state: State }> {
   readonly stages: Readonly<Record<State, Stage<Work>>>;
-  /** Makes the record durable. */
+  /** Writes the workflow's record to disk. */
   readonly save: (work: Work) => Promise<void>;
 }
 
@@ -42,9 +43,9 @@ export async function advance<State extends string, Work extends { readonly stat
 }
 
 /**
- * Submits a signed message to a contract. Any account may submit such a message, so another account may have submitted it first.
- * In that case the contract rejects our transaction, and this function returns undefined.
- * It does not throw, because an error would block the workflow, and the owner could lose the deposit.
+ * Calls `send` to submit a signed message to a contract. Any account may submit such a message, so another account may be faster.
+ * The contract then rejects our transaction. If `isDone` confirms that the message has taken effect, this function returns undefined.
+ * Throwing in that case would block the workflow, and the owner could lose the deposit.
  */
 export async function bring<Sent>(isDone: () => Promise<boolean>, send: () => Promise<Sent>): Promise<Sent | undefined> {
   try {

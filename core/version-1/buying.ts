@@ -75,7 +75,8 @@ export async function advancePurchase(
 }
 
 /**
- * Copies the received original file to a new file and verifies its SHA-256. An incomplete copy is removed.
+ * Copies the owner's original file from the received dataset to `path`, and verifies the SHA-256 of the copy.
+ * An incomplete copy is removed.
  * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
  */
 export async function saveReceivedFile(

@@ -1,16 +1,17 @@
 /**
- * A column's canonical form is a sequence of little-endian values, each of (width / 8) bytes (docs/version-1.md, "Data and commitment").
- * The commitment splits a column into packs, and each pack is one field element. A pack holds 224 bits of the column.
- * If the values have 64 bits, a pack holds 192 bits.
+ * Reads and writes a column in its canonical form (docs/version-1.md, "Data and commitment").
+ * In this form, each cell is a little-endian unsigned integer of (width / 8) bytes, called the cell's *stored value*.
+ * The commitment combines consecutive values into one field element, called a *pack*.
+ * A pack holds 14 values of 16 bits, 7 values of 32 bits, or 3 values of 64 bits.
  */
 
 import { assert } from '../base/assert.ts';
 import { PACK_BITS, SEGMENT_ROWS } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';
 
-/** Reads the canonical integers of a dataset. */
+/** Reads a dataset's columns in their canonical form. */
 export interface ColumnReader {
-  /** Reads exactly `rows` rows of the column at `position`, starting at `firstRow`, or throws. */
+  /** Reads `rows` rows of the column at `position`, starting at `firstRow`. Throws if it cannot read all of these rows. */
   read(position: number, firstRow: number, rows: number): Promise<Uint8Array>;
 }
 
@@ -24,14 +25,14 @@ export function columnLength(width: ColumnWidth, rows: number): number {
   return rows * storedBytes(width);
 }
 
-/** Writes a stored value at an index of a column's bytes. */
+/** Writes the stored value of row `index` into a column's bytes. */
 export function writeStored(view: DataView, width: ColumnWidth, index: number, stored: bigint): void {
   if (width === 16) view.setUint16(2 * index, Number(stored), true);
   else if (width === 32) view.setUint32(4 * index, Number(stored), true);
   else view.setBigUint64(8 * index, stored, true);
 }
 
-/** Reads the stored value at an index of a column's bytes. */
+/** Reads the stored value of row `index` from a column's bytes. */
 export function readStored(view: DataView, width: ColumnWidth, index: number): bigint {
   if (width === 16) return BigInt(view.getUint16(2 * index, true));
   if (width === 32) return BigInt(view.getUint32(4 * index, true));
@@ -50,7 +51,7 @@ export function valuesPerPack(width: ColumnWidth): number {
 }
 
 /**
- * Returns the packs of one segment. A short segment is padded with zeros.
+ * Returns the packs of one segment, which is a run of SEGMENT_ROWS consecutive rows. A shorter segment is padded with zeros.
  * @param bytes one segment of the column, with at most SEGMENT_ROWS rows
  */
 export function segmentPacks(width: ColumnWidth, bytes: Uint8Array): bigint[] {

@@ -1,6 +1,8 @@
 /**
- * Computes a dataset's root over its cells, keywords, original file, owner and id (docs/version-1.md, "Data and commitment").
- * Only one segment of rows is in memory at a time. Invariant: the root does not depend on how the data is read.
+ * Computes a dataset's root (docs/version-1.md, "Data and commitment").
+ * The root is a hash of the dataset's cells, keywords, original file, owner and id.
+ * The rows are split into segments of SEGMENT_ROWS rows, and only one segment is in memory at a time.
+ * Invariant: the same data always gives the same root, regardless of how the data is read.
  */
 
 import { assert } from '../base/assert.ts';
@@ -12,7 +14,7 @@ import { type ColumnReader, segmentPacks } from './canonical-column.ts';
 import { COLUMNS_MAX, ROWS_MAX, SEGMENT_ROWS, SEGMENT_TREE_DEPTH, TAG_DATASET, TAG_SEGMENT } from './constants.ts';
 import { type ColumnWidth, columnHash, keywordTags, promisedColumns, type Schema } from './schema.ts';
 
-/** The inputs of a dataset root other than the cells. */
+/** Everything that is hashed into a dataset's root, except the cells. */
 export interface DatasetFacts {
   readonly schema: Schema;
   /** Between 1 and ROWS_MAX. */
@@ -22,7 +24,7 @@ export interface DatasetFacts {
   readonly fileHash: Hex;
   /** The owner's pseudonym, 20 bytes. */
   readonly owner: Hex;
-  /** 32 bytes, the first of them zero. */
+  /** 32 bytes. The first byte is zero. */
   readonly datasetId: Hex;
 }
 
@@ -36,11 +38,14 @@ export interface ColumnCommitment {
    * These roots have no salt, so they must stay as secret as the values.
    */
   readonly trees: readonly bigint[];
-  /** The levels of the tree over the segments, from the leaves to `[root]`, without padding. */
+  /** The levels of the column's Merkle tree, without padding. The first level has one leaf per segment, and the last level is `[root]`. */
   readonly levels: readonly (readonly bigint[])[];
 }
 
-/** A dataset's root and its intermediate hashes. A proof about one segment also needs the segment's values and the seed. */
+/**
+ * A dataset's root and its intermediate hashes.
+ * To prove a statement about one segment, the prover also needs the segment's values and the seed of the salts.
+ */
 export interface Commitment {
   readonly datasetRoot: bigint;
   readonly columnsRoot: bigint;
@@ -78,9 +83,9 @@ export function leafSalt(seed: Uint8Array, position: number, segmentIndex: numbe
 }
 
 /**
- * Commits to a dataset. Passes on errors from `columns`. If cancelled, throws `signal.reason`.
+ * Computes the commitment to a dataset. Rethrows errors from `columns`. If cancelled, throws `signal.reason`.
  * @param columns supplies the stored values, which must be valid
- * @param seed 32 random bytes, known only to the owner and the buyers
+ * @param seed 32 random bytes that generate the salts. Only the owner and the buyers know the seed.
  */
 export async function commitDataset(
   facts: DatasetFacts,

@@ -3,7 +3,7 @@ import { TREE_ARITY } from '../dataset/constants.ts';
 
 /** Rows per segment. The last segment may have fewer. */
 export const SEGMENT_ROWS = 1008;
-/** Depth of a column's tree over its segments. */
+/** The depth of a column's Merkle tree, which has one leaf per segment. */
 export const SEGMENT_TREE_DEPTH = 4;
 /** Maximum segments in a column, which is the number of leaves in the column's tree. */
 export const SEGMENTS_MAX = TREE_ARITY ** SEGMENT_TREE_DEPTH;

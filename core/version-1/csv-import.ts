@@ -1,6 +1,7 @@
 /**
  * Imports a CSV file into a dataset folder by the rules of version 1.
- * The file is copied, hashed and parsed in a single pass, so the copy, the hash and the rows agree even if the file changes meanwhile.
+ * The import copies, hashes and parses the file in a single pass.
+ * The copy, the hash and the rows therefore come from the same bytes, even if the file changes during the import.
  */
 
 import { createReadStream } from 'node:fs';
@@ -39,7 +40,7 @@ export interface ImportOptions {
  * @param options `rowsMax` lowers the row limit
  * @returns the folder's `dataset.json`
  * @throws AppError `DATASET_SOURCE_UNREADABLE`, `DATASET_NOT_TEXT`, `DATASET_CSV_MALFORMED`, `DATASET_EMPTY`, `DATASET_TOO_LARGE`,
- * `DATASET_SCHEMA_INVALID`, `DATASET_CELL_REFUSED` with line and column, and folder errors
+ * `DATASET_SCHEMA_INVALID`, `DATASET_CELL_REFUSED` with line and column, and the errors of `DatasetFolderWriter`
  */
 export async function importCsv(
   file: string,

@@ -55,7 +55,7 @@ function decode(decoder: TextDecoder, line: number, chunk?: Uint8Array): string 
 
 /**
  * Returns the index of the first line in a chunk that contains invalid UTF-8.
- * Line 0 cannot be checked, because the chunk may begin inside a character.
+ * Line 0 cannot be checked, because the chunk may begin in the middle of a multi-byte character.
  * If all other lines are valid, line 0 is assumed to be the invalid one.
  */
 function malformedLine(chunk: Uint8Array): number {
@@ -93,7 +93,7 @@ function notText(line: number, reason: Sentence, cause?: unknown): AppError {
 }
 
 /**
- * Yields the rows. Every row must have as many cells as the first row. Passes on errors from `text`.
+ * Yields the rows. Every row must have as many cells as the first row. Rethrows errors from `text`.
  * @throws AppError `DATASET_CSV_MALFORMED` with the line number
  */
 export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>, delimiter: string): AsyncGenerator<CsvRecord> {
@@ -110,8 +110,8 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
       return { line: firstLine(cells, lines), cells };
     },
   };
-  // The cast is needed because the type declarations of csv-parse allow custom records only if the columns have names.
-  // The library itself has no such limit.
+  // The type declarations of csv-parse let `on_record` return a custom type only if the columns have names.
+  // The library has no such limit at run time, so the cast is safe.
   const parser = parse(options as unknown as Options);
   const source = Readable.from(text);
   // The callback can ignore errors, because the parser throws them in the loop below.
@@ -123,7 +123,7 @@ export async function* csvRecords(text: AsyncIterable<string> | Iterable<string>
   }
 }
 
-/** Returns the first line of a row that ends on line `last`. Quoted cells can span several lines. */
+/** Returns the number of the line on which a row begins. `last` is the line on which the row ends. Quoted cells can span several lines. */
 function firstLine(cells: readonly string[], last: number): number {
   let line = last;
   for (const cell of cells) for (let at = cell.indexOf('\n'); at >= 0; at = cell.indexOf('\n', at + 1)) line--;

@@ -1,6 +1,6 @@
 /**
- * A sparse index of row offsets, for random access to a CSV file.
- * A line break ends a row if the number of quotes before the line break is even.
+ * Provides random access to the rows of a CSV file. The index stores the byte offset of one row in every ROWS_PER_OFFSET rows.
+ * A line break ends a row only outside quotes, which means that an even number of quote characters comes before it.
  * This rule needs balanced quotes, so build the index only for files that were imported successfully.
  */
 import { createReadStream } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * A dataset on disk: the original file, the canonical integers of each committed column, and `dataset.json`.
+ * A dataset's folder on disk. It holds the original file, `dataset.json`, and one file for each committed column (canonical-column.ts).
  * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
@@ -41,7 +41,7 @@ const documentShape = z.strictObject({
 
 /** `dataset.json`: the description, with hashes and statistics. */
 export interface DatasetDocument extends DatasetDescription {
-  /** SHA-256 of each committed column's canonical integers. */
+  /** For each committed column, the SHA-256 of the column's file. */
   readonly columnHashes: readonly Hex[];
   /** One entry per committed column. Minimum and maximum are encoded as in cell.ts, and written as decimal strings. */
   readonly statistics: readonly { readonly missing: number; readonly minimum: string | null; readonly maximum: string | null }[];
@@ -88,7 +88,7 @@ export class DatasetFolderWriter {
     await storage(this.#folder, () => append(this.#source, bytes));
   }
 
-  /** Appends canonical integers to a committed column. */
+  /** Appends stored values to the file of a committed column. `bytes` must be in the canonical form (canonical-column.ts). */
   async writeColumn(position: number, bytes: Uint8Array): Promise<void> {
     await storage(this.#folder, () => append(this.#column(position), bytes));
   }
@@ -167,7 +167,7 @@ async function readExactly(file: FileHandle, offset: number, length: number): Pr
   return bytes.subarray(0, filled);
 }
 
-/** A whole dataset on disk. */
+/** Reads a dataset folder that has been written completely. */
 export class DatasetFolder implements ColumnReader {
   readonly path: string;
   readonly document: DatasetDocument;

@@ -1,7 +1,7 @@
 /**
- * Unpacks payloads into dataset folders. A received payload is accepted only if:
- * - its cells are canonical and give the root recorded on the chain,
- * - its original file has the hash in the manifest, and
+ * Unpacks a payload (the decrypted file that a buyer receives) into a dataset folder. The payload is accepted only if:
+ * - its cells are validly encoded, and the root computed from them equals the root on the chain,
+ * - the hash of its original file equals the hash in its manifest, and
  * - importing that file gives the same cells.
  */
 import { rm } from 'node:fs/promises';
@@ -16,7 +16,7 @@ import { type DatasetDocument, DatasetFolder, DatasetFolderWriter } from './data
 import { type PayloadManifest, type PayloadRefusal, readPayload } from './payload.ts';
 import { promisedColumns } from './schema.ts';
 
-/** Rows of a column that are compared at once. */
+/** The number of rows that are compared in one batch. */
 const COMPARED_ROWS = 8192;
 /** Import errors caused by the file's content, not by this machine. */
 const fileRefusals = [
@@ -101,7 +101,7 @@ export async function receivePayload(
 
 /**
  * Imports the original file again, and compares the result with the committed cells. Returns a description of the difference, or null.
- * This check is needed because proofs cover only the cells, but the buyer uses the file.
+ * This check is needed because the owner's proofs are only about the cells, but the buyer works with the original file.
  */
 async function contradictionOfFile(
   writer: DatasetFolderWriter,

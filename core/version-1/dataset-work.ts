@@ -1,5 +1,5 @@
 /**
- * The port for heavy file work and for parsing untrusted datasets of version 1. dataset-files.ts implements it.
+ * The interface (port) for slow file operations and for parsing untrusted datasets of version 1. dataset-files.ts implements it.
  * The command line does this work in its main process. The app uses a separate process that does not hold the user's private keys.
  */
 import type { Hex } from '../base/bytes.ts';
@@ -14,7 +14,7 @@ export type DatasetPlace = { readonly kind: 'own'; readonly datasetId: Hex } | {
 export interface Recomputed {
   readonly fileSha256: Hex;
   readonly datasetRoot: bigint;
-  /** Null when the ciphertext is no longer there. */
+  /** Null if the encrypted file is not on disk. */
   readonly ciphertextSha256: Hex | null;
   readonly document: DatasetDocument;
 }
@@ -22,7 +22,7 @@ export interface Recomputed {
 export interface FirstWorkshop {
   /** Reads a dataset's `dataset.json`. Returns undefined if the dataset is not in this home. */
   description(place: DatasetPlace): Promise<DatasetDocument | undefined>;
-  /** Decrypts an offer's payload, checks it against the chain and writes it to its own folder. Idempotent. */
+  /** Decrypts an offer's payload, checks it against the record on the chain, and writes it to a new folder. Idempotent. */
   unpack(
     work: { readonly offerId: string; readonly datasetId: Hex },
     key: Uint8Array,
@@ -30,7 +30,7 @@ export interface FirstWorkshop {
     expected: { datasetRoot: bigint; owner: Hex; datasetId: Hex },
     options: TransferOptions,
   ): Promise<void>;
-  /** Copies a received original file to a new file. Fails if the original has changed since it was received and checked. */
+  /** Copies the owner's original file from the received dataset to `path`. Fails if that file has changed since it was checked. */
   saveReceived(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }>;
   /** Recomputes the hashes and the root of a received dataset. @throws AppError `PURCHASE_NOT_RECEIVED` */
   recompute(work: { offerId: string; datasetId: Hex; owner: Hex }, options: TransferOptions): Promise<Recomputed>;

@@ -17,7 +17,7 @@ const word = (value: bigint): Hex => `0x${value.toString(16).padStart(64, '0')}`
 
 type EventContract = 'entityRegistry' | 'dataRecords' | 'sharingMarket';
 
-/** Creates a reader that sees only blocks with enough `confirmations`. The network file sets this number. */
+/** Creates a reader that sees a block only after `confirmations` more blocks have followed it. The network file sets this number. */
 export function createEthersMarket(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): MarketReader {
   const open = (name: EventContract, address = addresses[name]) => new Contract(address, loadContractArtifact(name).abi, provider);
   const contracts: Record<EventContract, Contract> = {

@@ -1,4 +1,4 @@
-/** The services and data of an open home directory that are needed for version 1 trades. `Participant` implements this interface. */
+/** The services and data that version 1 trades need from an open home directory. `Participant` implements this interface. */
 import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -34,7 +34,9 @@ export interface FirstHome {
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
 }
 
-/** Returns the network with its original proxies, which trades of version 1 always use. */
+/**
+ * Returns the network with the list of proxies that it started with. Version 1 trades use these proxies even after the list has changed.
+ */
 export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
   const network = { ...home.network, ...firstProxies(home.network) };
   return { network, proxies: (keys) => home.proxies(keys, network.proxies) };

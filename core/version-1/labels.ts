@@ -19,12 +19,12 @@ export function normalizeLabel(text: string): string {
   return text.normalize('NFC').trim();
 }
 
-/** Returns whether a text is a name or unit in its normal form. */
+/** Returns whether `text` can be a column's name or unit. It must be well-formed, already normalized, and free of control characters. */
 export function isLabel(text: string): boolean {
   return text.isWellFormed() && text === normalizeLabel(text) && !/\p{Cc}/u.test(text);
 }
 
-/** Returns a key that must be unique among the committed columns of a dataset or requirement. */
+/** Returns a key for detecting duplicate columns. In one dataset or requirement, no two committed columns may have the same key. */
 export function columnIdentity({ name, unit, type, scale, width }: Omit<PromisedColumn, 'source'>): string {
   return JSON.stringify([normalizeLabel(name), normalizeLabel(unit), type, scale, width]);
 }

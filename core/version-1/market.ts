@@ -8,7 +8,7 @@ import type { TimelineEntry } from '../sharing/timeline.ts';
 import type { RequirementFields } from './requirement.ts';
 import type { RequirementDocument } from './requirement-document.ts';
 
-/** The terms of a trade. Amounts are in wei, times in Unix seconds, and windows in seconds. */
+/** The terms of a trade. Amounts are in wei, and times are in Unix seconds. The three windows are time limits in seconds. */
 export interface MarketTerms {
   readonly price: bigint;
   readonly bond: bigint;
@@ -21,11 +21,11 @@ export interface MarketTerms {
   readonly arbitersHash: Hex;
 }
 
-/** The steps outside a trade's normal flow, grouped by the side that takes them. */
+/** The steps outside a trade's normal flow, grouped by the party that performs them. */
 export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
 export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
 
-/** Returns the side that takes a step. */
+/** Returns the party that performs a step. */
 export function sideOfStep(step: TradeStep): 'owner' | 'consumer' {
   return tradeSteps.owner.some((own) => own === step) ? 'owner' : 'consumer';
 }
@@ -35,7 +35,7 @@ export interface MarketRequirement {
   readonly requestId: Hex;
   readonly state: 'open' | 'closed';
   readonly publisher: Hex;
-  /** The part of the buyer's escrow that is not yet locked for an offer, in wei. */
+  /** The money that the buyer paid in for this requirement and that is not yet locked for an offer, in wei. */
   readonly escrow: bigint;
   /** The hash of the requirement's fields (h' in the paper). */
   readonly requirementHash: bigint;
@@ -59,9 +59,9 @@ export interface MarketOffer extends ChainOffer {
 
 /** A delivery that an owner or a proxy posted on the chain. */
 export interface PostedDelivery {
-  /** The bytes whose hash is the header hash: the encoded context and encryption header (ctx, C1, C2, C4). */
+  /** The encoded context and header (ctx, C1, C2, C4). Hashing these bytes gives `headerHash`. */
   readonly header: Hex;
-  /** The bytes whose hash is the grant hash: the encoded context and grant (grantCtx, t, n, proxies, K1, W, R). */
+  /** The encoded context and grant (grantCtx, t, n, proxies, K1, W, R). Hashing these bytes gives `grantHash`. */
   readonly grant: Hex;
   readonly fragments: readonly Hex[];
 }

@@ -1,6 +1,6 @@
 /**
  * The owner's side of a version 1 trade. Once the buyer has accepted the offer, the owner lets the proxies re-encrypt the header.
- * An offer without a proof is revoked, and the owner gets the deposit back.
+ * If an offer has no proof, the workflow revokes the offer, and the owner gets the deposit back.
  * Invariants: the grant is stored before its hash is sent to the chain, so a retry uses the same grant.
  * Proxies get their shares only after the transaction with that hash is final.
  */
@@ -52,7 +52,7 @@ const granted = facts.extend({
   liveUntil: z.int().positive(),
   /** The key shares, each encrypted for its proxy, in the order of the proxies. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
-  /** The unencrypted shares. The owner needs them to post fragments on the chain if the buyer reports that nothing was delivered. */
+  /** The unencrypted shares. If the owner has to post the delivery on the chain, the owner makes the fragments from these shares. */
   shares: z.array(hexUpTo(1024)).min(1).max(255),
 });
 
@@ -67,7 +67,10 @@ export const offerWorkSchema = z.discriminatedUnion('state', [
   granted.extend({ state: z.literal('grant-made') }),
   granted.extend({ state: z.literal('grant-recorded') }),
   granted.extend({ state: z.literal('granted') }),
-  /** A granted offer restored from the chain. Only the proxies have the shares, so this home cannot post a delivery. */
+  /**
+   * The offer already had a grant when this home was restored from the chain.
+   * Only the proxies have the shares, so this home cannot post a delivery.
+   */
   facts.extend({ state: z.literal('granted-without-shares') }),
   facts.extend({ state: z.literal('ended'), outcome: z.enum(offerOutcomes) }),
 ]);
@@ -88,7 +91,7 @@ export interface OfferPorts {
   readonly signal?: AbortSignal;
 }
 
-/** How long the buyer can still fetch fragments after the latest delivery deadline. */
+/** How long the buyer can still fetch fragments after the last possible deadline for the delivery. */
 const GRANT_LIFE_SECONDS = 30n * 24n * 3600n;
 
 /** Returns the name under which an offer is stored. */
@@ -192,9 +195,9 @@ async function makeGrant(ports: OfferPorts, work: OfferWork): Promise<OfferWork>
     context: toHex(encodeGrantContext(context)),
     grant: toHex(encodeGrant(engine, grant)),
     grantHash: toHex(grantHash(engine, context, grant)),
-    // The grant must outlive the latest possible delivery.
-    // The owner records the grant no later than `dueAt`, and then has one delivery window.
-    // A second window starts if the buyer reports that nothing was delivered.
+    // The grant must still be valid at the last possible deadline for the delivery.
+    // The owner records the grant no later than `dueAt`, and then has `deliverWindow` seconds to deliver.
+    // That period starts again if the buyer reports that nothing was delivered.
     liveUntil: Number(dueAt + 2n * deliverWindow + GRANT_LIFE_SECONDS),
     shareBoxes,
     shares: shares.map((share) => toHex(encodeProxyShare(engine, share))),
@@ -269,7 +272,7 @@ async function termsOf({ market }: OfferPorts, work: OfferWork): Promise<MarketT
 
 /**
  * Returns whether the owner must post the delivery on the chain.
- * That is the case if the buyer has reported that nothing was delivered, or if half of the delivery window has passed.
+ * That is the case if the buyer has reported that nothing was delivered, or if half of the time allowed for the delivery has passed.
  */
 async function mustPost(ports: OfferPorts, work: OfferWork, offer: MarketOffer): Promise<boolean> {
   if (offer.state !== 'granted') return false;
@@ -278,15 +281,18 @@ async function mustPost(ports: OfferPorts, work: OfferWork, offer: MarketOffer):
 }
 
 /**
- * Posts the delivery on the chain. The posting starts the period in which the buyer must confirm.
- * Without the posting, a buyer could take the data, stay silent and get a refund.
+ * Posts the delivery on the chain. This transaction starts the period in which the buyer must confirm.
+ * Without this transaction, a buyer could take the data, never confirm, and get a refund.
  */
 function post(ports: OfferPorts, work: OfferIn<'granted' | 'grant-recorded'>) {
   const { engine, parameters, dataset, random } = ports;
   return send(ports, work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
 }
 
-/** Uploads the header only if the proxy lacks it. An unnecessary upload would fail for an owner whose enrolment has expired. */
+/**
+ * Uploads the header only if the proxy lacks it.
+ * A proxy refuses uploads from an owner whose enrolment has expired, so an unnecessary upload could make the step fail.
+ */
 async function ensureHeader({ dataset }: OfferPorts, proxy: ProxyPort, stop: AbortSignal): Promise<void> {
   try {
     await proxy.getHeader(dataset.headerHash, stop);
@@ -315,7 +321,7 @@ function grantContextOf({ network, dataset }: OfferPorts, work: OfferWork, consu
 
 /**
  * Builds the delivery to post on the chain.
- * The delivery contains the header and the grant, in the encodings whose hashes the chain has recorded.
+ * The delivery contains the encoded header and grant. The contract hashes these bytes, and compares the results with the recorded hashes.
  * It also contains `threshold` fragments, which the owner makes from the stored shares.
  */
 export function deliveryToPost(

@@ -46,7 +46,7 @@ export async function offeredDataset({ documents }: FirstHome, { datasetId }: Pi
   );
 }
 
-/** Advances an offer as far as possible. Grants and delivers once the buyer has accepted. */
+/** Advances an offer as far as possible. Once the buyer has accepted, makes the grant and sends the shares to the proxies. */
 export async function advanceOffer(home: FirstHome, offerId: string, watch: Watch = {}): Promise<OfferWork> {
   const { documents, engine, parameters, market, outbox, keysOf, random } = home;
   const { network, proxies } = withFirstProxies(home);

@@ -1,6 +1,7 @@
 /**
- * The plaintext of an encrypted file: a manifest, the committed integers and the original file (docs/version-1.md, "The payload").
- * A payload is untrusted. Its sizes must match the length recorded on the chain, and its cells must be canonical.
+ * Reads and writes a payload, which is the plaintext of a dataset's encrypted file (docs/version-1.md, "The payload").
+ * A payload consists of a manifest (JSON metadata), the stored values of the committed columns, and the original file.
+ * A payload is untrusted. The sizes of its parts must add up to the length recorded on the chain, and its cells must be validly encoded.
  */
 
 import { z } from 'zod';
@@ -123,8 +124,8 @@ export type PayloadReading =
   { readonly ok: true; readonly manifest: PayloadManifest; readonly statistics: readonly ColumnStatistics[] } | PayloadRefusal;
 
 /**
- * Reads an untrusted payload into `sink`. The written data may be used only if the result is `ok`.
- * The caller must still check the file's hash and the root. Passes on errors from `bytes` and `sink`.
+ * Reads an untrusted payload into `sink`. The caller may use the data in `sink` only if the result is `ok`.
+ * The caller must still check the original file's hash and the dataset's root. Rethrows errors from `bytes` and `sink`.
  * @param length the payload length from the chain. If the manifest implies another length, nothing is written.
  */
 export async function readPayload(bytes: AsyncIterable<Uint8Array>, length: number, sink: PayloadSink): Promise<PayloadReading> {

@@ -1,6 +1,6 @@
 /**
  * The buyer's side of a version 1 trade (paper sections 6.8 and 6.9): fetch, accept, collect fragments, decrypt, check, confirm.
- * Invariants: before the price is locked, the buyer has the recorded ciphertext, the header and a verified identity key.
+ * Invariants: before the price is locked, the buyer has fetched and verified the ciphertext, the header and the buyer's identity key.
  * The buyer confirms only if the decrypted data matches its record on the chain.
  */
 import { z } from 'zod';
@@ -43,7 +43,7 @@ const fetched = facts.extend({
 });
 const keyed = fetched.extend({ identityKey: hexUpTo(1024) });
 const opened = keyed.extend({
-  /** The key that decrypts the data. The key can be stored here, because the whole record is encrypted on disk. */
+  /** The key that decrypts the data. Storing the key here is safe, because the purchase is encrypted on disk. */
   key: hexOfLength(32),
 });
 
@@ -91,7 +91,8 @@ export interface PurchasePorts {
   readonly keysOf: (pseudonymIndex: number) => PseudonymKeys;
   readonly transfer: TransferOptions;
   /**
-   * The user's decisions. With `accept`, the workflow may lock the price. With `confirm`, it may pay the owner once the data is checked.
+   * The user's decisions. If `accept` is true, the workflow may lock the price.
+   * If `confirm` is true, the workflow may pay the owner once the data is checked.
    */
   readonly decided: { readonly accept: boolean; readonly confirm: boolean };
 }
@@ -173,7 +174,7 @@ async function fetchFile(ports: PurchasePorts, work: PurchaseWork): Promise<Purc
       if (!(error instanceof AppError) || error.code === 'HEADER_MISLEADING') throw error;
       const lied = error.code === 'HEADER_NOT_RECORDED' || error.code === 'DOWNLOAD_HASH_MISMATCH';
       if (lied) faultyProxies.push(position + 1);
-      // Report a wrong answer rather than an outage, because an outage may be temporary.
+      // If one proxy sent wrong data and another was unreachable, report the wrong data. The outage may be only temporary.
       if (lied || faultyProxies.length === 0) failure = error;
     }
   }
@@ -232,8 +233,8 @@ async function onChain({ chain, market }: PurchasePorts, work: PurchaseWork): Pr
 }
 
 /**
- * Returns `work` in the state `closed` if the offer ended without a payment to the owner. If the owner was paid, the purchase stays open.
- * The owner may have claimed the price before the buyer collected the data.
+ * Returns `work` in the state `closed` if the offer has ended and the owner was not paid.
+ * If the owner was paid, the purchase stays open, because the buyer may not have collected the data yet.
  */
 function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefined {
   const { version, offerId, requestId, datasetId, pseudonymIndex } = work;
@@ -252,7 +253,7 @@ function send({ outbox, keysOf, transfer }: PurchasePorts, work: PurchaseWork, s
   );
 }
 
-/** Converts the contract's error for insufficient escrow to a readable one. Returns other errors unchanged. */
+/** Converts the contract's error `EscrowTooSmall` to a message for the user. Returns other errors unchanged. */
 function escrowUsedUp(error: unknown): unknown {
   if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED') || !String(error.data.reason).startsWith('EscrowTooSmall')) return error;
   return new AppError(
@@ -323,8 +324,9 @@ function checkHeader(
 }
 
 /**
- * Collects fragments from the proxies and the chain, and decrypts the data key. Returns undefined if there are too few fragments so
- * far. Each answer is verified separately, so one dishonest proxy cannot spoil the rest.
+ * Collects fragments from the proxies and the chain, and recovers the key that decrypts the data.
+ * Returns undefined if there are too few fragments so far.
+ * Each proxy's answer is verified separately, so one dishonest proxy cannot make the other answers unusable.
  */
 async function collect(
   ports: PurchasePorts,
@@ -342,8 +344,8 @@ async function collect(
   let last: OpenVerdict | undefined;
   const tryToOpen = (): OpenVerdict | undefined => {
     if (granted === undefined) return undefined;
-    // Wait for more fragments only if the grant has the threshold and the number of proxies that the chain has recorded.
-    // With any other grant, decryption can never succeed.
+    // The grant's threshold and number of proxies must equal the values on the chain.
+    // If they differ, decryption can never succeed, so do not wait for more fragments.
     if (isOfRecordedSize(granted.grant, recorded) && fragments.length < granted.grant.threshold) return undefined;
     const verdict = open(engine, parameters, receiverKey, { ...granted, sourceContext, header, fragments, recorded });
     for (const culprit of verdict.faultyProxies) faulty.add(culprit);
@@ -358,7 +360,7 @@ async function collect(
     const index = given.position + 1;
     if ('failure' in given) {
       // An invalid signature marks the proxy as faulty.
-      // Other errors do not, because an honest proxy may be offline or may not have its share yet.
+      // Other errors are no evidence against the proxy, because an honest proxy may be offline or may not have its share yet.
       if (given.failure.code === 'PROXY_SIGNATURE_INVALID') faulty.add(index);
       continue;
     }
@@ -370,7 +372,8 @@ async function collect(
     }));
     const isRecorded = parts !== undefined && toHex(grantHash(engine, parts.grantContext, parts.grant)) === recorded.grantHash;
     if (isRecorded) granted ??= parts;
-    // The signature must cover this grant and header. Otherwise the fragment is neither usable nor evidence against the proxy.
+    // The proxy must have signed the hashes of this grant and this header.
+    // Otherwise the fragment is neither usable nor evidence against the proxy.
     const isForThis = answer.grantHash === recorded.grantHash && answer.headerHash === recorded.headerHash;
     const own = isForThis && fragment?.index === index ? fragment : undefined;
     if (own !== undefined) fragments.push(own);

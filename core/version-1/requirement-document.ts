@@ -1,6 +1,6 @@
 /**
  * Converts between a readable requirement ("every Pressure (bar) between 0 and 3.5") and its stored fields.
- * Invariant: both forms accept exactly the same values, after rounding to the column's scale.
+ * Invariant: a value with the column's number of decimal places meets the readable form if and only if it meets the stored form.
  */
 
 import { z } from 'zod';
@@ -69,7 +69,8 @@ export function requirementFields(document: RequirementDocument): RequirementFie
 }
 
 /**
- * Parses a published requirement. Returns null unless encoding the parsed requirement gives exactly the fields that the contract stores.
+ * Parses the JSON text of a published requirement, and checks it against the `fields` that the contract stores.
+ * Returns null if the text is invalid, or if converting the text does not give exactly those fields.
  */
 export function readRequirementWords(words: string, fields: RequirementFields): RequirementDocument | null {
   try {
@@ -95,7 +96,7 @@ function columnBounds(
   const hi = stored(column.between[1], 'high');
   if (lo > hi) throw invalidRequirement(say`no value of "${column.name}" lies between ${column.between[0]} and ${column.between[1]}`);
   if (column.mean === undefined) return { lo, hi, meanLow: lo, meanHigh: hi };
-  // Refuse a bound for the mean if it has too many decimals, and do not round it.
+  // If a bound for the mean has more decimals than the column, refuse the bound instead of rounding it.
   // A mean can have more decimals than the cells, so rounding the bound would change the condition.
   const finer = column.mean.find((text) => decimalPlaces(parseDecimal(text, '.') ?? DECIMAL_ZERO) > column.scale);
   if (finer !== undefined)
@@ -118,7 +119,7 @@ function storedBound(text: string, scale: number, width: RequirementDocument['wi
   const difference = compareDecimals({ digits: fixed.integer, exponent: -scale }, value);
   const inwards = side === 'low' ? (difference < 0 ? 1n : 0n) : difference > 0 ? -1n : 0n;
   const stored = fixed.integer + inwards + storedOffset(width);
-  // If no value of this width can meet the bound, return a value just outside the range.
+  // If the column cannot store any value that meets the bound, return a value just outside the column's range.
   // The caller then finds that the lower bound exceeds the upper bound, and refuses the requirement.
   if (side === 'low') return stored < least ? least : stored > most ? most + 1n : stored;
   return stored > most ? most : stored < least ? least - 1n : stored;

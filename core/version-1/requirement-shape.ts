@@ -11,7 +11,7 @@ export const CATEGORY_LENGTH_MAX = 1024;
 /** The largest number of rows that a requirement can ask for. */
 export const MIN_ROWS_MAX = 2 ** 32 - 1;
 
-/** Builds the schema of a requirement. `text` creates the schema of a string with a maximum length. */
+/** Builds the schema of a requirement. The requirement's text fields use `text(lengthMax)` as their schema. */
 export function requirementShape(text: (lengthMax: number) => z.ZodString) {
   const label = text(NAME_LENGTH_MAX);
   /** Only one number format is allowed, so code that reads a requirement does not have to normalize numbers. */
@@ -49,7 +49,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
 export type RequirementDocument = z.infer<ReturnType<typeof requirementShape>>;
 export type RequirementColumn = RequirementDocument['columns'][number];
 
-/** Returns the column that a dataset needs to match `asked`. */
+/** Returns the name, unit, type, scale and width that a dataset's column must have to match the requested column `asked`. */
 export function columnAskedFor(asked: RequirementColumn, width: RequirementDocument['width']): Omit<PromisedColumn, 'source'> {
   return asked.type === 'number'
     ? { name: asked.name, unit: asked.unit, type: 'number', scale: asked.scale, width }

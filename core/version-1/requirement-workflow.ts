@@ -28,11 +28,11 @@ const facts = z.strictObject({
     deliverWindow: seconds,
     confirmWindow: seconds,
   }),
-  /** The amount in wei that the buyer pays in when publishing. It covers the price of at least one offer. */
+  /** The amount in wei that the buyer pays in when publishing. The amount is at least the price of one offer. */
   escrow: decimal,
 });
 const proved = facts.extend({ statement: provedStatementSchema });
-/** The salt and the statement are not needed after publication. A requirement restored from the chain has neither. */
+/** `salt` and `statement` are null if the requirement was restored from the chain. They are not needed after publication. */
 const published = facts.extend({ salt: hexOfLength(32).nullable(), statement: provedStatementSchema.nullable() });
 
 /** A buyer's requirement in each state of its workflow. */

@@ -1,6 +1,7 @@
 /**
- * A requirement as the contract stores it: columns are hashed, and bounds are encoded like cells (docs/version-1.md, "Requirements").
- * Invariant: if {@link parseRequirementFields} accepts the fields, they obey every rule that the buyer's proof (pi' in the paper) checks.
+ * A requirement in the form that the contract stores (docs/version-1.md, "Requirements").
+ * Each column is identified by a hash, and the bounds have the same encoding as cells.
+ * Invariant: {@link parseRequirementFields} enforces every rule that the buyer's proof (pi' in the paper) checks.
  */
 
 import { z } from 'zod';
@@ -10,7 +11,7 @@ import { FIELD_ORDER } from '../dataset/constants.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import { KEYWORDS_MAX, SLOTS_MAX, STORED_MIN, TAG_REQUIREMENT } from './constants.ts';
 
-/** The conditions on one column. All fields are zero if the slot is unused. */
+/** A slot holds the conditions on one column. A requirement always has SLOTS_MAX slots, and all fields of an unused slot are zero. */
 export interface RequirementSlot {
   readonly colHash: bigint;
   /** Every cell lies in [lo, hi]. */
@@ -40,7 +41,7 @@ const TIME_END = 1n << 64n;
 const ROWS_END = 1n << 32n;
 const KEYWORD_END = 1n << 248n;
 
-/** Describes every rule that the fields break. Empty if they are valid. */
+/** Returns one sentence for each rule that the fields break. The list is empty if the fields are valid. */
 export function requirementProblems(fields: RequirementFields): Sentence[] {
   const problems: Sentence[] = [];
   const rule = (holds: boolean, problem: Sentence): void => {

@@ -44,7 +44,7 @@ const nameOf = (requestId: Hex) => `${prefix}${requestId.slice(2)}`;
 
 /**
  * Caches a requirement, unless the cached copy is identical or the requirement's fields are invalid.
- * The error of a full disk is ignored, because the cache is optional.
+ * If the disk is full or not writable, this function does not throw, because the cache is optional.
  */
 export async function rememberRequirement(documents: Documents, requirement: MarketRequirement, hash: FieldHash): Promise<void> {
   const { fields } = requirement;

@@ -1,7 +1,7 @@
 /**
  * Converts rows to stored values, and collects statistics on missing cells, rounding and range.
  * Each value must fit the bit width of its column.
- * The time of each row must be later than that of the row before, by less than 2^TIME_DELTA_BITS ms.
+ * Times must increase from row to row. The gap between two rows must be below 2^TIME_DELTA_BITS ms.
  */
 
 import { compareDecimals, DECIMAL_ZERO, type Decimal } from '../dataset/decimal.ts';
@@ -12,7 +12,7 @@ import { type PromisedColumn, promisedColumns, type Schema } from './schema.ts';
 
 /** Maximum distinct values in a category column. */
 export const CATEGORIES_MAX = 65_536;
-/** Maximum total length of a column's distinct categories, so a hostile file cannot exhaust memory. */
+/** The maximum total length of a column's distinct categories. This limit prevents a hostile file from exhausting memory. */
 export const CATEGORY_CHARACTERS_MAX = 4 * 1024 * 1024;
 
 const TIME_DELTA_END = 1n << BigInt(TIME_DELTA_BITS);
@@ -20,7 +20,7 @@ const TIME_DELTA_END = 1n << BigInt(TIME_DELTA_BITS);
 /** Why a row cannot be stored. */
 export type RowProblem = CellProblem | 'time-not-increasing' | 'time-gap' | 'too-many-categories' | 'category-collision';
 
-/** The first cell of a row that cannot be stored. */
+/** The cell that caused a row to be refused. If a row has several invalid cells, this is the first of them. */
 export interface RowRefusal {
   readonly problem: RowProblem;
   readonly column: PromisedColumn;
@@ -41,7 +41,10 @@ export interface ColumnRounding {
   readonly largestError: Decimal;
 }
 
-/** Checks that `stored` is later than `before`, by less than 2^TIME_DELTA_BITS ms. Returns the problem, or null if there is none. */
+/**
+ * Checks that the time `stored` is later than `before`, and that the gap is below 2^TIME_DELTA_BITS ms.
+ * Returns the problem, or null if there is none.
+ */
 export function timeOrderProblem(before: bigint, stored: bigint): 'time-not-increasing' | 'time-gap' | null {
   if (stored <= before) return 'time-not-increasing';
   return stored - before >= TIME_DELTA_END ? 'time-gap' : null;
@@ -106,7 +109,10 @@ export class RowEncoder {
     return this.#rounding;
   }
 
-  /** Returns the stored value of each committed column, or the first refusal. Do not use the encoder after a refusal. */
+  /**
+   * Encodes one row, and returns one stored value for each committed column.
+   * If a cell is invalid, returns a refusal instead. Do not use the encoder after a refusal.
+   */
   encode(cells: readonly string[]): bigint[] | RowRefusal {
     const row: bigint[] = [];
     for (const [position, column] of this.columns.entries()) {

@@ -1,6 +1,7 @@
 /**
- * A dataset's columns (docs/version-1.md, "Data and commitment"). A column's hash covers its name, unit, type, width and scale.
- * So nobody can give the committed values another meaning later.
+ * A dataset's columns (docs/version-1.md, "Data and commitment").
+ * The commitment includes a hash of each column's name, unit, type, width and scale.
+ * An owner therefore cannot give the committed values another meaning later.
  * Invariant: a parsed schema has 1 to COLUMNS_MAX committed columns with distinct hashes.
  */
 
@@ -18,7 +19,7 @@ export const FILE_COLUMNS_MAX = 1024;
 /** Bits per stored value. */
 export type ColumnWidth = 16 | 32 | 64;
 
-/** A committed column: the dataset's commitment covers each of its cells. */
+/** A committed column, which means that all its cells are hashed into the dataset's root. */
 export interface PromisedColumn {
   /** Zero-based position in the original file. */
   readonly source: number;
@@ -86,7 +87,7 @@ const columnSchema = z.discriminatedUnion('type', [
   z.strictObject({ source, name, type: z.literal('text') }),
 ]);
 
-/** Validates a schema inside a larger document. */
+/** Validates a dataset's list of columns ({@link Schema}) as part of a larger JSON document. */
 export const schemaShape = z.strictObject({ columns: z.array(columnSchema).min(1).max(FILE_COLUMNS_MAX) }).check((context) => {
   if (context.issues.length > 0) return;
   for (const problem of schemaProblems(context.value))

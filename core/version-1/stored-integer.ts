@@ -1,6 +1,6 @@
 /**
  * Converts numbers and times to unsigned stored values (docs/version-1.md, "Data and commitment").
- * A column of B bits stores the value (integer + 2^(B-1)).
+ * A column with B bits per value stores (integer + 2^(B-1)).
  */
 import { STORED_MIN } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';

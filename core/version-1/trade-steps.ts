@@ -31,7 +31,7 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
   try {
     const name = `${step.toLowerCase()}-${offerId}`;
     const call = { contract: 'sharingMarket', method: step, arguments: values, value } as const;
-    // Only `post` can be repeated, to correct an earlier delivery.
+    // `post` is the only step that can be repeated. The owner repeats it to correct an earlier delivery.
     return await (step === 'post' ? outbox.performAgain(name, account, call) : outbox.perform(name, account, call));
   } catch (error) {
     throw readableError(error, step, offer);
@@ -52,7 +52,7 @@ const stateWords: Readonly<Record<MarketOffer['state'], Sentence>> = {
   revoked: say`revoked`,
 };
 
-/** Converts the contract's state and deadline errors to readable ones. */
+/** Converts the contract's errors `WrongState` and `TooEarly` to messages for the user. */
 function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unknown {
   if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) return error;
   const reason = String(error.data.reason);
@@ -72,7 +72,7 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
   );
 }
 
-/** Returns the account of this home that published the requirement. */
+/** Returns the account that published the requirement. Throws if that account does not belong to this home. */
 async function publisherOf(home: FirstHome, requestId: Hex): Promise<ChainAccount> {
   const requirement = await home.market.requirement(requestId);
   const pseudonym = home.pseudonyms.find(({ address }) => address === requirement?.publisher);
@@ -80,7 +80,7 @@ async function publisherOf(home: FirstHome, requestId: Hex): Promise<ChainAccoun
   return home.keysOf(pseudonym.index).account;
 }
 
-/** Takes back the unused escrow of a requirement after its deadline. */
+/** Takes back the money that the buyer paid in for a requirement and did not spend. The requirement's deadline must have passed. */
 export async function reclaimEscrow(home: FirstHome, requestId: Hex): Promise<FinalTransaction> {
   const account = await publisherOf(home, requestId);
   return home.outbox.perform(`reclaim-${requestId.slice(2)}`, account, {

@@ -1,5 +1,5 @@
 /**
- * Serves the built pages at app://vouchsafe/, with a policy that lets a page load only its own files.
+ * Serves the app's built pages at app://vouchsafe/. A content security policy lets each page load only the app's own files.
  * Invariant: no request path can read outside the folder of the pages.
  */
 import { randomBytes } from 'node:crypto';
@@ -14,7 +14,9 @@ export function pageUrl(page: 'index' | 'secret'): string {
   return `${SCHEME}://${HOST}/${page}.html`;
 }
 
-/** Whether `address` is the given page of the app. Every IPC sender and every navigation is checked with this function. */
+/**
+ * Whether `address` is the given page of the app. router.ts uses this function to check the sender of every IPC message.
+ */
 export function isOwnPage(address: string, page: 'index' | 'secret'): boolean {
   if (!URL.canParse(address)) return false;
   const { protocol: scheme, host, pathname } = new URL(address);
@@ -84,14 +86,14 @@ export function fileOf(address: string, folder: string): string | undefined {
   try {
     path = decodeURIComponent(pathname);
   } catch {
-    return undefined; // the app's own addresses always decode
+    return undefined; // invalid percent-encoding, which the app's own addresses never contain
   }
   const file = join(folder, path);
   return file.startsWith(folder + sep) && !path.includes('\0') ? file : undefined;
 }
 
 /**
- * Adds the meta tag from which React Aria reads the nonce for its style elements.
+ * Adds a meta tag with the nonce. React Aria reads the nonce from this tag, and sets it on the `<style>` elements that it creates.
  * Chromium hides `nonce` attributes from CSS, so a style sheet cannot leak the nonce.
  */
 function withNonce(page: string, nonce: string): string {

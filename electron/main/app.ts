@@ -46,7 +46,7 @@ export interface RunningApp {
   showWindow(): void;
 }
 
-/** Assembles the app and shows it in the already open `frame`. */
+/** Assembles the app and shows it in `frame`, which is a window that is already open. */
 export function startApp(frame: WindowFrame): RunningApp {
   const parts = openParts(frame);
   const { window, words, installation, lock, log, services, show } = parts;
@@ -151,7 +151,7 @@ function openParts(frame: WindowFrame) {
 }
 type Parts = ReturnType<typeof openParts>;
 
-/** Routes the window's calls to main or to a service. */
+/** Routes the window's calls to the main process or to a service. */
 function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   const { window, services, profiles, networks, files, dialogs, lock, log, tasks } = parts;
   const answers = mainAnswers({ ...parts, languageChanged });
@@ -171,7 +171,7 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
   return { page: 'index', window: () => window.window, perform: (channel, value, id) => routing.perform(id, channel, value) };
 }
 
-/** Creates the supervisor of the service processes, the logs and the task list. */
+/** Creates the logs, the task list, and the supervisor that manages the service processes. */
 function openServices(window: MainWindow) {
   const logs = new ServiceLogs();
   const services = new Services(utilityProcesses, logs, () => {
@@ -223,11 +223,11 @@ function newLock(parts: {
   return lock;
 }
 
-/** Removes partial work that the last run left behind. */
+/** Removes the unfinished folders that the previous run of the app left behind. */
 function clearInterruptedWork({ installation, places, backups, log, setAside }: Parts): void {
   const logFailure = (error: unknown) => log(`cleaning up interrupted work failed: ${english(viewOfError(error).what)}`);
   backups.clearInterrupted().catch(logFailure);
-  // Skip the remaining clean-up if the installation file was unreadable and has been set aside.
+  // Skip the remaining clean-up if the installation file was unreadable and has been renamed.
   // Without that file, leftover folders cannot be distinguished from folders in use.
   if (setAside !== null) return;
   forgetUnfinishedSample({ installation, places });

@@ -1,4 +1,4 @@
-/** Locks the app after a time without input, when the machine sleeps, and when the desktop is locked. */
+/** Locks the app when the user has been idle for some time, when the machine sleeps, and when the desktop is locked. */
 import { execFile } from 'node:child_process';
 
 export interface AutoLockPorts {
@@ -53,7 +53,7 @@ export class AutoLock {
   }
 }
 
-/** Whether logind marks this user's session as locked. False where there is no logind. */
+/** Returns whether systemd-logind reports this user's session as locked. Returns false on a system without logind. */
 export function hasLockedHint(): Promise<boolean> {
   if (process.platform !== 'linux') return Promise.resolve(false);
   const args = ['show-session', 'auto', '--property=LockedHint', '--value'];

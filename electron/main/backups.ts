@@ -1,4 +1,7 @@
-/** Saves and restores a profile or a local network as one file with its own passphrase. Services keep running during a backup. */
+/**
+ * Saves and restores backups. A backup is one file that holds a profile or a local network, and has its own passphrase.
+ * Services keep running during a backup.
+ */
 
 import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';

@@ -1,7 +1,7 @@
 /**
  * Routes a window's call to the main process or to a service. Validates the request and the answer against ipc-contract.ts.
  * A window refers to a file by a token, which the router replaces with the file's path.
- * The router also adds the profile's folder to the request, and runs slow calls as tasks.
+ * The router also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
@@ -14,18 +14,18 @@ import { answerOf } from '../link.ts';
 import type { AboutView, FileView } from '../views.ts';
 import type { TaskRun, Tasks } from './tasks.ts';
 
-/** Cancellation and progress for a handler in main. */
+/** Lets a handler in the main process notice that its call was cancelled, and report progress. */
 export interface CallContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
 }
 
-/** Handlers for the channels that main answers itself. */
+/** Handlers for the channels that the main process answers itself. */
 export type MainAnswers = Partial<{
   readonly [Name in ChannelName]: (request: RequestOf<Name>, context: CallContext) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 }>;
 
-/** Returns the channels of main that have no handler. */
+/** Returns the channels that the main process must answer but that have no handler in `answers`. */
 export function unanswered(answers: MainAnswers): ChannelName[] {
   const names = Object.keys(contract) as ChannelName[];
   return names.filter((name) => contract[name].answeredBy === 'main' && answers[name] === undefined);
@@ -37,7 +37,8 @@ export interface RoutingPorts {
   /** @throws AppError `LOCKED` */
   requireUnlocked(): void;
   /**
-   * Returns the id of the active profile's vault, or of the data service that all profiles use. Starts that service if needed.
+   * Returns the id of a service, and starts that service if needed.
+   * `vault` is the process that holds the keys of the active profile. `data` is the data service that all profiles share.
    * @throws AppError `LOCKED`, `NO_PROFILE`
    */
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
@@ -60,14 +61,17 @@ const callBytesMax = 1 << 20;
 const openCallsMax = 200;
 const rate = { burst: 600, perSecond: 200 } as const;
 
-/** Channels that show a save dialog before the vault is called, with their suggested file names. */
+/** For these channels, the router shows a save dialog before it calls the vault. Each value is the file name that the dialog suggests. */
 const savedAs: Partial<Record<ChannelName, string>> = {
   'received.save': 'received.csv',
   'received.export': 'received',
   'activity.export': 'activity.csv',
 };
 
-/** Identifies the item that a task works on. Each row has: channel prefix, request field with the id, kind of item, user's role. */
+/**
+ * A table for finding the item that a task works on.
+ * Each row has a channel prefix, the request field that holds the item's id, the kind of item, and the user's role.
+ */
 const subjects = [
   ['offer.', 'offerId', 'offer', 'owner'],
   ['offer.', 'requestId', 'requirement', 'owner'],
@@ -156,7 +160,7 @@ export class CallRouting {
       },
       context,
     );
-    // The data process knows only the path, so main adds the token by which the window refers to the file.
+    // The data process knows only the path, so the router adds the file's token for the window.
     return name === 'file.inspect' && chosen !== undefined ? { ...(answer as object), file: chosen } : answer;
   }
 

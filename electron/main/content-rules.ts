@@ -1,5 +1,5 @@
 /**
- * Applies Electron's security checklist to all web contents. No page may navigate, open windows, embed a webview, get a permission or
+ * Applies Electron's security checklist to all pages. No page may navigate, open windows, embed a webview, get a permission or
  * load remote content.
  */
 import { app, type Session, shell } from 'electron';

@@ -1,11 +1,14 @@
-/** Parses `vouchsafe:` links. A link only identifies an item, and the window asks before it shows that item. No link triggers an action. */
+/**
+ * Parses `vouchsafe:` links. A link only identifies an item, and never triggers an action.
+ * The window asks the user before it shows the item.
+ */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { type AboutView, type InvitationView, id32, line, offerIdText, type RoleName } from '../views.ts';
 import { linkLengthMax, linkScheme } from './link-scheme.ts';
 
 const network = z.strictObject({
-  /** The expected signer of the network file. The link does not contain the file itself. */
+  /** The key that must have signed the network file. The link does not contain the file itself. */
   signer: id32,
   name: line(80).trim().min(1).optional(),
 });

@@ -1,6 +1,6 @@
 /**
  * Builds the diagnostics bundle for bug reports: versions, states, settings and log lines.
- * Invariant: placeholders replace all addresses, ids, hashes, phrases and the path of the user's home folder.
+ * Invariant: placeholders replace all addresses, ids, hashes, recovery phrases and the path of the user's home folder.
  */
 import { homedir, release, totalmem } from 'node:os';
 import type { ServiceView, SettingsView } from '../views.ts';

@@ -41,7 +41,8 @@ export class ChosenFiles {
   }
 
   /**
-   * Reads the file once and caches its text. The app then uses the text that the user saw, even if the file changes.
+   * Reads the file once and caches its text.
+   * If the file changes after the user has reviewed it, the app still uses the reviewed text.
    * @throws AppError `FILE_TOKEN_UNKNOWN`, or the error of `read`
    */
   text(token: string, read: (path: string) => Promise<string>): Promise<string> {

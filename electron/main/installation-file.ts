@@ -11,7 +11,7 @@ import { type InstallationState, type InstallationStore, setAside, setAsideIfUnr
 export function openInstallationFile(userData: string): { readonly store: InstallationStore; readonly unreadable: string | null } {
   const path = join(userData, 'installation.json');
   const unreadable = writingTo(userData, () => setAsideIfUnreadable(path, Date.now()));
-  // Only the current user of the operating system may read the file, because it holds the encrypted sealing key.
+  // Only the current user of the operating system may read the file, because it holds the encrypted key to all secrets (sealing-key.ts).
   const file = writingTo(
     userData,
     () => new Store<{ state?: InstallationState }>({ name: 'installation', cwd: userData, configFileMode: 0o600 }),

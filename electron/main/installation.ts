@@ -1,7 +1,7 @@
 /**
- * The installation's saved state: profiles, local networks, joined validators, settings and the sealing key. It is one small file,
- * validated on every read.
- * Invariant: the file holds no unencrypted secret (sealing-key.ts).
+ * The installation's saved state: profiles, local networks, validators that joined existing networks, settings and the sealing key.
+ * The sealing key encrypts all other secrets (sealing-key.ts). The state is one small file, which is validated on every read.
+ * Invariant: the file holds no unencrypted secret.
  */
 
 import { existsSync, readFileSync, renameSync } from 'node:fs';
@@ -29,7 +29,7 @@ const networkRecord = ownNetworkView.omit({ state: true }).extend({
   /** Older installation files lack this field. */
   stage: ownNetworkView.shape.stage.default('ready'),
   /**
-   * The request that creates the network, kept until the creation is complete.
+   * The arguments of the call `ownNetwork.create`. They are kept until the network has been created completely.
    * `tls` holds file paths, not the window's file tokens (files.ts).
    */
   plan: contract['ownNetwork.create'].request
@@ -91,7 +91,7 @@ export interface InstallationStore {
   setAside(): string;
 }
 
-/** Every change is on disk when the call returns. */
+/** Holds the installation's state. Each method that changes the state writes the change to disk before it returns. */
 export class Installation {
   readonly #store: InstallationStore;
   readonly #changed: () => void;
@@ -145,7 +145,10 @@ export class Installation {
   }
 }
 
-/** Renames an unusable file, so a new one does not overwrite it. Returns the new name, or null if the file is valid or absent. */
+/**
+ * Renames the installation file if it is invalid, so that a new installation file does not overwrite it.
+ * Returns the new name, or null if the file is valid or absent.
+ */
 export function setAsideIfUnreadable(file: string, nowMs: number): string | null {
   if (!existsSync(file) || isInstallation(readFileSync(file, 'utf8'))) return null;
   return setAside(file, 'unreadable', nowMs);

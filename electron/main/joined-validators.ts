@@ -17,16 +17,16 @@ import type { ServicePlan } from './supervisor.ts';
 import { newLocalId } from './tasks.ts';
 import { whileForgetting, whileMaking } from './unfinished.ts';
 
-/** Interval for polling a validator's height. */
+/** The interval for polling a validator's block height. */
 const followMs = 500;
 
 export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 'changed' | 'log'> {
   readonly networks: Networks;
-  /** Reads a network file that the user chose. The page refers to a chosen file by a token instead of its path. */
+  /** Reads a network file that the user chose. The window refers to a chosen file by a token instead of its path. */
   networkText(token: string): Promise<string>;
 }
 
-/** The input from which a new validator's process creates its home. */
+/** The data that the process of a new validator needs to create the validator's home folder. */
 interface Joining {
   readonly networkFile: string;
   readonly host: string;

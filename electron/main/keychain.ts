@@ -5,11 +5,11 @@ import { askOnce } from './short-lived-service.ts';
 
 const backends: Partial<Record<NodeJS.Platform, string>> = { darwin: 'keychain', win32: 'dpapi' };
 
-/** Returns the keychain with its current availability. */
+/** Returns the system's keychain. `available` says whether the keychain can protect a secret right now. */
 export function systemKeychain(): SystemKeychain {
   const backend = process.platform === 'linux' ? safeStorage.getSelectedStorageBackend() : (backends[process.platform] ?? 'unknown');
   return {
-    // `basic_text`, the fallback on Linux without a keyring, is not secure: its password is hard-coded in Chromium.
+    // On Linux without a keyring, Chromium falls back to `basic_text`. That backend is not secure, because its password is hard-coded.
     available: safeStorage.isEncryptionAvailable() && backend !== 'basic_text' && backend !== 'unknown',
     backend,
     seal: (text) => safeStorage.encryptString(text),
@@ -17,7 +17,7 @@ export function systemKeychain(): SystemKeychain {
   };
 }
 
-/** Runs Argon2id in a separate process, because it would block main's event loop. */
+/** Runs Argon2id in a separate process, because Argon2id would block the event loop of the main process. */
 export const passphraseSealing: PassphraseSealing = {
   seal: (passphrase, key) => askOnce('unseal', 'seal', { passphrase, key }),
   open: (passphrase, sealed) => askOnce('unseal', 'open', { passphrase, sealed: new Uint8Array(sealed) }),

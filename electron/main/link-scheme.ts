@@ -9,8 +9,9 @@ export function linkAmong(argv: readonly string[]): string | undefined {
 }
 
 /**
- * Returns `argv` with overlong links replaced, or null if `argv` has no such link. A second instance of the app forwards its arguments to
- * the first instance. If the arguments are too long, the first instance does not accept them, and Chromium then kills the first instance.
+ * Returns a copy of `argv` in which every overlong link is replaced. Returns null if `argv` has no such link.
+ * An overlong link could kill the running app, because a second instance of the app forwards its arguments to the running instance.
+ * The running instance does not accept arguments that are too long, and Chromium then kills that instance.
  */
 export function wordsWithoutLongLink(argv: readonly string[]): string[] | null {
   const isLong = (word: string) => word.length > linkLengthMax && word.toLowerCase().startsWith(`${linkScheme}:`);

@@ -1,6 +1,6 @@
 /**
- * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). The sealing key encrypts the installation's secrets. Main holds that
- * key only while the app is unlocked, and passes the key to each service that it starts.
+ * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). The sealing key encrypts the installation's secrets.
+ * The main process holds that key only while the app is unlocked, and passes the key to each service that it starts.
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -67,7 +67,7 @@ export class Lock {
     return new Uint8Array(this.#key);
   }
 
-  /** Creates and seals the key. Does nothing if a key exists. */
+  /** Creates the sealing key and stores it encrypted. Does nothing if a key exists. */
   begin(withPassphrase: boolean): Promise<void> {
     return this.#inTurn(async () => {
       if (this.state !== 'first-start') return;
@@ -89,8 +89,8 @@ export class Lock {
   }
 
   /**
-   * Erases the key from memory. Any open passphrase prompt is closed first. Otherwise this call would queue behind the prompt, and would
-   * lock the app right after the user unlocked it.
+   * Closes any open passphrase prompt, and then erases the key from memory.
+   * If the prompt stayed open, this call would wait for it, and would lock the app right after the user unlocked it.
    */
   async lock(): Promise<void> {
     if (this.state === 'first-start') return;
@@ -105,7 +105,7 @@ export class Lock {
   }
 
   /**
-   * Starts an empty installation when the keychain cannot open the key. Nothing is deleted: the data folders stay, and the old
+   * Starts an empty installation if the system's keychain cannot decrypt the key. Nothing is deleted: the data folders stay, and the old
    * installation file is renamed. Returns that file's new name.
    * @throws AppError `KEY_NOT_LOST`
    */

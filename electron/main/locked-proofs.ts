@@ -1,6 +1,6 @@
 /**
- * Keeps proofs running while the app is locked. Locking stops the vaults, so each vault first hands its pending proofs to the data process.
- * The data process is stopped after the last proof.
+ * Continues computing proofs while the app is locked. Locking stops the vaults, which are the processes that hold the profiles' keys.
+ * Each vault therefore first passes its unfinished proofs to the data process. The data process is stopped after the last proof.
  */
 import { english } from '../../core/base/sentence.ts';
 import { viewOfError } from '../link.ts';
@@ -38,7 +38,7 @@ export class LockedProofs {
     if (isLocked()) await this.#services.stopKinds(['data', 'prover']);
   }
 
-  /** Stops proving in the data process after an unlock, because the vaults resume the remaining proofs themselves. */
+  /** Tells the data process to stop proving. Call it after the app is unlocked, because the vaults then resume the remaining proofs. */
   async takeBack(): Promise<void> {
     await this.#ask('readings.stop');
   }

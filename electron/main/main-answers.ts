@@ -1,4 +1,4 @@
-/** Handlers for the channels that main answers itself, grouped by area. */
+/** Handlers for the channels that the main process answers itself, grouped by area. */
 
 import { app, clipboard, nativeTheme } from 'electron';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
@@ -42,11 +42,11 @@ interface AnsweringParts {
   readonly profiles: Profiles;
   readonly backups: Backups;
   readonly dialogs: Dialogs;
-  /** Reads a network file or validator file that the user chose. The page refers to a chosen file by a token instead of its path. */
+  /** Reads a network file or validator file that the user chose. The window refers to a chosen file by a token instead of its path. */
   readonly networkText: (token: string) => Promise<string>;
   readonly languageChanged: () => void;
   /**
-   * An installation file that is unreadable at startup is renamed.
+   * If the installation file is unreadable at startup, the app renames it.
    * This field holds the file's new name, or null if the file was not renamed.
    */
   readonly setAside: string | null;

@@ -1,7 +1,7 @@
 /**
  * Signed entries of the catalogue (docs/catalogue-and-terms.md). An entry holds a listing, which is the description of one dataset.
- * Invariant: if a dataset has several entries, only the entry with the highest serial number counts.
- * Removing a listing creates a new, empty entry. So nobody can bring the listing back by sending the old entry again.
+ * Invariant: if a dataset has several entries, the entry with the highest serial number replaces the others.
+ * To remove a listing, the owner signs a new, empty entry. Replaying the old entry therefore cannot bring the listing back.
  */
 
 import { SigningKey } from 'ethers/crypto';
@@ -15,7 +15,7 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** The maximum number of entries that a proxy stores, including empty ones. A client accepts no more entries than that from one proxy. */
+/** The maximum number of entries that a proxy stores, including empty entries. A client applies the same limit to each proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 
@@ -42,7 +42,7 @@ export const pageSchema = z.object({
 });
 export type CataloguePage = z.infer<typeof pageSchema>;
 
-/** The network for which entries are signed. */
+/** The chain id and contract addresses of a network. An entry's signature is valid only for that network. */
 export interface CataloguePlace extends RecordAddresses {
   readonly chainId: bigint;
 }
@@ -89,12 +89,12 @@ function digestOf(place: CataloguePlace, { datasetId, serial, words }: Content):
   return TypedDataEncoder.hash(contractDomain(place.chainId, firstRecords(place), '2'), entryTypes, { datasetId, serial, words });
 }
 
-/** Returns the name that identifies an entry. The name includes the signer, so nobody can replace another owner's entry. */
+/** Returns the lookup key of an entry. The key includes the owner's address, so nobody can replace another owner's entry. */
 export function entryName({ owner, datasetId }: Pick<Entry, 'owner' | 'datasetId'>): string {
   return `${owner} ${datasetId}`;
 }
 
-/** Returns the newest entry for each name. */
+/** Returns the newest entry for each pair of owner and dataset. The map's keys come from {@link entryName}. */
 export function newestEntries(entries: readonly Entry[]): ReadonlyMap<string, Entry> {
   const oldestFirst = entries.toSorted((left, right) => left.serial - right.serial || right.words.length - left.words.length);
   return new Map(oldestFirst.map((entry) => [entryName(entry), entry]));

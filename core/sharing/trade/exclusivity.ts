@@ -3,9 +3,10 @@ import { isPast } from '../terms.ts';
 import type { DatasetUse, RequestTerms } from './market.ts';
 
 /**
- * The reasons for refusing an offer. `reserved` means that the dataset has an exclusive offer or sale. This blocks all new offers.
- * `sold` means that the dataset has been sold before, and `offered` means that it has an offer that has not ended.
- * These two block only exclusive offers.
+ * The reasons for refusing a new offer of a dataset:
+ * - `reserved`: the dataset has an exclusive offer or sale. The market refuses every new offer.
+ * - `sold`: the dataset has been sold before. The market refuses only exclusive offers.
+ * - `offered`: another offer of the dataset has not ended yet. The market refuses only exclusive offers.
  */
 export type ExclusiveConflict = 'reserved' | 'sold' | 'offered';
 

@@ -11,14 +11,14 @@ import { decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../crypto/scheme-hashes.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 
-/** The chain and contract that record datasets. */
+/** The chain id, and the address of the contract that stores the records of datasets. */
 export interface RecordPlace {
   readonly chainId: bigint;
   readonly dataRecords: Hex;
 }
 
 /**
- * The result of checking a header. `other` means that the sender supplied a different header than the one that the chain has recorded.
+ * The result of checking a header. `other` means that the header is malformed, or that its hash differs from the hash on the chain.
  * `misleading` means that the owner recorded a header that does not match the dataset.
  */
 export type HeaderReading =

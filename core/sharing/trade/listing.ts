@@ -1,10 +1,10 @@
-/** A dataset's description in the catalogue. It contains neither readings nor statistics of the readings' values. */
+/** A dataset's description in the catalogue. The description contains no readings, and no statistics about their values. */
 import { z } from 'zod';
 import { COLUMNS_MAX, KINDS } from '../../dataset/table/constants.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../proofs/conditions/words.ts';
 
-/** Returns the schema of a listing. `text` creates the schema of a string with a maximum length. */
+/** Returns the schema of a listing. The listing's text fields use `text(lengthMax)` as their schema. */
 export function listingWords(text: (lengthMax: number) => z.ZodString) {
   return z.strictObject({
     title: text(TITLE_LENGTH_MAX).trim().min(1),
@@ -12,7 +12,7 @@ export function listingWords(text: (lengthMax: number) => z.ZodString) {
       .array(z.strictObject({ kind: z.enum(KINDS), title: text(300), unit: text(100) }))
       .min(1)
       .max(COLUMNS_MAX),
-    /** Number of columns that did not fit in the entry. */
+    /** The number of columns that `columns` leaves out, because the size of a listing is limited. */
     moreColumns: z.int().min(0).max(COLUMNS_MAX),
     ...extentShape.shape,
     keywords: z.array(text(KEYWORD_LENGTH_MAX).min(1)).max(KEYWORDS_MAX),

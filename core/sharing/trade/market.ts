@@ -18,7 +18,7 @@ export interface RequestTerms {
   readonly price: bigint;
   /** The last second in which an offer can be made or bought. */
   readonly deadline: bigint;
-  /** The time until which the buyer has the data exclusively, or 0 if the request is not exclusive. */
+  /** After an exclusive sale, nobody else can buy the data until this time. The value is 0 if the request is not exclusive. */
   readonly exclusiveUntil: bigint;
   /** Whether the owner must prove every reading in the offered columns. */
   readonly everyReading: boolean;
@@ -48,13 +48,13 @@ export interface TradeOffer {
 /** The data that an owner published with an offer. */
 export interface OfferWords {
   readonly grantHash: Hex;
-  /** The hash of the positions and descriptions of the offered columns. The offer's proof covers this hash. */
+  /** The hash of the positions and descriptions of the offered columns. This hash is a public input of the offer's proof. */
   readonly answer: bigint;
   /** The columns, terms of use and extent (row count and period) as JSON. The caller must check the columns against `answer`. */
   readonly words: string;
 }
 
-/** The state of a dataset's offers, for enforcing exclusive sales. */
+/** A summary of a dataset's offers, which the market uses to enforce exclusive sales. `running` counts the offers that have not ended. */
 export interface DatasetUse {
   readonly running: number;
   readonly sold: boolean;
@@ -79,8 +79,8 @@ export interface TradeReader {
   /** Returns whether every reading of a column is proved. `summary` is the hash that identifies the column. */
   isProved(summary: bigint): Promise<boolean>;
   /**
-   * A column's readings are proved in a series of proofs, and a hash of the state links each proof to the next.
-   * Returns that hash after the latest proof that `prover` submitted. The next proof must start from this hash.
+   * Returns the hash from which `prover` must continue proving a column's readings.
+   * The readings need a series of proofs. Each proof ends with a hash of its state, and the next proof must start from that hash.
    */
   readingsOf(prover: Hex, summary: bigint): Promise<bigint>;
   balanceOf(account: Hex): Promise<bigint>;
@@ -92,7 +92,7 @@ export interface TradeReader {
   timeline(offer: Pick<TradeOffer, 'offerId' | 'requestId' | 'datasetId'>): Promise<TimelineEntry[]>;
 }
 
-/** Returns the amount that the owner locks until the offer ends. */
+/** Returns the owner's deposit. The market holds this amount until the offer ends. */
 export function depositOf({ price }: Pick<RequestTerms, 'price'>): bigint {
   return price / 10n;
 }

@@ -1,6 +1,6 @@
 /**
- * Combines all markets of a network into one reader (docs/storage-nodes.md). Changing the proxies creates a new market, and each
- * existing request stays on its original market.
+ * Combines all markets of a network into one reader (docs/storage-nodes.md).
+ * A network gets a new market whenever its list of proxies changes. Each existing request stays on its original market.
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */
 
@@ -12,8 +12,8 @@ import { exclusiveConflict } from './exclusivity.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
 
 /**
- * A reader of all markets. It combines the lists, the balances and the state of each dataset's offers from all markets.
- * Only `isProved` and `readingsOf` are different: they read just the newest market.
+ * A reader of all markets. Most methods ask every market and combine the answers.
+ * `isProved`, `readingsOf`, `blockSeconds` and `timeSeconds` read only the newest market.
  */
 export interface Markets extends TradeReader {
   /** Returns the markets, oldest first. */
@@ -67,8 +67,9 @@ export function jointUse(uses: readonly DatasetUse[]): DatasetUse {
 }
 
 /**
- * Checks the other markets for a conflict with an exclusive sale.
- * This check is needed because each market contract knows only its own sales.
+ * Throws if an offer or sale on another market conflicts with offering this dataset for `request`.
+ * A conflict can arise only if one of the two requests is exclusive.
+ * A market contract cannot detect such a conflict, because each contract knows only its own sales.
  * Proxies call this function before they sign a receipt, and buyers call it before they pay.
  * @throws AppError `OFFER_EXCLUSIVE`
  */

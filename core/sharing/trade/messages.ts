@@ -44,7 +44,7 @@ export const saleGrantSchema = z.strictObject({
   shareBox: hexUpTo(512),
 });
 
-/** The proxy's signed confirmation that it stores the header, the file and its share. The contract verifies the signature. */
+/** The proxy's signed confirmation that it has stored its share, the header and the encrypted file. The contract verifies the signature. */
 export const receiptSchema = z.object({ version, receipt: hexOfLength(65) });
 
 /** The body of `POST /v2/fragments` on a proxy, signed by the buyer. */
@@ -54,7 +54,7 @@ export const saleFragmentSchema = z.strictObject({ version, offerId });
 export const judgementRequestSchema = z.strictObject({
   version,
   offerId,
-  /** Whether to send the verdict to the market now. If false, the request only checks the sale. */
+  /** Whether to send the verdict to the market now. If false, the judge checks the sale but sends no verdict. */
   decide: z.boolean(),
 });
 export const REASON_LENGTH_MAX = 1000;
@@ -94,7 +94,7 @@ const receiptTypes = {
   ],
 };
 
-/** The market for which receipts are signed. */
+/** The chain id and the address of a market. A receipt's signature is valid only for that market. */
 export interface MarketPlace {
   readonly chainId: bigint;
   readonly market: Hex;
@@ -105,7 +105,7 @@ export function signReceipt({ privateKey }: ChainAccount, place: MarketPlace, of
   return new SigningKey(toHex(privateKey)).sign(receiptDigest(place, offer, grantHash)).serialized as Hex;
 }
 
-/** Returns whether `account` signed this receipt, in the canonical encoding that the market requires. */
+/** Returns whether `account` signed this receipt. The signature must have its canonical encoding, because the market accepts no other. */
 export function isReceiptOf(account: Hex, receipt: Hex, place: MarketPlace, offer: bigint, grantHash: Hex): boolean {
   return isDigestSignedBy(account, receipt, receiptDigest(place, offer, grantHash));
 }

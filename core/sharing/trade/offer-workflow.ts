@@ -1,5 +1,5 @@
 /**
- * The owner's side of a trade: prove, grant, collect receipts, offer. After that the owner may go offline.
+ * The owner's side of a trade: make the proof and the grant, collect the proxies' receipts, send the offer. The owner may then go offline.
  * Invariants: the grant is stored before any proxy sees it, so a retry sends the same grant.
  * The offer is sent only after (2t - 1) proxies have signed a receipt for that grant, where t is the market's threshold.
  */
@@ -33,7 +33,7 @@ const facts = z.strictObject({
   requestId: hexOfLength(32),
   datasetId: hexOfLength(32),
   pseudonymIndex: z.int().min(0),
-  /** For each requested column, the position of the column that the owner offers. */
+  /** For each column that the request asks for, the index of the matching column in the owner's dataset. */
   positions: z.array(z.int().min(0)).min(1).max(8),
 });
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
@@ -66,7 +66,10 @@ export interface SalePorts {
   readonly request: TradeRequest;
   readonly ciphertextPath: string;
   prove(work: SaleWork): Promise<{ readonly statement: ProvedStatement; readonly words: string }>;
-  /** If the request demands a proof of every reading, proves the readings of the offered columns and submits the proofs to the chain. */
+  /**
+   * Proves the readings of the offered columns, and submits the proofs to the chain.
+   * This work is needed only if the request demands a proof of every reading.
+   */
   proveReadings(work: SaleWork): Promise<void>;
   /** Uploads the offer's terms of use to the proxies. `words` is the offer's JSON description, which contains the hash of the terms. */
   leaveTerms(words: string): Promise<void>;

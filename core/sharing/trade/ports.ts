@@ -1,4 +1,4 @@
-/** The service ports that version 2 adds to service-ports.ts. */
+/** Interfaces (ports) for calling the PKG and the proxies in version 2. They add to the interfaces in service-ports.ts. */
 import type { Hex } from '../../base/bytes.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
 import type { IdentityKey } from '../../crypto/scheme-algebra.ts';
@@ -22,7 +22,7 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
 export type SaleProxies = (keys: PseudonymKeys) => readonly SaleProxy[];
 
 export interface TradePkg extends PkgPort {
-  /** Fetches the key of a bought dataset, and checks it against the public parameters. */
+  /** Fetches the identity key of a dataset that the caller has bought. Checks the key against the public parameters. */
   datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey>;
 }
 

@@ -1,7 +1,7 @@
 /**
  * The buyer's side of a trade: fetch the encrypted data, buy, decrypt, compare with the chain, confirm.
- * Invariants: the buyer has the recorded ciphertext and header before paying.
- * The buyer confirms only if the data is on disk and matches the chain. Without a confirmation, the judge decides the trade.
+ * Invariants: before paying, the buyer has a ciphertext and a header whose hashes match the record on the chain.
+ * The buyer confirms only if the decrypted data is on disk and matches that record. Without a confirmation, the judge decides the trade.
  */
 
 import { z } from 'zod';
@@ -35,7 +35,7 @@ const facts = z.strictObject({
   pseudonymIndex: z.int().min(0),
 });
 const fetched = facts.extend({ header: hexUpTo(2048), context: hexUpTo(2048) });
-/** `key` decrypts the data. The key can be stored here, because the whole record is encrypted on disk. */
+/** `key` decrypts the data. Storing the key here is safe, because the purchase is encrypted on disk. */
 const opened = fetched.extend({ key: hexOfLength(32) });
 
 /** A buyer's purchase in each state of its workflow. */
@@ -60,7 +60,7 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
   /** Returns whether the encrypted file is on disk. The result can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
-  /** Decrypts the data and compares it with the record on the chain. Returns null if the data matches, and the problem otherwise. */
+  /** Decrypts the data and compares it with the record on the chain. Returns a description of the problem, or null if the data matches. */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
   /**
    * Returns the hash of the offer's description (`describedHash`).
@@ -159,8 +159,9 @@ async function ended(tools: TradeTools, work: BoughtWork, received: boolean): Pr
 }
 
 /**
- * Returns the purchase in state `ended` if the offer has ended without a payment to the owner.
- * A step calls this function before it does its own work. That way, a step that keeps failing cannot block a refund.
+ * Returns the purchase in state `ended` if the offer has ended and the owner was not paid. Otherwise returns undefined.
+ * This function also ends an expired offer on the chain, which refunds the buyer.
+ * A step calls this function before it does its own work. That way, a step that keeps failing cannot block the refund.
  */
 async function refunded(tools: TradeTools, work: BoughtWork): Promise<BoughtWork | undefined> {
   const end = await ended(tools, work, false);
@@ -247,7 +248,7 @@ export function offerChanged(cause?: unknown): AppError {
 }
 
 /**
- * Recovers the key of the data from the fragments of t proxies.
+ * Recovers the key that decrypts the data. First tries to combine the fragments of t proxies.
  * If that fails, asks the authorities for the dataset's identity key, and decrypts the header directly. Returns null if both ways fail.
  */
 async function openHeader(

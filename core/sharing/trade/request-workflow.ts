@@ -1,6 +1,6 @@
 /**
- * The workflow of a buyer's request: draft, prove, publish. The proof shows that the conditions can be met, using invented example columns.
- * Publishing a request locks no money.
+ * The workflow of a buyer's request: draft, prove, publish. Publishing a request locks no money.
+ * The proof shows that the conditions can be met. For this proof, the buyer's program invents example columns that meet the conditions.
  */
 
 import { z } from 'zod';

@@ -2,7 +2,7 @@
 import { unitInSi } from '../../dataset/table/units.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 
-/** A published request, with the number of its offers that were paid. */
+/** A published request. `paid` is the number of offers for this request that ended with a payment to the owner. */
 export interface PastRequest {
   readonly words: Requirement;
   readonly price: string;
@@ -10,7 +10,7 @@ export interface PastRequest {
 }
 
 /**
- * Returns the price of each paid sale for a similar request, lowest first.
+ * Finds the requests in `past` that are similar to `words`. Returns one price for each of their paid sales, lowest first.
  * Two requests are similar if they have a keyword, a column name or a physical quantity in common.
  */
 export function similarPrices(words: Requirement, past: readonly PastRequest[]): bigint[] {

@@ -38,7 +38,7 @@ export interface TradeTools {
   readonly transfer: TransferOptions;
 }
 
-/** Returns the identity with which a buyer receives one offer. */
+/** Returns the buyer's identity for one offer. The proxies re-encrypt the header for this identity. */
 export function receiverOf({ chainId, market }: TradePlace, buyer: Hex, offerId: bigint): string {
   return formatIdentity({ kind: 'receive', chainId, contract: market.address, pseudonym: buyer, offerId });
 }
@@ -56,9 +56,10 @@ export async function endOf(
   const offer = await trade.offer(offerId);
   if (offer === null) return undefined;
   if (offer.state !== 'open' && offer.state !== 'sold') return marketOutcomes.find((outcome) => outcome === offer.state);
-  // Passing 'owner' is also correct for a buyer, because the right to settle an offer begins at the same moment for both sides.
+  // This code also runs for buyers. The argument 'owner' is still correct, because both sides may settle an offer from the same moment on.
   if (!turnOf('owner', offer, await trade.timeSeconds()).actions.includes('settle')) return undefined;
-  // The step's name in the outbox includes `dueAt`, because an offer can be made again under the same id and expire a second time.
+  // An offer can be made again under the same id, and can then expire a second time.
+  // The step's name includes `dueAt`, so the outbox treats each expiry as a separate step.
   const name = `end-${offerId}-${offer.dueAt}`;
   try {
     await outbox.perform(name, account, { contract: 'tradeMarket', method: 'settle', arguments: [offerId] }, transfer.signal);
