@@ -1,5 +1,6 @@
 /**
- * Checks the accessibility and layout (look.ts) of every screen after a complete trade. overlays.test.ts covers dialogs and menus.
+ * Runs a complete trade, and then uses look.ts to check every screen's layout and accessibility. The accessibility checker is axe.
+ * Dialogs and menus are checked in overlays.test.ts.
  * To check only some screens, run `npm run e2e -- screens -t 'home|dataset'`.
  */
 import type { Page } from '@playwright/test';
@@ -17,7 +18,7 @@ const names = { owner: 'Ada', consumer: 'Carl', operator: 'Operator' } as const;
 
 interface Screen {
   readonly name: string;
-  /** A route parameter starts with a colon. The test replaces it with the matching id from the trade. */
+  /** A route parameter starts with a colon, as in `:offerId`. The test replaces each parameter with the matching id from the trade. */
   readonly route: string;
   readonly as: keyof Sample | 'operator';
 }

@@ -1,4 +1,4 @@
-/** Reads and answers the questions of the secret window, the separate window for passphrases and recovery phrases. */
+/** Reads and answers the prompts in the secret window. That is the app's separate window for passphrases and recovery phrases. */
 import { type ElectronApplication, expect, type Page } from '@playwright/test';
 import { until } from './bridge.ts';
 
@@ -59,7 +59,7 @@ export async function enterPhrase(app: ElectronApplication, phrase: string): Pro
   await answered(page, () => page.getByRole('button', { name: 'Restore' }).click());
 }
 
-/** Answers a question, and waits until its window is gone. */
+/** Calls `answer` to answer the prompt in the secret window, and waits until that window has closed. */
 export async function answered(page: Page, answer: () => Promise<unknown>): Promise<void> {
   const closed = page.waitForEvent('close');
   await answer().catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/** Enters a passphrase in the secret window, the separate window for passphrases and recovery phrases. */
+/** Enters a passphrase in the secret window. That is the app's separate window for passphrases and recovery phrases. */
 import type { ElectronApplication, Page } from '@playwright/test';
 
 /** Waits for the secret window. */

@@ -1,4 +1,4 @@
-/** Performs the steps of a trade with a tiny dataset, which keeps the proofs quick. */
+/** Performs the steps of a trade with a tiny dataset. The dataset is tiny so that the proofs take little time. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ import { chooseFile } from './system-dialogs.ts';
 
 const sample = fileURLToPath(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
 
-/** Writes the sample's first rows to a new file, and returns its path. */
+/** Writes the first rows of the sample data to a new file, and returns its path. */
 function fewRows(rows = 40): string {
   const path = join(newFolder(), 'few-rows.csv');
   writeFileSync(
@@ -63,7 +63,7 @@ export async function offered(window: Page, offerId: string): Promise<void> {
   );
 }
 
-/** Buys an offer as `consumer`, and waits for the payment. */
+/** Switches to the profile `consumer`, buys an offer, and waits until the owner is paid. */
 export async function buy(window: Page, consumer: string, offerId: string): Promise<void> {
   await ask(window, 'profile.switch', { profileId: consumer });
   await ask(window, 'purchase.accept', { offerId });

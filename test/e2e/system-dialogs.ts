@@ -1,4 +1,4 @@
-/** Replaces the system's file dialogs, which a test cannot drive, with prepared answers. */
+/** A test cannot operate the system's file dialogs. These functions replace the dialogs with stubs that return a given path. */
 import type { ElectronApplication, Page } from '@playwright/test';
 import type { RequestOf } from '../../electron/ipc-contract.ts';
 import type { FileView } from '../../electron/views.ts';
@@ -18,7 +18,7 @@ export async function willSaveTo(app: ElectronApplication, path: string): Promis
   }, path);
 }
 
-/** Chooses a file as the user does. The result has the token by which other calls refer to the file. */
+/** Chooses a file as the user does. The result contains a token. Other IPC calls use that token to refer to the file. */
 export async function chooseFile(
   app: ElectronApplication,
   window: Page,

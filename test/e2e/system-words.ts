@@ -1,7 +1,7 @@
 /** Captures the texts of the menu, the tray and the notifications, which a test cannot read from the screen. */
 import type { ElectronApplication } from '@playwright/test';
 
-/** Starts capturing. Also makes the window appear unfocused, because the app shows notifications only then. */
+/** Starts capturing the texts. Also makes each window report that it lacks focus, because a focused app shows no notifications. */
 export async function hearShell(app: ElectronApplication): Promise<{
   /** Returns the titles of the application menu. */
   menu(): Promise<string[]>;

@@ -1,6 +1,6 @@
 /**
  * An operator creates a network for other computers. A buyer joins from a second installation over 127.0.0.2 and buys data.
- * The operator then marks the payment in the monthly settlement.
+ * The operator then marks the buyer's debt as paid in the monthly settlement.
  */
 
 import { readFileSync } from 'node:fs';
@@ -49,7 +49,7 @@ test('the operator makes a network for people on other computers', async () => {
   await setUpProfile(operator, 'Ada', 'Ada Pumps Ltd');
 });
 
-test('the invitation has a message, a fingerprint to compare, and the network file with its certificate authority', async () => {
+test('the invitation has a message, a fingerprint to compare, and a network file that lists the certificate authority', async () => {
   const { app, window } = operator;
   const { become, press } = handsAt(window);
   await become('Operator');
@@ -88,7 +88,7 @@ test('the buyer compares the fingerprint and applies for membership, and the ope
   await says(operator, 'Carl Analytics GmbH');
 });
 
-test('enrolment and starting coins follow the approval, even if each program is locked for a while', async () => {
+test('after the approval, the buyer is enrolled and gets the starting coins, even if each app is locked for a while', async () => {
   const { open, choose, type, press } = handsAt(operator.window);
   await ask(buyer.window, 'lock.lock', {});
   await open('Members');

@@ -12,7 +12,7 @@ describe('a read-only data folder', () => {
     remove(userData);
   });
 
-  test('at startup, the app reports the folder and the reason', async () => {
+  test('at startup, the app reports which folder it cannot write to, and why', async () => {
     chmodSync(userData, 0o500);
     const start = startBare(userData);
     await until(

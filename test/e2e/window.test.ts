@@ -19,7 +19,7 @@ test("the system's keyring is used", async () => {
   expect(backend).toBe('gnome_libsecret');
 });
 
-test('the renderer is sandboxed and sees no Node', async () => {
+test('the renderer is sandboxed and has no access to Node APIs', async () => {
   expect(await running.window.evaluate(() => typeof Reflect.get(globalThis, 'require'))).toBe('undefined');
   expect(await running.window.evaluate(() => typeof Reflect.get(globalThis, 'process'))).toBe('undefined');
 });

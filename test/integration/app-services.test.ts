@@ -24,13 +24,13 @@ const passphrase = 'the operator of the network';
 const ether = 10n ** 18n;
 const choice = { pseudonymIndex: 0 };
 
-/** Returns both ends of a link. The second end answers with `handlers`. */
+/** Returns both ends of a link. The end `there` uses `handlers` to answer calls. */
 function connected(handlers: Handlers = {}): { readonly here: Link; readonly there: Link } {
   const { port1, port2 } = new MessageChannel();
   return { here: new Link(port1 as unknown as Port), there: new Link(port2 as unknown as Port, handlers) };
 }
 
-/** A request as the main process forwards it, with file paths added. */
+/** A request in the form that a service receives. The main process adds file paths before it forwards a request. */
 type Sent<Name extends ChannelName> = (string extends keyof RequestOf<Name> ? unknown : Omit<RequestOf<Name>, 'file'>) & {
   readonly path?: string;
   readonly home?: string;
@@ -185,7 +185,7 @@ describe('two profiles of the app', () => {
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
     await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
 
-    // The owner's column does not have the requested title, so the owner selects the column by hand.
+    // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.
     const { requestId } = requirement;
     const [open] = await owner.ask('requirement.open', {});
     expect(open?.requirement).toMatchObject({ requestId, mine: false });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { vouchsafe } from '../kit/command-line.ts';
 
-test('runs five companies, and only the three that act as judges can read the data', async () => {
+test('in a demo with five companies, only the three companies that act as judges can read the data', async () => {
   const { code, errors, output } = await vouchsafe(['demo', '--authorities', '5', '--rows', '50', '--json'], { msMax: 1_800_000 });
   expect(code, errors).toBe(0);
   expect(JSON.parse(output).checks).toContain('exactly 3 companies received the key');

@@ -39,8 +39,8 @@ async function openProposals({ home }: Company) {
 }
 
 /**
- * Lists the shares that each company stores. Changes of the authorities are numbered, and each share is listed as the number of the change
- * that created it.
+ * Returns a list of numbers for each company, with one number for each share that the company stores.
+ * Every change of the authorities has a sequence number. The listed number tells which change created the share.
  */
 async function stored(...companies: Company[]): Promise<number[][]> {
   const held = await Promise.all(companies.map(({ pkg }) => sharesIn(pkg, net.lock)));
@@ -89,7 +89,7 @@ test('distributes no share until a majority and every joining company have appro
   expect(await stored(a, b, c, d, e)).toEqual([[1], [1], [1], [], []]);
 });
 
-test('the last approval completes the change, also after the proposer has restarted', async () => {
+test('the last approval completes the change, even if the proposer has restarted', async () => {
   await net.stop(a.pkg);
   await net.start(a.pkg);
   await net.approveAll([b]);
@@ -100,7 +100,7 @@ test('the last approval completes the change, also after the proposer has restar
   expect(await change(a, { add: [d.address, e.address] })).toMatchObject({ isNew: false, unfunded: [d.card, e.card] });
 });
 
-test('of two competing proposals, one takes effect and the other is dropped', async () => {
+test('if two proposals compete, one takes effect and the other is dropped', async () => {
   await net.stop(e.pkg);
   await Promise.all([propose(a, { remove: [e.name] }), propose(b, { remove: [e.name], name: 'Renamed B' })]);
   await net.approveAll([c, d]);
@@ -110,7 +110,7 @@ test('of two competing proposals, one takes effect and the other is dropped', as
   await expectKey();
 });
 
-test('an authority that is restored from an old backup deletes its outdated share, and gets a new share in a renewal', async () => {
+test('an authority restored from an old backup deletes its outdated share, and gets a new one when the shares are renewed', async () => {
   await net.stop(b.pkg);
   rmSync(b.pkg, { recursive: true });
   cpSync(join(net.folder, 'backup'), b.pkg, { recursive: true });
@@ -147,7 +147,7 @@ test('a company that lost its disk is replaced under the same name', async () =>
   expect(await stored(a, b, c, d)).toEqual([[5], [5], [5], [5]]);
 });
 
-test('no log and no file of an authority contains a share in plaintext', async () => {
+test('the logs and files of the authorities contain no share in plaintext', async () => {
   const search = new Search(
     [...seenShares].flatMap((share) => patternsOf({ name: 'a share', bytes: fromHex(share).subarray(48), form: 'number' })),
   );

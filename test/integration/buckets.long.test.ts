@@ -16,7 +16,7 @@ import { codeOf } from '../kit/services-scene.ts';
 import { storageScene, storageSuite } from '../kit/storage-suite.ts';
 import { startTradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
-/** Starts a relay to the bucket. The relay drops requests whose HTTP method is in `failing`. */
+/** Starts a relay to the bucket. If a request's HTTP method is in the returned set `failing`, the relay drops the request. */
 async function relayTo(bucket: BucketChoice) {
   const failing = new Set<string | undefined>();
   const server = createServer((asked, answer) => {
@@ -41,11 +41,11 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
 
   storageSuite(() => bucket);
 
-  test('refuses a wrong secret', async () => {
+  test('refuses a wrong secret access key', async () => {
     await expect(storageScene({ ...bucket, secretAccessKey: 'wrong' })).rejects.toThrow('HTTP 403');
   });
 
-  test('starts while the bucket is offline, and finishes an upload and a deletion when the bucket is back', async () => {
+  test('the proxy starts while the bucket is offline, and finishes an upload and a deletion when the bucket is back', async () => {
     const { failing, relayed } = await relayTo(bucket);
     const scene = await storageScene(relayed);
     failing.add('PUT');
@@ -60,7 +60,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     expect((await scene.ask('DELETE')).status).toBe(204);
   });
 
-  test('keeps its files when the bucket gets another endpoint and the old endpoint is gone', async () => {
+  test('the proxy keeps its files when the bucket moves to a new endpoint and the old endpoint is unreachable', async () => {
     const { failing, relayed } = await relayTo(bucket);
     const scene = await storageScene(relayed);
     await scene.upload();
@@ -69,7 +69,7 @@ describe.each(['minio', 'weed'] as const)('on %s', (program) => {
     expect(await scene.isServed()).toBe(true);
   });
 
-  test('the command line selects the bucket, and a restored proxy serves files from before and after its backup', async () => {
+  test('the command line selects the bucket, and a restored proxy serves files stored before and after its backup', async () => {
     const net = await startTradeNetwork();
     onTestFinished(() => net.end());
     const [home = '', ...others] = net.services.proxies;

@@ -48,7 +48,7 @@ async function drafted(): Promise<Hex> {
   return (await askFor(buyer, warm, { price: String(10n ** 18n), deadline, exclusiveUntil: 0, everyReading: true }, 0)).requestId;
 }
 
-/** Expects `step` to fail while the member's network file lists an invented contributor, and to succeed without that entry. */
+/** Adds a false contributor to the member's network file, and expects `step` to fail. Then removes that entry and runs `step` again. */
 async function onlyWithValidKeys<Result>(member: Participant, step: () => Promise<Result>): Promise<Result> {
   const contributors = member.network.markets.at(-1)?.ceremony?.contributors ?? [];
   const coins = () => member.market.balance(member.keysOf(0).account.address);
@@ -71,7 +71,7 @@ beforeAll(async () => {
 });
 afterAll(() => net.end());
 
-test('a rehearsal survives killed commands and replaces no keys', async () => {
+test('a rehearsal continues after its commands are killed, and replaces no proving keys', async () => {
   expect(await ceremony('network', 'begin', '--rehearsal')).toEqual({ phase: 1, rehearsal: true, contributors: [] });
   const contribute = ['contribute', '--name', 'Ada'];
   await killedAt('Contributing to phase 1', 'owner', ...contribute);
@@ -88,7 +88,7 @@ test('a rehearsal survives killed commands and replaces no keys', async () => {
   expect(await ceremony('owner', 'check')).toMatchObject({ keys: { kind: 'development' }, open: null, dropped: false });
 });
 
-test('real circuits: a ceremony replaces the keys', async () => {
+test('real circuits: a ceremony replaces the proving keys', async () => {
   expect(await ceremony('network', 'begin', await cachedKnownPowers(17))).toMatchObject({ phase: 2 });
   const { contributor: own } = await ceremony('owner', 'contribute', '--name', 'Ada');
   expect(await ceremony('network', 'finish')).toEqual({ outcome: 'finished' });
@@ -98,7 +98,7 @@ test('real circuits: a ceremony replaces the keys', async () => {
   expect(owner.network.circuits.readings?.provingKey).not.toEqual(net.network.circuits.readings?.provingKey);
 });
 
-test('real circuits: the earlier dataset is proved again and sold, but only with valid keys', async () => {
+test('real circuits: a dataset from before the ceremony is proved again and sold, but only with valid proving keys', async () => {
   const schedule = vi.fn((id: Hex) => proveReadings(owner, id, {}, [1]));
   await scheduleNewProofs(owner, schedule);
   await scheduleNewProofs(owner, schedule);

@@ -1,4 +1,4 @@
-/** A ceremony among three authorities, with bad input at each step. Tiny circuits replace the real ones. */
+/** Runs a ceremony in a network with three authorities, and tries bad input at each step. Tiny circuits replace the real ones. */
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
@@ -48,7 +48,7 @@ async function hostFor(member: Participant, pseudonym = 0) {
   return present(await findCeremony(member.network, pseudonymSigner(member.keysOf(pseudonym))));
 }
 
-/** Submits Carl's contribution, which builds on the proving keys in `latest`. `change` may alter each new key. */
+/** Submits Carl's contribution, which builds on the proving keys in `latest`. `change` may alter each new key file before upload. */
 async function submit(latest: readonly CeremonyFile[], change?: (path: string) => void): Promise<void> {
   const { client } = await hostFor(carl);
   const files = [];
@@ -101,7 +101,7 @@ test('refuses a phase 1 file that is missing, empty, truncated or too small', as
   expect((await ceremonyState(ada)).open).toBeNull();
 });
 
-test('begins only one ceremony, however often the operators ask', async () => {
+test('begins only one ceremony, even if the operators ask several times', async () => {
   expect(await begin(at('whole.ptau'))).toEqual(await begin(at('whole.ptau')));
   await fails(begin(), 'CEREMONY_EXISTS');
   await fails(
@@ -120,7 +120,7 @@ test('warns a member whose contribution the host has dropped', async () => {
   expect(await ceremonyState(dora)).toMatchObject({ dropped: true });
 });
 
-test('refuses non-members, uploads out of turn, and members who call the routes for operators', async () => {
+test('refuses a non-member, an upload by a member whose turn it is not, and a member who calls a route for operators', async () => {
   await fails((await hostFor(ada, 9)).client.post('turn', turnSchema), 'REQUEST_KEY_UNKNOWN');
   const [{ client }, files] = [await hostFor(ada), [await fileAt(at('whole.ptau'))]];
   await fails(client.upload('0x00', files, {}), 'CEREMONY_TURN_ENDED');
@@ -163,7 +163,7 @@ test('keeps the latest keys if a contribution builds on old keys, an upload is a
   expect((await hostFor(carl)).open).toEqual(open);
 });
 
-test('a member contributes nothing to a key that the host has changed', async () => {
+test('a member refuses to contribute if the host has tampered with a key', async () => {
   const { open } = await hostFor(carl);
   writeFileSync(at('changed'), readFileSync(hosted(present(open.keys[0]))));
   flipMiddleByte(at('changed'));
@@ -179,7 +179,7 @@ test('a member contributes nothing to a key that the host has changed', async ()
   expect((await hostFor(carl)).open.busyUntilMs).toBeNull();
 });
 
-test('the keys take effect after a second authority has checked them and its operator has approved', async () => {
+test('the new keys take effect after a second authority has checked them and that authority’s operator has approved', async () => {
   const { code } = await contribute(carl, 'Carl');
   await fails(finish(), 'AUTHORITIES_WAITING');
   await fails(contribute(dora, 'Dora'), 'CEREMONY_NOT_OPEN');
@@ -195,7 +195,7 @@ test('the keys take effect after a second authority has checked them and its ope
   expect(await ceremonyState(dora)).toMatchObject({ open: null, dropped: true });
 });
 
-test('storage nodes copy the files, and a member checks the keys while all authorities are offline', async () => {
+test('storage nodes copy the ceremony’s files, so a member can check the keys while all authorities are offline', async () => {
   const copies = servedFiles(ada.network).map(({ sha256 }) => at('network', 'artifacts', sha256.slice(2)));
   await expect.poll(() => copies.filter(existsSync).length, patiently).toBe(3);
   for (const { pkg } of net.companies) await net.stop(pkg);

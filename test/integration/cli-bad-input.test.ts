@@ -1,7 +1,7 @@
 /**
- * Tests commands with bad input and stopped services. A command must print an error code, exit with 1 and lose no data. It must succeed
- * once the cause is fixed.
- * The tests share one network. Each test has its own homes and must leave the services running.
+ * Runs commands with bad input, or while a service is stopped. A failing command must print an error code, exit with 1 and lose no data.
+ * The same command must succeed once the cause is fixed.
+ * The tests share one network, so all services must be running when a test ends. Each test has its own homes.
  */
 
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,7 +22,7 @@ describe('the command line', () => {
   let folder: string;
   let homes: string;
   const group = (number: number) => [1, 2, 3].map((member) => `validator-${number}-${member}`);
-  /** For each kind of service, the home folders that each process serves. */
+  /** Lists the processes for each kind of service. Each inner array contains the home folders of one process. */
   const kinds = { validators: [1, 2, 3, 4].map(group), pkg: [['pkg']], proxies: [['proxy-1'], ['proxy-2'], ['proxy-3'], ['proxy-4']] };
   type Kind = keyof typeof kinds;
   const running = new Map<Kind, Service[]>();
@@ -43,7 +43,7 @@ describe('the command line', () => {
     for (const service of running.get(kind) ?? []) await service.stop();
     running.delete(kind);
   };
-  /** Runs `work` while services of this kind are not running. */
+  /** Stops the services of this kind, runs `work`, and starts the services again. */
   const without = async (kind: Kind, work: () => Promise<void>) => {
     await stop(kind);
     try {
@@ -87,7 +87,7 @@ describe('the command line', () => {
   const home = () => join(homes, 'home');
   /** The home of an enrolled member. Each test gets a copy. */
   const person = () => join(folder, 'person');
-  /** Creates a home, enrols pseudonym 0 with these roles, and returns its address. */
+  /** Creates a home, enrols pseudonym 0 with these roles, and returns the pseudonym's address. */
   async function enrolled(folder: string, roles: readonly string[]): Promise<string> {
     const joined = await succeeds(`join --home ${folder} --network ${file()} --name Somebody --roles ${roles.join(' ')}`);
     const id = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -148,13 +148,13 @@ describe('the command line', () => {
     const dataset = /dataset (0x[0-9a-f]{64})/.exec(await succeeds(`dataset import ${csv(rows)} --home ${home()}`))?.[1];
     await without('validators', async () => {
       await isRefused(`requirement open --home ${home()}`, 'CHAIN_UNREACHABLE');
-      // The proxies look up the signer of an upload on the chain. So the upload is the first step that fails.
+      // A proxy reads the chain to check the account that signed an upload. So the upload is the first step that fails.
       await isRefused(`dataset publish ${dataset} --home ${home()}`, 'CHAIN_UNREACHABLE');
     });
     expect(await succeeds(`dataset publish ${dataset} --home ${home()}`)).toContain('ready');
   });
 
-  test('reports why the contract would reject a transaction, without sending it', async () => {
+  test('does not send a transaction that the contract would reject, and reports the reason', async () => {
     expect(await succeeds(`identity withdraw --to ${address} --home ${home()}`)).toContain('The market holds nothing');
     const participant = await openParticipant({ home: home(), lock: { passphrase } });
     const withdrawal = participant.withdraw(participant.keysOf(0).account, address).finally(() => participant.close());
@@ -204,7 +204,7 @@ describe('the command line', () => {
     expect(await isRefused(`dataset list --home ${home()}`, 'SEALED_DAMAGED')).toContain('identity');
   });
 
-  test("refuses a home's network file if its signer has changed", async () => {
+  test("refuses a home's network file if the file's signer field was edited", async () => {
     const text = readFileSync(file(), 'utf8').replace(/"signer": "0x[0-9a-f]{4}/, '"signer": "0xabcd');
     writeFileSync(join(home(), 'network.json'), text);
     await isRefused(`dataset list --home ${home()}`, 'NETWORK_FILE_SIGNATURE_INVALID');
@@ -232,7 +232,7 @@ describe('the command line', () => {
     expect(await succeeds(`dataset list --home ${home()}`)).toContain('No dataset yet');
   });
 
-  test('refuses invalid arguments with a reason', async () => {
+  test('refuses invalid arguments and gives the reason', async () => {
     await isRefused(`activity 5x --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`offer revoke 0x5 --home ${home()}`, 'ARGUMENT_INVALID');
     await isRefused(`purchase fetch 5 --home ${home()}`, 'OFFER_UNKNOWN');
@@ -242,14 +242,14 @@ describe('the command line', () => {
     await isRefused(`requirement publish --column x --between 5 3 --price 1 --home ${home()}`, 'REQUIREMENT_IMPOSSIBLE');
   });
 
-  test('`join` refuses a home folder that holds other files, and leaves the folder unchanged', async () => {
+  test('`join` refuses a home folder that already contains unrelated files, and leaves the folder unchanged', async () => {
     const before = readFileSync(file());
     const names = readdirSync(network());
     await isRefused(`join --home ${network()} --network ${file()} --name Somebody`, 'HOME_FOLDER_OCCUPIED');
     expect(readFileSync(file())).toEqual(before);
     expect(readdirSync(network())).toEqual(names);
     await isRefused(`join --home ${home()} --network ${file()} --name Somebody`, 'HOME_EXISTS');
-    // A `join` that is killed while writing its key leaves these files behind. They must not block the next `join`.
+    // If `join` is killed while it writes the home's key, the two files below remain. These files must not block the next `join`.
     const begun = join(homes, 'begun');
     mkdirSync(begun);
     writeFileSync(join(begun, 'home.lock'), '');
@@ -266,14 +266,14 @@ describe('the command line', () => {
     expect(existsSync(newcomer)).toBe(false);
   });
 
-  test('quotes a home path with spaces in suggested commands', async () => {
+  test('puts quotes around the home path in a suggested command if the path contains spaces', async () => {
     const spaced = join(homes, "Ada's home");
     cpSync(person(), spaced, { recursive: true });
     const { output } = await vouchsafe(['dataset', 'list', '--home', spaced], { passphrase });
     expect(output).toContain(`--home '${homes}/Ada'\\''s home'`);
   });
 
-  test('creates nothing for an invalid network plan', async () => {
+  test('creates nothing if the options of `network create` are invalid', async () => {
     const place = join(homes, 'another-network');
     const creating = (options: string) => `network create --home ${place} ${options}`;
     await isRefused(creating('--first-port 65533'), 'NETWORK_PLAN_INVALID');
@@ -285,13 +285,13 @@ describe('the command line', () => {
     await isRefused(creating('--host localhost --certificate none.pem --private-key none.pem'), 'SERVICE_CERTIFICATE_UNUSABLE');
   });
 
-  test("refuses a folder without a network, and a transfer above the operator's balance", async () => {
+  test("refuses a folder without a network, and a transfer that exceeds the operator's balance", async () => {
     await isRefused(`pkg list --network-home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 5 --home ${homes}`, 'FILE_NOT_READABLE', operator.passphrase);
     await isRefused(`network fund ${address} 9999999999999 --home ${network()}`, 'CHAIN_INSUFFICIENT_FUNDS', operator.passphrase);
   });
 
-  test('refuses a network file that is changed, malformed, missing or of a newer version', async () => {
+  test('refuses a network file that was edited, is malformed, is missing or has a newer version', async () => {
     const content = JSON.parse(readFileSync(file(), 'utf8'));
     const given = (change: unknown) => csv(typeof change === 'string' ? change : JSON.stringify(change));
     const newcomer = join(homes, 'newcomer');

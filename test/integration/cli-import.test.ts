@@ -60,7 +60,7 @@ describe('several files', () => {
   const february = 'time,level,state\n2024-02-01 00:00,3,on\n2024-02-02 00:00,4,off\nTotal,7,\n';
   const january = 'time,state,level\n2024-01-01 00:00,on,1\n2024-01-02 00:00,off,2\n';
 
-  test('are merged into one dataset in time order, and are archived together as its original file', async () => {
+  test('are merged into one dataset in time order, and are stored in one ZIP archive as the dataset’s original file', async () => {
     const output = await does('dataset', 'import', file('feb.csv', february), file('jan.csv', january));
     expect(output).toContain('4 rows\ncolumn 1 "time": time\ncolumn 2 "level": number\ncolumn 3 "state": text\n');
     const id = /dataset 0x([0-9a-f]{64})/.exec(output)?.[1] as string;
@@ -79,7 +79,7 @@ describe('several files', () => {
 describe('standard input', () => {
   const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-  test('can be interrupted with Ctrl-C while idle, and leaves no copy', async () => {
+  test('leaves no temporary copy if the user presses Ctrl-C while the command waits for data', async () => {
     const temporary = mkdtempSync(join(folder, 'temporary-'));
     const child = spawn(process.execPath, [main, 'dataset', 'inspect', '-'], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', TMPDIR: temporary },
@@ -91,7 +91,7 @@ describe('standard input', () => {
     expect(copies()).toEqual([]);
   });
 
-  test('is read like a file, and so is a pipe', async () => {
+  test('is read like a file, together with a pipe that is passed as a path', async () => {
     const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset inspect - <(printf 'time,x\\n2024-01-02,2\\n')`;
     const child = spawn('bash', ['-c', script, process.execPath, main], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
     expect(await text(child.stdout)).toContain('rows  2\ntime  from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');

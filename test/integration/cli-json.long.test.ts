@@ -1,4 +1,7 @@
-/** Runs a network and a trade as a script would, using only `--json`. Every id comes from the JSON output of an earlier command. */
+/**
+ * Runs a network and a trade like a script does, with `--json` on every command.
+ * Every id comes from the JSON output of an earlier command.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -88,7 +91,7 @@ test('offers data for a request', async () => {
   expect(await carl(`requirement offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }] }]);
 });
 
-test('buys the data, and prints no key of the purchase', async () => {
+test('buys the data, and does not print the purchase’s secret keys', async () => {
   const { offerId } = ids;
   const [{ terms }] = await carl(`requirement offers ${ids.requestId}`);
   expect(await carl(`purchase accept ${offerId} --terms ${terms}`)).toEqual({ ...ids, state: 'received', outcome: null, reason: null });

@@ -1,5 +1,6 @@
 /**
- * Tests common user mistakes. No single mistake may lock a user out. The tests share one stopped network, and each test has its own home.
+ * Tests common user mistakes. No single mistake may lock a user out.
+ * The tests share one network, whose services are not running. Each test has its own home.
  */
 import { spawn } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -72,7 +73,7 @@ describe('a record in a home', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain(`${id}  imported   ${'n'.repeat(200)}\n`);
   });
 
-  test('can be opened and removed even if an older version gave it an overlong name', async () => {
+  test('can be opened and removed even if an older version saved it with a name that is too long', async () => {
     const id = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const store = await HomeStore.open(home, { passphrase });
     const work = await store.read(`dataset-${id.slice(2)}`, z.looseObject({}));
@@ -83,7 +84,7 @@ describe('a record in a home', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
-  test('does not hide the other records if it is damaged', async () => {
+  test('that is damaged does not prevent the other records from being listed', async () => {
     const damaged = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const whole = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const file = join(home, readdirSync(home).find((name) => name.startsWith(`dataset-${damaged.slice(2)}`)) as string);
@@ -97,7 +98,7 @@ describe('a record in a home', () => {
 });
 
 describe("a network's folder", () => {
-  /** Asks a proxy for a proving key. Returns the status, and whether the proxy logged that keys are missing. */
+  /** Asks a proxy for a proving key. Returns the HTTP status, and whether the proxy logged that keys are missing. */
   async function keyFrom(network: string): Promise<{ status: number; complains: boolean }> {
     const { network: described } = readNetworkFile(readFileSync(join(network, 'network.json'), 'utf8'));
     const [files] = Object.values(described.circuits);
@@ -121,7 +122,7 @@ describe("a network's folder", () => {
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
   });
 
-  test('can still run its services without proving keys, and the proxy logs that the keys are missing', async () => {
+  test('without proving keys still lets a proxy start, and the proxy logs that the keys are missing', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     rmSync(join(moved, 'artifacts'), { recursive: true });
@@ -154,7 +155,7 @@ describe('joining', () => {
     expect(errors).toContain('SERVICE_UNREACHABLE');
   });
 
-  test('accepts a network file in any encoding that editors save', async () => {
+  test('accepts a network file that an editor saved as UTF-16, or as UTF-8 with a byte order mark', async () => {
     const text = readFileSync(join(folder, 'network', 'network.json'), 'utf8');
     const bigEndian = Buffer.from(text, 'utf16le').swap16();
     for (const [index, bytes] of [`\ufeff${text}`, Buffer.from(`\ufeff${text}`, 'utf16le'), bigEndian].entries()) {
@@ -179,7 +180,7 @@ describe('a backup', () => {
     // One file descriptor supplies the home's passphrase and the backup's passphrase, one per line.
     vouchsafe([...words, '--backup-passphrase-fd', '3'], { passphrase: `${passphrase}\n${second}` });
 
-  test('replaces an earlier backup of the same home, and no other file', async () => {
+  test('overwrites an earlier backup of the same home, but never overwrites any other file', async () => {
     const file = join(home, '..', 'my.vouchsafe-backup');
     const save = ['backup', 'save', file, '--home', home];
     for (let times = 0; times < 2; times++) expect(await secrets(save)).toMatchObject({ code: 0, errors: '' });
@@ -187,14 +188,14 @@ describe('a backup', () => {
     expect(errors).toContain('BACKUP_PLACE_OCCUPIED');
     expect(code).toBe(1);
     expect(readFileSync(csv, 'utf8')).toBe(rows);
-    // A backup of another home must not overwrite this backup, which may be the only copy of the first home.
+    // A backup of another home must not overwrite `file`, because `file` may be the only remaining copy of the first home.
     const other = join(home, '..', 'other');
     await run(['join', '--home', other, '--network', join(folder, 'network', 'network.json'), '--name', 'Bea']);
     expect((await secrets(['backup', 'save', file, '--home', other])).errors).toContain('BACKUP_PLACE_OCCUPIED');
   });
 });
 
-test("a relative path is resolved from the folder of the user's shell", async () => {
+test("a relative path is resolved from the current folder of the user's shell", async () => {
   const script = fileURLToPath(new URL('../../scripts/run.mjs', import.meta.url));
   const project = dirname(dirname(script));
   const place = dirname(csv);

@@ -40,7 +40,7 @@ async function nextMember(): Promise<void> {
   await (await net.person(member, entityRoles.owner)).close();
 }
 
-/** Repeats the command without a kill. The member must then be listed exactly once. */
+/** Repeats the command and lets it finish. The member must then appear exactly once in the list of contributors. */
 async function complete(): Promise<void> {
   const { code, output, errors } = await vouchsafe(contribute(), net.lock);
   expect(code, errors).toBe(0);
@@ -58,7 +58,7 @@ async function kill(victim: 'member' | 'host' | 'both', step: string): Promise<v
   if (victim === 'host') await vi.waitUntil(() => command.exitCode() !== null, patiently);
   if (victim !== 'member') await startHost();
   expect(command.said()).not.toContain('UNEXPECTED');
-  // The host can accept an upload although the member never gets the answer.
+  // The host may have accepted the upload even if the member never received the response.
   if (command.exitCode() === 0 || (await contributors()).includes(member)) await complete();
   expect(await contributors()).toEqual(accepted);
 }
@@ -75,17 +75,17 @@ afterAll(async () => {
   await net.end();
 });
 
-test.each(steps)('phase 1 survives a kill of member and host at "%s"', (step) => kill('both', step));
+test.each(steps)('phase 1 continues after the member’s command and the host are killed at "%s"', (step) => kill('both', step));
 
-test('the same command completes the contribution to phase 1', async () => {
+test('repeating the killed command completes the contribution to phase 1', async () => {
   await complete();
   expect(await finish()).toBe('phase-2');
 });
 
-test.each(steps)('phase 2 survives a kill of the host at "%s"', (step) => kill('host', step));
-test.each(steps)('phase 2 survives a kill of the member at "%s"', (step) => kill('member', step));
+test.each(steps)('phase 2 continues after the host is killed at "%s"', (step) => kill('host', step));
+test.each(steps)('phase 2 continues after the member’s command is killed at "%s"', (step) => kill('member', step));
 
-test('accepted contributions survive a kill of the host, and the keys are valid', async () => {
+test('accepted contributions remain after the host is killed, and the keys are valid', async () => {
   await host.end('SIGKILL');
   await startHost();
   expect(await contributors()).toEqual(accepted);

@@ -3,4 +3,4 @@
 import { it } from 'vitest';
 import { crashAndCheck } from '../crash/crash-check.ts';
 
-it('a trade survives 6 kills without losing acknowledged data', () => crashAndCheck({ kills: 6, seed: 'integration' }));
+it('a trade loses no acknowledged data after 6 process kills', () => crashAndCheck({ kills: 6, seed: 'integration' }));

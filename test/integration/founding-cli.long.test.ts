@@ -1,4 +1,7 @@
-/** Follows "Five companies" in docs/operating.md with three companies, on their own chain and over HTTPS. */
+/**
+ * Follows the steps of the section "Five companies" in docs/operating.md, but with three companies.
+ * The companies run their own chain, and their services use HTTPS.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,13 +60,13 @@ test('founds a network although the command is killed twice', async () => {
   expect(messages).toContain('vouchsafe authorities node');
 });
 
-test("enrols a member who has an invited company's network file, without the first founder's approval", async () => {
+test("enrols a member who uses an invited company's network file and is approved only by the two invited companies", async () => {
   const { applicationId } = await json(`join --network ${at('Cedar/network.json')} --name Ada`, 'Ada');
   for (const company of ['Birch', 'Cedar']) await json(`pkg approve ${applicationId}`, company);
   expect((await json('identity enrol --count 1', 'Ada')).pseudonyms).toHaveLength(1);
 });
 
-test("lets an authority read the chain only from its company's validator", async () => {
+test("an authority can be set to use its own company's validator as its only source of chain data", async () => {
   const [port, rpcPort] = await freePorts(2);
   const { file } = await json(
     `validator init --network ${at('Birch/network.json')} --host localhost --port ${port} --rpc-port ${rpcPort}`,

@@ -1,4 +1,7 @@
-/** Tests `npm install --global` from an `npm pack` file and from the last commit, each with an empty $HOME. Needs the npm registry. */
+/**
+ * Tests `npm install --global` with two sources: a file made by `npm pack`, and the last git commit.
+ * Each installation starts with an empty $HOME. The tests need access to the npm registry.
+ */
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -39,7 +42,7 @@ test.each([
 ])('the command installed from %s runs the demo in an empty folder', async (_, install, source) => {
   const { cwd, shell } = newUser();
   await shell(install, source);
-  // The first command runs the set-up, which must not use standard input or output.
+  // The first `vouchsafe` command triggers the set-up. The set-up must not read standard input or write to standard output.
   expect(JSON.parse(await shell('printf "level\\n1\\n2\\n" | vouchsafe dataset inspect - --json'))).toMatchObject({ rows: 2 });
   const { holds, kept } = JSON.parse(await shell('vouchsafe demo --rows 100 --keep story --json'));
   expect(holds).toBe(true);

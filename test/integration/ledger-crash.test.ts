@@ -18,7 +18,7 @@ const code = compileContract(
   'Store',
 ).bytecode;
 
-/** Returns a seeded generator (mulberry32) of integers below `bound`. */
+/** Returns a seeded random number generator (mulberry32). Each call of the generator returns an integer below `bound`. */
 function seeded(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {

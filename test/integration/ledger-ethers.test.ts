@@ -28,7 +28,7 @@ const counter = compileContract(
 interface Network {
   readonly validator: Validator;
   readonly provider: JsonRpcProvider;
-  /** The counter contract. The first test wallet deployed it, and signs the calls to it. */
+  /** The counter contract. The first test wallet deployed this contract and signs all calls to it. */
   readonly contract: Contract;
   readonly address: string;
 }
@@ -120,7 +120,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('counts pending nonces, refuses stale ones, and accepts a resent transaction', async () => {
+  it('queues a transaction after a nonce gap, refuses a used nonce, and accepts a resent transaction', async () => {
     await withCounter(async ({ provider }) => {
       const wallet = testWallet(1).connect(provider);
       const fields = { to: testWallet(2).address, value: 1n, gasLimit: 21_000n, gasPrice: 0n, chainId: 7331, type: 0 };
@@ -145,7 +145,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('sends from an account without coins, and pays no fee even if the transaction offers one', async () => {
+  it('sends from an account without coins, and pays no fee even if the transaction offers a fee', async () => {
     await withCounter(async ({ validator, provider, contract }) => {
       const pauper = testWallet(12).connect(provider);
       const receipt = await (
@@ -204,7 +204,7 @@ describe('ethers over WebSocket', () => {
       await contract
         .getFunction('count')(2)
         .then((sent) => sent.wait());
-      // Notifications and answers arrive in order. So both block notifications have arrived when the answer to the next call does.
+      // Notifications and answers arrive in order. So both block notifications arrive before the answer to the next call.
       expect(await socket.send('eth_blockNumber', [])).toBe('0x3');
       expect(heads).toEqual([2, 3]);
       expect(logs.map(({ blockNumber, index }) => [blockNumber, index])).toEqual([

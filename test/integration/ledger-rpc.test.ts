@@ -116,7 +116,7 @@ describe('methods', () => {
     expect(await rpc('eth_getBalance', testWallet(5).address, '0xffffff')).toMatchObject({ error: { message: 'unknown block' } });
   });
 
-  it('keep a limited number of filters until they are uninstalled', async () => {
+  it('keep each filter until it is uninstalled, and limit the number of filters', async () => {
     const { result: id } = await rpc('eth_newBlockFilter');
     await cast('send', '--private-key', testWallet(6).privateKey, testWallet(7).address);
     expect((await rpc('eth_getFilterChanges', id)).result).toHaveLength(1);
@@ -209,7 +209,7 @@ describe('bad input', () => {
     expect(await rpc('eth_chainId')).toMatchObject({ result: '0x1ca3' });
   });
 
-  it('gets an error with the reason if an unfunded account exceeds its gas limit', async () => {
+  it('gets an error with the reason if a transaction exceeds the gas limit for unfunded accounts', async () => {
     const fields = { to: testWallet(1).address, nonce: 0, gasPrice: 0n, type: 0, chainId: 7331 };
     const heavy = await testWallet(13).signTransaction({ ...fields, gasLimit: unfundedTransactionGasMax + 1n });
     expect(await rpc('eth_sendRawTransaction', heavy)).toMatchObject({
@@ -219,7 +219,7 @@ describe('bad input', () => {
     expect(await rpc('eth_sendRawTransaction', light)).toMatchObject({ result: expect.stringMatching(/^0x/) });
   });
 
-  it('is limited in size and in calls per batch', async () => {
+  it('is refused if the request is too large or a batch has too many calls', async () => {
     const one = { jsonrpc: '2.0', id: 1, method: 'eth_chainId' };
     expect((await post(JSON.stringify(new Array(batchCallsMax).fill(one)))).json).toHaveLength(batchCallsMax);
     expect((await post(JSON.stringify(new Array(batchCallsMax + 1).fill(one)))).json).toMatchObject({ error: { code: -32_005 } });
@@ -247,7 +247,7 @@ describe('bad input', () => {
     expect(error.message).toContain('403');
   });
 
-  it('gets an error on a WebSocket too, where the number of subscriptions is also limited', async () => {
+  it('gets an error on a WebSocket too, and a WebSocket has a limited number of subscriptions', async () => {
     const socket = new WebSocket(validator.webSocketUrl);
     await once(socket, 'open');
     const ask = async (text: string): Promise<{ result?: string; error?: { code: number } }> => {
@@ -272,7 +272,7 @@ describe('bad input', () => {
 });
 
 describe('calls', () => {
-  it('have a gas cap, even if the caller asks for more or sets no limit', async () => {
+  it('have a gas cap, even if the caller asks for more gas or sets no limit', async () => {
     // The bytecode JUMPDEST PUSH0 JUMP loops until its gas is used up.
     for (const gas of [undefined, '0xffffffffffff', '0x5208', '0x0']) {
       const answer = await rpc('eth_call', { data: '0x5b5f56', ...(gas === undefined ? {} : { gas }) });
@@ -282,7 +282,8 @@ describe('calls', () => {
     expect(await rpc('eth_call', { from: testWallet(14).address, to: testWallet(0).address, value: '0x1' })).toMatchObject({
       error: { message: expect.stringContaining('insufficient funds') },
     });
-    // The point evaluation precompile has no trusted set-up here. The call must fail without crashing the node.
+    // This ledger lacks the KZG trusted set-up that the point evaluation precompile needs.
+    // The call must fail without crashing the node.
     expect(await rpc('eth_call', { to: '0x000000000000000000000000000000000000000a', data: `0x${'00'.repeat(192)}` })).toMatchObject({
       error: { code: -32_000 },
     });

@@ -1,6 +1,6 @@
 /**
- * A validator must not start if its port is in use. It must not start either if its ledger is damaged, has a newer format or belongs to
- * another network. The validator must leave the ledger's folder unchanged.
+ * A validator must refuse to start if its port is in use. It must also refuse a ledger that is damaged, has a newer format or belongs to
+ * another network. A validator that refuses to start must leave the ledger's folder unchanged.
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -120,7 +120,7 @@ describe('a validator does not start', () => {
     }
   });
 
-  it('on a ledger of a newer format version', async () => {
+  it('on a ledger that has a newer format version', async () => {
     await withLedger(async (config) => {
       const body = new Encoder().text('vouchsafe:ledger-store').uint(2, 2).bytes(new Uint8Array(9)).finish();
       await change(config.folder, () => [{ key: headKey, value: new Encoder().bytes(body).fixed(keccak_256(body), 32).finish() }]);

@@ -61,7 +61,7 @@ let network: Network;
 let provider: ChainProvider;
 let contract: Hex;
 let firstFile: string;
-/** Signs as the authority of the company Alder. Tests use it to propose calls that an honest authority would not send. */
+/** Signs requests as the authority of the company Alder. Tests use this signer to propose calls that an honest authority would not send. */
 let liar: RequestSigner;
 
 async function start(home: string): Promise<void> {
@@ -86,7 +86,7 @@ async function as<Result>(home: string, work: (operator: NetworkOperator) => Pro
 const keysOf = (home: string) => inHome(join(home, 'operator'), openOperatorKeys);
 const fund = (home: string, account: Hex) => as(home, (operator) => operator.fund(account, COIN));
 
-/** Waits for a proposal that contains `text`, and approves or refuses it. Returns the proposal with an English description. */
+/** Waits for a proposal whose description contains `text`, and approves or refuses it. Returns it with the description in English. */
 async function decide(home: string, text: string, outcome: 'approved' | 'refused' = 'approved') {
   const authority = await openOwnAuthority(home, lock);
   const find = async () =>
@@ -126,7 +126,7 @@ describe('one authority', { timeout: 300_000 }, () => {
     expect(JSON.parse(output)).toMatchObject({ changed: true, nodes: rpcUrls.slice(0, 11), behind: [] });
   });
 
-  test('takes over the treasury and the validators, and the hand-over can be repeated', async () => {
+  test('takes control of the treasury and the list of validators, and repeating the hand-over does no harm', async () => {
     const keys = await keysOf(alder);
     const operator = addressOfPrivateKey(fromHex(keys.treasuryKey));
     const wei = await provider.getBalance(operator);
@@ -160,7 +160,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => servicesBehind(network), patient).toEqual([]);
   });
 
-  test('pay after the second approval, although one company refuses', async () => {
+  test('make a payment once two companies have approved, although the third company refuses', async () => {
     const account = repeated('a1', 20);
     await expect(fund(birch, account)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING', data: { missing: 'Alder, Cedar' } });
     const words = `Pay 1 coin from the treasury to the unknown account ${account}.`;
@@ -175,7 +175,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
   });
 
-  test('finish a payment without a command after both approving authorities were offline', async () => {
+  test('finish a payment automatically, even if each approving authority was offline when the other approved', async () => {
     const account = repeated('a2', 20);
     await stop(join(cedar, 'pkg'));
     expect(await codeOf(fund(birch, account))).toBe('AUTHORITIES_WAITING');
@@ -186,7 +186,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => provider.getBalance(account), patient).toBe(COIN);
   });
 
-  test('refuse strangers, and calls with hidden effects', async () => {
+  test('refuse a sender that is not an authority, and refuse calls with hidden effects', async () => {
     const payment = paymentEffect(repeated('a3', 20), 1n);
     const revocation = revocationEffect(network.contracts.entityRegistry, repeated('a3', 20));
     expect(await askBirch(payment)).toMatchObject({ signature: null });
@@ -203,7 +203,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
   });
 
-  test('pay starting coins once if they promise the same amount, and revoke all pseudonyms of a member with one approval', async () => {
+  test('pay starting coins once if all promise the same amount, and revoke all of a member’s pseudonyms in one proposal', async () => {
     const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
@@ -230,7 +230,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => as(alder, (operator) => operator.applications()), patient).toMatchObject([{ state: 'revoked' }]);
   });
 
-  test('refuse a network file that does anything other than add a genuine market', async () => {
+  test('refuse a network file with a new market if the market is fake or the file has other changes', async () => {
     const known = await networkIn(alder);
     const content = JSON.parse(known.text).network;
     const key = fromHex((await keysOf(alder)).networkKey);
@@ -252,7 +252,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       expect(((await renewNetworkFile(folder, held, { stored })) ?? held).text, "the first operator's signature").toBe(known.text);
   });
 
-  test("publish another operator's network file, which reaches the services and a member who has the first file", async () => {
+  test('publish a second operator’s network file, and the services and a member with an outdated file adopt the new one', async () => {
     const url = network.proxies[3]?.url as string;
     const retire = () => changeProxies(birch, lock, { join: [], retire: [url] });
     const keys = await keysOf(birch);
@@ -278,7 +278,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     expect(await codeOf(openParticipant(config))).toBe('NETWORK_FILE_OTHER_SIGNER');
   });
 
-  test('refuse reordered chain nodes, a false chain node and a hidden change', async () => {
+  test('refuse a network file that reorders the chain nodes, adds a fake node, or changes more than the nodes', async () => {
     const known = await renewedNetwork(alder);
     const content = JSON.parse(known.text).network;
     const { rpcUrls } = known.network.chain;
@@ -323,7 +323,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect.poll(() => listNodes(cedar), patient).toEqual([url]);
     const { network: next, isNew } = await move();
     expect([isNew, await servicesBehind(next), await listNodes(alder)]).toEqual([false, [], [url]]);
-    // Alder's authority needs the chain in order to sign. It was not restarted, so it can sign only if it has switched to the new node.
+    // Alder's authority must read the chain before it signs. So its signature shows that it switched to the new node without a restart.
     expect(await codeOf(fund(cedar, repeated('a4', 20)))).toBe('AUTHORITIES_WAITING');
     expect(await decide(alder, repeated('a4', 20))).toMatchObject({ state: 'done' });
 
@@ -341,7 +341,7 @@ async function restartAt(home: string, listen: ServicePlace): Promise<void> {
   await start(home);
 }
 
-/** Replaces the last validator by a new one that serves HTTPS, and returns its URL. */
+/** Replaces the last validator with a new one that serves HTTPS, and returns the new validator's URL. */
 async function startPublicValidator(): Promise<string> {
   const home = join(folder, 'cedar-1');
   const [port, rpcPort] = (await freePorts(2)) as [number, number];

@@ -1,6 +1,6 @@
 /**
- * Tests changes to the list of validators, over real sockets. The running network has twelve validators and one newcomer. The transaction
- * that makes such a change is called a membership order.
+ * Tests changes to the list of validators, over real sockets. A transaction that changes this list is called a membership order.
+ * The network starts with twelve validators, and new validators join during the tests.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -34,7 +34,7 @@ const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 const chainId = 76_403;
 const account: Hex = `0x${'ab'.repeat(20)}`;
 
-/** One port each for the PKG and the proxy, and two per validator. */
+/** The number of ports that the network needs: one for the PKG, one for the proxy, and two for each validator. */
 const networkPorts = 26;
 
 let network: Network;
@@ -66,7 +66,7 @@ async function stop(...validatorHomes: readonly string[]): Promise<void> {
   for (const home of validatorHomes) running.delete(home);
 }
 
-/** Sends a JSON-RPC request to the validator of a home. */
+/** Sends a JSON-RPC request to the validator that runs in `home`. */
 async function ask<Answer>(home: string, method: string, ...params: unknown[]): Promise<Answer> {
   const provider = new ChainProvider([running.get(home)?.url as string], chainId);
   try {
@@ -82,7 +82,7 @@ async function reached(home: string, height: number): Promise<void> {
   while ((await heightOf(home)) < height) await delay(50);
 }
 
-/** Sends a transfer through one validator, waits until it is final, and returns the height of its block. */
+/** Sends a transfer through one validator, waits until the transfer is final, and returns the height of its block. */
 async function transfer(home: string): Promise<number> {
   const nonce = Number(await ask<Hex>(home, 'eth_getTransactionCount', treasury.address, 'pending'));
   const raw = await treasury.signTransaction({ type: 0, chainId, gasPrice: 0n, gasLimit: 21_000n, to: account, nonce, value: 1n });
@@ -182,7 +182,7 @@ describe('an invalid membership order', () => {
     expect((await operator.validators()).number).toBe(0);
   });
 
-  test("is refused by the operator's own program before it is signed", async () => {
+  test("is never signed, because the operator's own program refuses it", async () => {
     const { validators } = await operator.validators();
     const key = validators[0]?.[0]?.key as Hex;
     await expect(operator.changeValidators({ kind: 'remove', key })).rejects.toMatchObject({
@@ -195,7 +195,7 @@ describe('an invalid membership order', () => {
   });
 });
 
-test('the chain refuses a membership order from another operator, with a translatable reason', async () => {
+test('the chain refuses a membership order from someone other than its operator, and the reason can be translated', async () => {
   const elsewhere = mkdtempSync(join(tmpdir(), 'vouchsafe-members-elsewhere-'));
   await (await HomeStore.create(join(elsewhere, 'operator'), lock)).close();
   const stranger = await openNetworkOperator(elsewhere, network, lock);
@@ -215,7 +215,7 @@ test('the chain refuses a membership order from another operator, with a transla
 describe('a validator that is replaced', () => {
   let joined: string;
 
-  test('is succeeded by a validator that already follows the chain', async () => {
+  test('hands its position to a new validator that already follows the chain', async () => {
     const { home, listed } = await makeValidator('joining');
     await start(home);
     joined = home;
@@ -254,8 +254,8 @@ describe('a validator that is replaced', () => {
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
-    // If a stopped validator replaced one that the quorum needs, the chain would halt. No later membership order could undo that, because
-    // an order needs a new block.
+    // The next change would replace a validator that the quorum needs with a validator that is not running. The chain would then halt.
+    // No later membership order could undo the change, because an order takes effect only in a new block.
     const { validators } = await operator.validators();
     const { listed } = await makeValidator('not started');
     await expect(operator.changeValidators({ kind: 'replace', key: validators[1]?.[2]?.key as Hex, by: listed })).rejects.toMatchObject({
@@ -298,7 +298,7 @@ describe('a validator that is replaced', () => {
 });
 
 describe('a validator that votes twice', () => {
-  test('is reported by the other validators, even from accounts without coins, and the proof is recorded once', async () => {
+  test('is reported by the other validators, even if their accounts have no coins, and the proof is recorded once', async () => {
     const home = homeOf(3, 0);
     await stop(home);
     const store = await HomeStore.open(home, lock);

@@ -16,7 +16,7 @@ function promtool(args: readonly string[], input = ''): void {
   expect(status, stderr).toBe(0);
 }
 
-test('promtool accepts the alerts and the metrics page, and every referenced metric exists', () =>
+test('promtool accepts the alerts and the metrics page, and the page has every metric that the alerts and docs mention', () =>
   withFolder(async (home) => {
     promtool(['check', 'rules', alerts]);
     const passphrase = 'a passphrase of this test';

@@ -1,6 +1,6 @@
 /**
- * Replaces most of the operator's proxies with proxies of other companies. Meanwhile, trades are under way at every stage. Nobody may lose
- * money or data.
+ * Replaces most of the operator's proxies with proxies of other companies. The change opens a new market.
+ * At that moment, the old market has unfinished trades in different stages. Nobody may lose money or data.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -111,7 +111,7 @@ test('running services and members discover the new market automatically', async
   expect((await networkIn(at('globex'))).network.serial).toBe(2);
 });
 
-test('an open offer of the old market is bought and delivered by the proxies of that market', async () => {
+test('an open offer on the old market can be bought, and the proxies of that market deliver the data', async () => {
   events.length = 0;
   const { answer, words } = await buyer.trade.offerWords(before.open);
   await noteOfferRead(buyer, String(before.open), describedHash(answer, words));
@@ -145,7 +145,7 @@ test('an exclusive offer on the old market blocks offers on the new market until
   await takeBack(owner, String(await offered(newRequest, reserved)));
 });
 
-test('an offer is not bought if it was replaced after the buyer saw it in the list of offers', async () => {
+test('the purchase fails if the owner replaced the offer after the buyer saw it in the list of offers', async () => {
   const offerId = await offered(newRequest, reserved);
   await buyer.close();
   expect((await run('requirement', 'offers', newRequest, '--home', at('buyer'))).output).toContain('40 rows');
@@ -158,13 +158,13 @@ test('an offer is not bought if it was replaced after the buyer saw it in the li
 });
 
 test('an owner makes no offer if a requested text has the same hash as a different text in the data', async () => {
-  // The hash collision is mocked, because finding a real collision takes 2^63 hashes.
+  // The hash collision is mocked, because finding a real collision would require computing 2^63 hashes.
   const checked = vi.spyOn(await owner.tables, 'hasTextOfSameNumber').mockResolvedValueOnce(true);
   await expect(draftSale(owner, newRequest, reserved)).rejects.toThrow('cannot distinguish the two texts');
   expect(checked).toHaveBeenCalledWith(reserved, warm, [1]);
 });
 
-test('on the old market, a draft can still be published, offers still expire and the judge still decides sales', async () => {
+test('on the old market, a drafted request can still be published, offers still expire and the judge still decides sales', async () => {
   const offerId = await offered(before.draft, shared);
   expect((await buyer.trade.offer(offerId))?.market).toBe(net.network.contracts.tradeMarket);
   await net.wait(6 * DAY);
@@ -175,7 +175,7 @@ test('on the old market, a draft can still be published, offers still expire and
   expect(await advanceSale(owner, String(before.sold))).toMatchObject(paid);
 });
 
-test('a recovery phrase and the first network file restore the trades of both markets', async () => {
+test('a recovery phrase and the original network file are enough to restore the trades of both markets', async () => {
   const config = { home: at('restored'), lock: net.lock, artifactFolder: at('network', 'artifacts') };
   await (await createParticipant({ ...config, networkFile: firstFile, phrase: buyer.phrase })).participant.close();
   const { participant } = await restoreHome(config);
@@ -194,7 +194,8 @@ test('a recovery phrase and the first network file restore the trades of both ma
 test('the balances of both markets are paid out', async () => {
   const { account } = owner.keysOf(0);
   const receiver: Hex = `0x${'77'.repeat(20)}`;
-  // Only four deposits add to the balance. The owner paid the later deposits from this same balance, so getting them back adds nothing.
+  // The owner's balance consists of three prices and four returned deposits.
+  // The owner paid all other deposits out of this balance, so their return does not increase the total.
   const earned = 3n * PRICE + 4n * DEPOSIT;
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);

@@ -1,6 +1,6 @@
 /**
- * Tests that the app's command follows a proxy auto-config (PAC) script on Linux. Chromium runs the script. The web proxy that the script
- * selects listens on loopback.
+ * Tests that `vouchsafe --headless` on Linux uses the web proxy that a proxy auto-config (PAC) script selects.
+ * Chromium runs the script. The test's web proxy listens on loopback.
  */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -22,7 +22,7 @@ test('connects to the web proxy that the script returns', () =>
     server.on('request', (_, response) => response.end(`function FindProxyForURL() { return 'PROXY ${proxy}'; }`));
     server.on('connect', (_, socket) => socket.on('error', () => socket.destroy()).end('HTTP/1.1 403 Forbidden\r\n\r\n'));
     writeFileSync(join(folder, 'genesis.json'), JSON.stringify(testGenesis()));
-    // The test machine may lack GNOME. Chromium then takes the script's address from `auto_proxy`.
+    // The test machine may lack GNOME. Without GNOME, Chromium reads the script's address from the environment variable `auto_proxy`.
     writeFileSync(join(folder, 'gsettings'), `#!/bin/sh\necho "org.gnome.system.proxy mode 'auto'"`, { mode: 0o755 });
     const env = { HOME: folder, PATH: `${folder}:${process.env.PATH}`, auto_proxy: `http://${proxy}/proxy.pac` };
     const verify = ['verify', '--block', '1', '--genesis', 'genesis.json', '--node', 'https://service.test'];

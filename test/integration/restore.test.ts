@@ -84,7 +84,7 @@ describe('restoring a lost home', () => {
   async function createFromPhrase(name: string, phrase: string): Promise<void> {
     await (await createParticipant({ home: at(name), lock, networkFile, phrase })).participant.close();
   }
-  /** Interrupts the restore at each of `steps` in turn, then lets it finish. */
+  /** Starts the restore once for each entry of `steps`, and interrupts it at that step. Then runs the restore to its end. */
   async function restored(name: string, steps: readonly string[]): Promise<{ participant: Participant; report: RestoreReport }> {
     for (const step of steps) {
       const stop = new AbortController();
@@ -117,8 +117,8 @@ describe('restoring a lost home', () => {
       const lost = await openParticipant({ home: at('owner'), lock: net.lock });
       const [before] = await datasets(lost);
       await lost.close();
-      // Some fields are not compared. A reissued identity key differs from the original key, although both open the same data. The
-      // dataset's name was stored only in the lost home.
+      // Some fields are not compared. The PKG issues the identity key again, and the new key differs from the original key.
+      // Both keys decrypt the same data. The dataset's name was stored only in the lost home.
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
@@ -134,7 +134,7 @@ describe('restoring a lost home', () => {
     } finally {
       await participant.close();
     }
-    // Simulates a crash before the restore saved the dataset's document and renamed the dataset's folder.
+    // Simulates a crash during a restore. The dataset's document is not saved yet, and the dataset's folder still has its temporary name.
     const opened = await openParticipant({ home: at('ada-again'), lock });
     await opened.removeDocument(`dataset-${datasetId.slice(2)}`);
     await opened.close();
@@ -170,7 +170,7 @@ describe('restoring a lost home', () => {
     }
   });
 
-  test('works from a backup file on the command line, under a new passphrase', async () => {
+  test('works from a backup file on the command line, and the restored home gets a new passphrase', async () => {
     const backup = at('ada.backup');
     const { passphrase } = net.lock;
     const saved = await command(['backup', 'save', backup, '--home', at('owner')], passphrase, 'another passphrase');
@@ -228,7 +228,7 @@ describe('restoring a lost home', () => {
       [4, backup],
     ] as const) {
       const pipe = child.stdio[fd] as NodeJS.WritableStream;
-      // The pipe breaks if the command exits before reading. Ignore that error, because the exit status reports the failure.
+      // The pipe breaks if the command exits without reading from it. Ignore that error, because the exit status reports the failure.
       pipe.on('error', () => undefined);
       pipe.end(`${text}\n`);
     }

@@ -1,4 +1,7 @@
-/** Tests public JSON-RPC over HTTPS: the check of the host name, and the limits per client network (a range of IP addresses). */
+/**
+ * Tests a validator that serves JSON-RPC to other machines over HTTPS. The validator checks the host name of each request.
+ * It also applies limits to each client network. A client network is a range of IP addresses.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
@@ -50,7 +53,7 @@ function ask(
   });
 }
 
-it('answers under its public host name, and refuses web pages', async () => {
+it('answers requests for its public host name, and refuses requests from web pages', async () => {
   expect(await ask('eth_chainId')).toMatchObject({ status: 200, result: '0x1ca3' });
   expect(await ask('eth_chainId', [], { host: 'rebound.example.org:8545' })).toMatchObject({ status: 403 });
   expect(await ask('eth_chainId', [], { host: name, origin: 'https://validator.example.org' })).toMatchObject({ status: 403 });

@@ -106,7 +106,7 @@ describe('after a kill', () => {
     expect(Buffer.compare(readFileSync(destination), content)).toBe(0);
   });
 
-  it('a proxy keeps terms of use, and refuses a catalogue entry that was taken back', async () => {
+  it('a proxy still has the terms of use, and still refuses a catalogue entry that its owner has withdrawn', async () => {
     const terms = termsHash('Do not pass on.');
     const words = wordsOfListing({
       title: 'Pump',

@@ -44,6 +44,6 @@ test.each([
     ['dataset', 'inspect', 'a b.csv'],
     [...headless, 'dataset', 'inspect', 'a b.csv'],
   ],
-])('the command of the Linux packages turns %j into %j for the app', (typed, passed) => {
+])('when the script of the Linux packages gets the arguments %j, it passes %j to the app', (typed, passed) => {
   expect(execFileSync(join(folder, 'link'), typed, { encoding: 'utf8' }).split('\n')).toEqual([...passed, '']);
 });

@@ -30,7 +30,7 @@ let blocks: ProposedBlocks | undefined;
 let network: ValidatorNetwork;
 let members: readonly string[];
 
-/** A node that is this many blocks behind copies the ledger. */
+/** If a node is this many blocks behind, it copies the whole ledger instead of fetching each block. */
 const farBehindBlocks = 12;
 
 async function start(home: string): Promise<void> {
@@ -85,7 +85,7 @@ const transfer = (home: string): Promise<number> =>
     return (await sendAndWait(provider, wallet, { to: testWallet(1).address, value: 1n }, 0)).blockNumber;
   });
 
-/** Extends the chain until it is so long that a lagging node copies the ledger instead of fetching each block. */
+/** Adds blocks until the chain has the height `length`. The test needs a long chain to make a lagging node copy the ledger. */
 const makeBlocks = (home: string, length: number): Promise<void> =>
   asking(home, async (provider) => {
     const wallet = testWallet(0);
@@ -163,7 +163,7 @@ test('a returning validator and a new node copy the ledger, reach the same state
   for (const home of [returning, newcomer]) {
     await stop(home);
     expect(existsSync(join(home, 'ledger-copy'))).toBe(false);
-    // A replay from genesis must match the copy in every entry.
+    // Replaying all blocks from genesis must produce exactly the entries that the copied ledger contains.
     const replayed = await replayLedger(join(home, 'ledger'), network.genesis);
     await reached(second, replayed.height);
     const block = await asking(second, (provider) => provider.send('eth_getBlockByNumber', [`0x${replayed.height.toString(16)}`, false]));

@@ -1,4 +1,4 @@
-/** Runs `npm run soak` for ten minutes. A run of this length also checks memory growth. */
+/** Runs `npm run soak` for ten minutes. A run of this length also checks that memory use does not keep growing. */
 import { expect, it } from 'vitest';
 import { soak } from '../soak/soak-run.ts';
 

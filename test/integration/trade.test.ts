@@ -1,6 +1,6 @@
 /**
- * Tests version 2 trades with real services. Owner and buyer can go offline without loss, and either the proxies or the PKG can
- * deliver. The judge detects cheating, and only a buyer who paid gets the data.
+ * Tests version 2 trades with real services. The owner and the buyer can go offline without losing money or data.
+ * Either the proxies or the PKG can deliver the data. The judge detects cheating, and only a buyer who paid gets the data.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -139,7 +139,7 @@ async function imported(rows = 50): Promise<Hex> {
   return (await importTable(owner, file, { pseudonymIndex: 0, units: new Map() })).datasetId;
 }
 
-/** Imports a dataset whose commitment falsely claims that every row has the most frequent text. No proof detects this. */
+/** Imports a dataset whose commitment falsely claims that all rows of the text column have the same text. No proof detects this. */
 async function withFalseFact(): Promise<Hex> {
   const [id, tables, hash] = [await imported(), await owner.tables, await loadPoseidon()];
   const honest = await tables.commitment(await datasetNamed(owner, id));
@@ -163,7 +163,10 @@ function withOtherCell(own: Uint8Array): Uint8Array {
   return Buffer.concat([own.subarray(0, begin), new Encoder().bytes(zstdCompressSync(planes)).finish(), own.subarray(end)]);
 }
 
-/** Records a dataset whose encrypted payload differs from its commitment. */
+/**
+ * Records a dataset on the chain, as a cheating owner would. `payload` alters the data before it is encrypted.
+ * `keyOf` replaces the encryption key, and `headerFor` replaces the header.
+ */
 async function recorded(
   payload: (own: Uint8Array) => Uint8Array,
   keyOf = (key: Uint8Array) => key,
@@ -217,7 +220,7 @@ function replaced(own: Uint8Array, from: string, to: string): Uint8Array {
   const changed = Buffer.concat([own.subarray(0, at), utf8(to), own.subarray(at + from.length)]);
   const grown = to.length - from.length;
   if (grown === 0) return new Uint8Array(changed);
-  // The manifest has a length prefix.
+  // The payload's manifest has a length prefix. Update the prefix, because the replacement changed the manifest's length.
   const view = new DataView(changed.buffer, changed.byteOffset);
   view.setUint32(18, view.getUint32(18) + grown);
   return new Uint8Array(changed);
@@ -236,7 +239,7 @@ describe('a sale', () => {
     expect((await advanceSale(owner, String(offerId))).state).toBe('ended');
   });
 
-  test('is judged if the buyer disappears: good data is paid for and bad data is refunded', async () => {
+  test('is decided by the judge if the buyer does not confirm: good data is paid for, and bad data is refunded', async () => {
     const requestId = await asked({ everyReading: false });
     const good = await offered(requestId);
     const bad = await offered(requestId, await recorded((own) => replaced(own, '"unit":""', '"unit":"K"')));
@@ -245,7 +248,7 @@ describe('a sale', () => {
     expect((await advanceBuying(buyer, good, silent)).state).toBe('received');
     const gained = await gains(async () => {
       await net.wait(DAY + 3600);
-      // Restart the PKG to trigger the judge, which looks for sales to check only at start-up and every ten minutes.
+      // Restart the PKG to trigger the judge. The judge looks for unconfirmed sales only at start-up and then every ten minutes.
       await net.stop(net.services.pkg);
       await net.start(net.services.pkg);
       const states = async () => Promise.all([good, bad].map(async (offerId) => (await owner.trade.offer(offerId))?.state));
@@ -269,7 +272,7 @@ describe('a sale', () => {
     expect(await codeOf(advanceBuying(buyer, first, all))).toBe('SERVICE_UNREACHABLE');
     expect((await owner.trade.offer(first))?.state).toBe('sold');
     await net.start(net.services.pkg);
-    // Simulates an owner who repeats the offer with a false description just before the sale.
+    // Simulates an owner who submits the same offer again just before the sale, this time with a false description.
     const falseWords = vi.spyOn(buyer.trade, 'offerWords').mockImplementationOnce(async () => ({ grantHash: '0x', answer: 0n, words: '' }));
     expect((await advanceBuying(buyer, first, all)).state).toBe('ended');
     falseWords.mockRestore();
@@ -325,7 +328,7 @@ describe('a sale', () => {
     expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
   });
 
-  test('can start after an exclusive offer has expired, and settles that offer first', async () => {
+  test('can start after an exclusive offer has expired, and the owner’s program first closes the expired offer', async () => {
     const id = await imported(60);
     await advanceTable(owner, id);
     const first = await offered(await asked({ days: 1, exclusiveDays: 30, everyReading: false }), id);
@@ -336,7 +339,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('counts only once its block is final, and the judge reads the data only once and warns if its own balance is low', async () => {
+  test('takes effect only when its block is final, and the judge downloads the data once and warns if it is low on coins', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -378,7 +381,7 @@ describe('a sale', () => {
   });
 });
 
-test("an owner's program records no data that the judge would refuse", async () => {
+test("an owner's program does not record a dataset if the judge would refuse that dataset", async () => {
   const id = await withFalseFact();
   expect(await codeOf(advanceTable(owner, id))).toBe('DATASET_NOT_SOUND');
   expect(await owner.chain.dataRecord(id)).toBeNull();
@@ -400,7 +403,7 @@ test('a market contract with the right bytecode but a different constructor is n
 describe('terms of use', () => {
   afterAll(() => attachTerms(owner, datasetId, null));
 
-  test('stop the sale if they change after the buyer agreed, and a false row count is reported', async () => {
+  test('stop the sale if they change after the buyer agreed, and the buyer is told if the offer stated a false row count', async () => {
     const requestId = await asked();
     await attachTerms(owner, datasetId, 'Use freely.');
     const offerId = await offered(requestId);
@@ -430,7 +433,7 @@ describe('terms of use', () => {
     expect(await originOf(buyer, String(offerId))).toMatchObject({ stated: { terms }, isAsStated: false, extent: { rows: 300 } });
   });
 
-  test('go from an owner through the catalogue to a saved file on the command line', async () => {
+  test('are set by the owner, accepted by the buyer and saved next to the exported data, all on the command line', async () => {
     const at = (name: string) => join(net.folder, name);
     const run = (name: string, ...words: string[]) => vouchsafe([...words, '--home', at(name)], net.lock);
     const text = 'For your company only.\nDo not pass it on.';
@@ -503,7 +506,7 @@ describe('an owner who cheats', () => {
     ['a changed unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
     ['a changed original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
   ];
-  test.each(ways)('with %s is caught at step %i by buyer and judge, and loses the deposit', async (_, step, cheat) => {
+  test.each(ways)('with %s is caught by the buyer, fails step %i of the judge’s check, and loses the deposit', async (_, step, cheat) => {
     const id = await cheat();
     requestId ??= await asked({ everyReading: false });
     const offerId = await offered(requestId, id);

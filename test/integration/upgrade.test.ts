@@ -1,6 +1,6 @@
 /**
- * Upgrades a version 1 network that has one trade at each stage. Running trades must finish under the old rules, and the old data must
- * be sellable under version 2.
+ * Upgrades a version 1 network that has one trade in each possible stage. These trades must finish under the rules of version 1.
+ * Owners must be able to sell their version 1 data under the rules of version 2.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,15 +57,16 @@ test('running trades finish, and the old market pays out', async () => {
     });
   };
   owner = await renewed('owner', owner);
-  // The buyer still has the first network file.
+  // The buyer still has the network file from before the upgrade.
   expect(buyer.network.serial).toBe(0);
   await end(verified);
   buyer = await renewed('buyer', buyer);
   for (const offerId of [accepted, granted]) await end(offerId);
-  // The program cannot make version 1 proofs, so it takes these unproved offers back. The market then returns the deposit (`BOND`).
+  // The program cannot make version 1 proofs, so it takes these two unproved offers back.
+  // Only the offer `proving` has paid a deposit (`BOND`), and the market returns that deposit.
   for (const offerId of [none, proving]) expect(await advanceOffer(owner, offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
-  // The balance consists of the three sales above, one earlier sale, and the deposit of the unproved offer.
+  // The balance consists of the price and deposit of four sales (three above and one earlier), plus the deposit of the offer `proving`.
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);

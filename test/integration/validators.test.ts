@@ -49,7 +49,7 @@ const providerAt = (...positions: number[]) =>
     7331,
   );
 
-/** Sends a transfer, waits until it is final, and returns the height of its block. */
+/** Sends a transfer, waits until the transfer is final, and returns the height of its block. */
 async function transfer(...positions: number[]): Promise<number> {
   const provider = providerAt(...positions);
   try {
@@ -60,7 +60,7 @@ async function transfer(...positions: number[]): Promise<number> {
   }
 }
 
-/** Waits until every running validator has the block, and returns each validator's copy of the block. */
+/** Waits until every running validator has the block, and returns the hash and roots that each validator reports for that block. */
 function blocksAt(height: number): Promise<{ hash: Hex; stateRoot: Hex; receiptsRoot: Hex }[]> {
   const homes = network.homes.flat();
   return Promise.all(
@@ -103,7 +103,7 @@ describe('twelve validators', () => {
     expect(transitions).toContainEqual(expect.stringMatching(/^member \d+ became leader at term \d+$/));
   });
 
-  test('continue while one whole group and one member of each other group are down, and those validators catch up later', async () => {
+  test('continue while one group and one member of each other group are down, and the stopped validators catch up later', async () => {
     const away = [...(network.homes[0] as readonly string[]), ...[1, 2, 3].map((group) => network.homes[group]?.[2] as string)];
     for (const home of away) await stop(home);
     const height = await transfer(3);
@@ -197,7 +197,7 @@ describe('a validator with a damaged ledger', () => {
     await start(home);
   });
 
-  test('serves no client until it has copied the blocks of the others, and then votes again', async () => {
+  test('serves no client until it has copied the blocks from the other validators, and then votes again', async () => {
     const [home, neighbour, third] = network.homes[0] as [string, string, string];
     const height = await transfer(0);
     for (const each of network.homes.flat()) await stop(each);
@@ -205,7 +205,7 @@ describe('a validator with a damaged ledger', () => {
     await compactLog(home, height);
     await start(home);
     expect((await fetch(network.rpcUrls[0] as string, { method: 'POST' })).status).toBe(503);
-    // These validators need the repaired validator's vote for a quorum.
+    // Start only some of the other validators. They can reach a quorum only with the vote of the repaired validator.
     for (const other of [neighbour, ...network.homes.slice(1, 3).flat()]) await start(other);
     const blocks = await blocksAt(await transfer(1));
     expect(new Set(blocks.map(({ stateRoot }) => stateRoot)).size).toBe(1);

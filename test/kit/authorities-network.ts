@@ -1,4 +1,4 @@
-/** A test network with several companies as founders. It has all the functions of the network in trade-network.ts. */
+/** A test network that several companies create together. It offers tests the same functions as the network in trade-network.ts. */
 
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
@@ -52,7 +52,7 @@ export async function runFounded(site: Site, network: Network, companies: [Compa
   });
   return {
     ...running,
-    /** The companies that approve each member created with `person`. A test that changes the authorities must update this list. */
+    /** These companies approve each member that `person()` creates. A test that changes the authorities must update this list. */
     companies,
     withOperator,
     newCompany: (name: string) => startCompany(site, name),
@@ -60,7 +60,7 @@ export async function runFounded(site: Site, network: Network, companies: [Compa
   };
 }
 
-/** Founds the site's network. The other founders approve as soon as they are invited. */
+/** Founds the site's network. The companies in `others` approve the founding as soon as they are invited. */
 export async function found(site: Site, others: readonly Company[]): Promise<Network> {
   const failed = new AbortController();
   const inTurn = takeTurns();
@@ -75,7 +75,7 @@ export async function startCompany(site: Site, name: string): Promise<Company> {
   return company;
 }
 
-/** Approves every proposal that waits for the approval of one of the companies. */
+/** Makes each of the companies approve every proposal that waits for that company's decision. */
 export async function approveAll({ plan }: Site, companies: readonly Company[]): Promise<void> {
   for (const { home } of companies) {
     const authority = await openOwnAuthority(home, plan.lock);

@@ -51,7 +51,7 @@ export async function startBucketServer(program: keyof typeof argumentsOf): Prom
   try {
     await once(child, 'spawn');
     await vi.waitFor(() => client.send(new CreateBucketCommand({ Bucket: 'files' })), { timeout: 180_000, interval: 500 });
-    // Warm up the server. One of the first writes to a new SeaweedFS is so slow that a proxy's clients would time out.
+    // Warm up the server. One of the first writes to a new SeaweedFS is so slow that an upload to a proxy would time out.
     for (let write = 0; write < 20; write++) await client.send(new PutObjectCommand({ Bucket: 'files', Key: `warm-${write}`, Body: 'up' }));
   } catch (cause) {
     await stop();

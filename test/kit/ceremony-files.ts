@@ -42,7 +42,10 @@ export async function writeKnownPowers(out: string, power: number): Promise<Powe
   }
 }
 
-/** Returns the path of a file that {@link writeKnownPowers} wrote to the user's cache. The first call for power 17 takes minutes. */
+/**
+ * Returns the path of a phase 1 file in the user's cache.
+ * If the file is missing, {@link writeKnownPowers} creates it first. For power 17, that takes minutes.
+ */
 export async function cachedKnownPowers(power: number): Promise<string> {
   const folder = join(process.env.XDG_CACHE_HOME || join(homedir(), '.cache'), 'vouchsafe', 'tests');
   const path = join(folder, `known-secrets-${power}.ptau`);
@@ -52,8 +55,8 @@ export async function cachedKnownPowers(power: number): Promise<string> {
 }
 
 /**
- * Evaluates the Lagrange polynomials at tau. A phase 1 file has one Lagrange basis per size, and its largest basis is computed without the
- * highest power of tau.
+ * Evaluates the Lagrange polynomials at tau. A phase 1 file has one Lagrange basis for each domain size.
+ * The file's largest basis is computed without the highest power of tau. Set `lacksHighestPower` for that basis.
  */
 function basisAtTau(curve: Curve, size: number, lacksHighestPower: boolean): bigint[] {
   const { tau } = knownSecrets;
@@ -67,7 +70,10 @@ function basisAtTau(curve: Curve, size: number, lacksHighestPower: boolean): big
   return roots.map((root, index) => field.mul(root, vanishing * (inverses[index] as bigint) - missing));
 }
 
-/** Writes an r1cs file with the constraints (x + coefficient) * -x = next x. The last wire is in no constraint. */
+/**
+ * Writes an r1cs file. Each constraint has the form (x + coefficient) * -x = y, where y is the wire after the wire x.
+ * No constraint uses the last wire.
+ */
 export async function writeTinyCircuit(out: string, constraints = 20, publics = 1): Promise<void> {
   const wires = publics + constraints + 2;
   const side = (...entries: [number, bigint][]) => [
@@ -87,7 +93,7 @@ export async function writeTinyCircuit(out: string, constraints = 20, publics = 
   );
 }
 
-/** Returns the witness file of the default tiny circuit for a public input. */
+/** Returns the witness file for the public input `input`. The witness is for the circuit that `writeTinyCircuit` writes by default. */
 export function tinyWitness(input: bigint): Uint8Array {
   const values = [1n];
   for (let x = input; values.length < 22; x = field.mul(x + coefficient, order - x)) values.push(x);

@@ -1,4 +1,4 @@
-/** A TLS certificate for this machine (localhost, 127.0.0.1) that only tests trust. Its private key is not secret and protects nothing. */
+/** A TLS certificate for localhost and 127.0.0.1. Only tests trust it. Its private key is not secret and protects nothing. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
@@ -23,7 +23,7 @@ zj0EAwIDSAAwRQIgGK4+xIJyHlHflUDRhPDkLeo/CF1N0PnYJA6nG+SApDMCIQCK
 -----END CERTIFICATE-----
 `;
 
-/** Writes certificate and key into a folder. */
+/** Writes the certificate and its private key into a folder. */
 export function writeCertificate(folder: string): CertificateFiles {
   const files = { certificate: join(folder, 'certificate.pem'), privateKey: join(folder, 'private-key.pem') };
   writeFileSync(files.certificate, certificate);
@@ -31,7 +31,7 @@ export function writeCertificate(folder: string): CertificateFiles {
   return files;
 }
 
-/** Makes this process trust the certificate like a system certificate. */
+/** Makes this process trust the certificate, in addition to the default certificate authorities. */
 export function trustCertificate(): void {
   setDefaultCACertificates([...getCACertificates('default'), certificate]);
 }

@@ -6,10 +6,13 @@ import { fileURLToPath } from 'node:url';
 
 const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
 
-/** This limit is below the timeout of the heavy tests. A hung command is therefore stopped while its test can still show the output. */
+/**
+ * The default timeout of a command. It is shorter than the timeout of the heavy tests.
+ * So a hung command is stopped before its test times out, and the test can show the command's output.
+ */
 const commandMsMax = 840_000;
 
-/** A test that times out must not leave its commands running. */
+/** The commands that are still running. They are stopped on exit, because a test that times out cannot stop them itself. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGTERM');
@@ -45,7 +48,7 @@ function start(args: readonly string[], { passphrase, phrase, environment }: Run
     [4, phrase],
   ] as const) {
     const pipe = child.stdio[fd] as NodeJS.WritableStream;
-    // The pipe breaks if the command exits before reading. Ignore that error, because the exit status reports the failure.
+    // The pipe breaks if the command exits without reading from it. Ignore that error, because the exit status reports the failure.
     pipe.on('error', () => undefined);
     pipe.end(secret === undefined ? '' : `${secret}\n`);
   }
@@ -102,7 +105,7 @@ export function begin(args: readonly string[], run: Run = {}) {
   };
 }
 
-/** A command that serves until it is stopped. */
+/** A command that runs services until it is stopped. */
 export interface Service {
   stop(): Promise<void>;
 }

@@ -84,7 +84,7 @@ export function newViewOf(view: number, proven: readonly ProvenViewChange[], pro
   return { view, viewChanges: proven.map(({ viewChange: said }) => said), finalCertificate: null, lockCertificate: null, ...proofs };
 }
 
-/** Returns a majority of the members of each group in `groups`. By default, `groups` holds the first `committee.quorum` groups. */
+/** Returns a majority of the members of each group in `groups`. The default is the first groups, just enough of them for a quorum. */
 export function quorumOf(committee: Committee, groups = Array.from({ length: committee.quorum }, (_, group) => group)): MemberId[] {
   return groups.flatMap((group) => committee.members(group).slice(0, committee.majority(group)));
 }

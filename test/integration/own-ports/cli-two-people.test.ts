@@ -1,6 +1,6 @@
 /**
  * Two people trade a file using only the command line. They start with just the network file, and download circuits and proving keys
- * from the proxies. During the trade, two proxies corrupt their data and all services restart.
+ * from the proxies. During the trade, the test corrupts the stored data of two proxies and restarts all services.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type Service, serve, vouchsafe } from '../../kit/command-line.ts';
 
-/** Twelve validators, the PKG and four proxies. */
+/** The number of services: twelve validators, the PKG and four proxies. */
 const SERVICES = 17;
 
 describe('two people with two homes', () => {
@@ -50,7 +50,7 @@ describe('two people with two homes', () => {
     };
   }
 
-  test('trade a file on the command line despite two corrupt proxies and a restart', async () => {
+  test('trade a file on the command line despite corrupt data on two proxies and a restart', async () => {
     const operator = { passphrase: 'the operator of the network' };
     const network = async (words: string): Promise<string> => {
       const { code, output, errors } = await vouchsafe(words.split(' '), operator);
@@ -88,7 +88,7 @@ describe('two people with two homes', () => {
       addresses.push(address);
     }
 
-    // The arguments up to --price are copied from the README of the released version.
+    // The README of the released version shows these arguments, up to and including --price. They must keep working.
     const published = await carl.does(
       'requirement publish --column value --scale 6 --between 0 110 --min-rows 300 --price 5 --mean 50 100 --pseudonym 0 ' +
         '--time-from 2013-12-01T00:00:00Z --time-to 2014-01-01T00:00:00Z --min-days 1',

@@ -26,7 +26,7 @@ describe('the app without windows', () => {
     child.stdout?.setEncoding('utf8').on('data', (text) => (output += text));
     child.stderr?.setEncoding('utf8').on('data', (text) => (errors += text));
     const pipe = child.stdio[3] as NodeJS.WritableStream;
-    // Ignore a broken pipe, because a command that needs no secret exits without reading it.
+    // Ignore a broken pipe, because a command that needs no secret exits without reading from the pipe.
     pipe.on('error', () => undefined);
     pipe.end(secret);
     const ended = new Promise<{ code: number | null; output: string; errors: string }>((resolve) =>
@@ -35,7 +35,7 @@ describe('the app without windows', () => {
     return { child, ended, output: () => output };
   }
 
-  test('answers as the command line does', async () => {
+  test('prints its version, as the command line does', async () => {
     const { code, output } = await start(['--version']).ended;
     expect(output).toMatch(/^\d+\.\d+\.\d+\n$/);
     expect(code).toBe(0);

@@ -1,4 +1,7 @@
-/** A network file that does not match its chain must be refused before anything is signed. The error states the difference. */
+/**
+ * The program must refuse a network file that does not match the chain, and must do so before it signs anything.
+ * The error must state what differs.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,13 +48,13 @@ afterAll(async () => {
 
 const other = (hex: Hex): Hex => `${hex.slice(0, -1)}${hex.endsWith('0') ? '1' : '0'}` as Hex;
 
-/** Returns the network with its current market changed. */
+/** Returns a copy of `network` in which `change` has altered the market. */
 const withMarket = (network: Network, change: (market: TradeMarket) => Partial<TradeMarket>): Network => ({
   ...network,
   markets: network.markets.map((market) => ({ ...market, ...change(market) })),
 });
 
-/** Returns the circuits with a wrong verifying key for the `requirement` circuit. The wrong key has the same points in another order. */
+/** Returns a copy of `circuits` in which the circuit `requirement` has a wrong verifying key: the key's IC points are reversed. */
 function otherKey(circuits: TradeMarket['circuits']): TradeMarket['circuits'] {
   const { requirement, ...rest } = circuits;
   if (requirement === undefined) throw new TypeError('the network must have the requirement circuit');

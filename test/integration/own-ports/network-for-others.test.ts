@@ -1,4 +1,4 @@
-/** Tests a network that has a host name and a certificate. Members and validators on other machines need both to reach the network. */
+/** Tests a network that has a host name and a certificate. Without these, members and validators on other machines cannot reach it. */
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,7 +46,7 @@ const codeOf = (reach: { readonly host: string; readonly tls: CertificateFiles }
     (error: { code: string }) => error.code,
   );
 
-test('is not created with an unreachable host name or an untrusted certificate', async () => {
+test('refuses to create a network with an unreachable host name or an untrusted certificate', async () => {
   expect(await codeOf({ host: 'localhost', tls })).toBe('HOST_NOT_REACHED');
   trustCertificate();
   expect(await codeOf({ host: 'nobody.invalid', tls })).toBe('HOST_NOT_REACHED');
@@ -95,7 +95,7 @@ test('uses one host name for HTTPS clients and for connections between validator
   expect(await createNetwork({ ...plan, name: 'Another' }), 'a lost network file must be recreated unchanged').toEqual(network);
   expect(readFileSync(folders.networkFile, 'utf8')).toBe(text);
 
-  // Simulates a creation that was interrupted before its last steps.
+  // Simulates an interruption shortly before the network was complete. Resuming with different settings must fail.
   for (const file of [folders.networkFile, join(folders.pkg, 'network.json')]) rmSync(file);
   expect(await codeOf({ host: '127.0.0.1', tls })).toBe('NETWORK_PLAN_INVALID');
   for (const changes of [{ chainId: plan.chainId + 1 }, { groups: [3, 3, 3, 3, 3] }, { firstPort: 18_600 }])

@@ -1,4 +1,7 @@
-/** Tests a network hosted in the app, from its creation to its restore from a backup. Services are connected as in the main process. */
+/**
+ * Tests a network that the app hosts. The tests create the network, run it, and finally restore it from a backup.
+ * The tests connect the services in the same way as the app's main process does.
+ */
 
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,7 +32,7 @@ const networkId = 'abcdefgh';
 const key = new Uint8Array(32).fill(7);
 const proxyCount = 3;
 
-/** A service as the main process sees it. */
+/** Starts a service and talks to it over a link, as the main process does. */
 class Supervised {
   readonly link: Link;
   readonly told: { readonly event: string; readonly value: unknown }[] = [];
@@ -46,7 +49,7 @@ class Supervised {
   async start(start: (surroundings: Surroundings) => Promise<StartedService>, peers: ReadonlyMap<string, Supervised> = new Map()) {
     this.#service = await start({
       main: this.#inside,
-      // A service that is not running never connects.
+      // If the requested peer service is not running, the promise stays pending forever.
       peer: (kind) => (peers.has(kind) ? Promise.resolve((peers.get(kind) as Supervised).link) : new Promise(() => undefined)),
       log: () => undefined,
     });
@@ -125,7 +128,7 @@ describe('a network hosted in the app', () => {
     await expect(operator.link.call('create', plan)).rejects.toMatchObject({ code: 'NETWORK_EXISTS' });
   });
 
-  test('runs each service only from a home of the right kind', async () => {
+  test('starts each service only from a home that was made for that kind of service', async () => {
     for (const group of [1, 2, 3, 4]) await serve('validator', ...[1, 2, 3].map((member) => `validator-${group}-${member}`));
     pkg = await serve('pkg', 'pkg');
     // The third proxy stays stopped.
@@ -183,7 +186,7 @@ describe('a network hosted in the app', () => {
     await expect(operator.ask('ownNetwork.checkBlock', beyond)).rejects.toMatchObject({ code: 'BLOCK_UNKNOWN' });
   });
 
-  test('shows the storage of each proxy, and which proxy does not answer', async () => {
+  test('shows what each proxy stores, and which proxy does not answer', async () => {
     const views = await operator.ask('ownNetwork.proxies', { networkId });
     expect(views.map(({ index, reachable }) => [index, reachable])).toEqual([
       [1, true],
@@ -210,14 +213,14 @@ describe('a network hosted in the app', () => {
     expect(approved).toMatchObject({ state: 'approved', roles: ['owner'] });
     const { address } = person.keysOf(0).account;
     const amount = 10n ** 18n;
-    // The treasury must send two concurrent transfers in sequence.
+    // The test requests two transfers at the same time. The treasury must send them one after the other.
     await Promise.all([1, 2].map(() => operator.ask('ownNetwork.fund', { networkId, address, amount: amount.toString() })));
     expect(await person.market.balance(address)).toBe(2n * amount);
     await person.enrol(1);
     expect(await person.chain.entity(address)).toMatchObject({ revoked: false });
   });
 
-  test('records a revocation on the chain, and ignores a repeated one', async () => {
+  test('records a revocation on the chain, and ignores a repeat of that revocation', async () => {
     const [application] = await operator.ask('ownNetwork.applications', { networkId });
     const request = { networkId, applicationId: application!.applicationId, outcome: 'revoke', reason: 'left the company' } as const;
     expect(await operator.ask('ownNetwork.decide', request)).toMatchObject({ state: 'revoked', pseudonyms: 1 });
@@ -227,9 +230,10 @@ describe('a network hosted in the app', () => {
 
   test('shows how fast blocks became final', async () => {
     const pace = await operator.ask('ownNetwork.pace', { networkId, minutes: 60 });
-    // Two transfers, an enrolment and a revocation were submitted to the validators that report these numbers.
+    // `waits` counts transactions submitted to the reporting validators. There were four: two transfers, an enrolment and a revocation.
     expect(pace).toMatchObject({ blocks: expect.any(Number), at: expect.any(Array), waits: { count: 4 } });
-    // The count can be higher than four. A validator that receives the last block of the set-up only after starting also counts that block.
+    // `transactions` can be higher than four. A validator may receive the last block of the network's set-up only after it has started.
+    // That validator then counts the transactions of this block too.
     expect(pace!.transactions).toBeGreaterThanOrEqual(4);
     expect(pace!.perSecond.some((rate) => rate !== null && rate > 0)).toBe(true);
     expect(pace!.perSecond[0]).toBeNull();
@@ -250,7 +254,7 @@ describe('a network hosted in the app', () => {
     await vi.waitFor(async () => expect(await standing()).toMatchObject({ height, group: null, others: 12 }), { timeout: 60_000 });
     const by = JSON.parse(readFileSync(join(joinedHome, 'validator.json'), 'utf8')) as ListedValidator;
 
-    // This validator never runs. The test only signs with its keys.
+    // The next validator is created but never started. The test only uses its keys to sign conflicting votes.
     const place = { home: join(folder, 'double-voter'), lock: { key } };
     const liar = await createValidator({ ...place, genesis: await genesisAt(home), host: '127.0.0.1', port: 0, rpcPort: 0 });
     const change = (what: RequestOf<'ownNetwork.changeValidators'>['change']) =>
@@ -281,7 +285,7 @@ describe('a network hosted in the app', () => {
     await expect(change({ kind: 'remove', key: groups[3]![0]!.key })).rejects.toMatchObject({ code: 'MEMBERSHIP_CHANGE_REFUSED' });
   });
 
-  test('is backed up while it runs, and overwrites only its own earlier backup', async () => {
+  test('can be backed up while it runs, and a backup overwrites no file except an earlier backup of this network', async () => {
     const [validators] = services;
     const network = await openForBackup(home, { key }, async (target) => {
       await validators!.link.call('copyLedger', { folder: target });

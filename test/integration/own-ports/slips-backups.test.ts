@@ -1,6 +1,6 @@
 /**
  * Tests commands with a full disk, a stopped chain and a lost machine. The tests must run in order, because they share one network. The
- * network is stopped at first. It is then started, and finally loses the machine that hosts its PKG and operator.
+ * network is stopped at first and is started later. Finally, a test simulates the loss of the machine that hosts the PKG and operator.
  */
 import { chmodSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -85,7 +85,7 @@ test('a home can be read when its disk is full or read-only', async () => {
     ])
       expect(await run([...args, '--home', copy])).toMatchObject({ code: 0, errors: '' });
     expect((await run(['purchase', 'list', '--home', copy])).output).toContain('The next step is unknown');
-    // This command opens the dataset folders, which do not exist yet.
+    // This command opens the home's dataset folders. They do not exist yet, and the command cannot create them on this disk.
     expect((await run(['purchase', 'save', '7', join(folder, 'saved.csv'), '--home', copy])).errors).toContain('PURCHASE_NOT_RECEIVED');
     for (const full of [copy, pkg]) {
       const args = ['backup', 'save', join(folder, `${basename(full)}.backup`), '--home', full, '--backup-passphrase-fd', '3'];
@@ -99,7 +99,7 @@ test('a home can be read when its disk is full or read-only', async () => {
 
 describe('a backup', () => {
   const net = () => join(folder, 'net');
-  /** The folder of the network on another machine. */
+  /** Stands for the network's folder on a replacement machine. */
   const other = () => join(folder, 'other');
   const backupOf = (name: string) => join(folder, `${name}.vouchsafe-backup`);
   const running = new Map<string, Service>();
@@ -137,7 +137,7 @@ describe('a backup', () => {
     for (const service of running.values()) await service.stop();
   });
 
-  test('restores the PKG, operator and proxy on an empty machine, even if it was saved while they were running', async () => {
+  test('restores the PKG, operator and proxy on an empty machine, even if they were running during the backup', async () => {
     const bea = join(folder, 'bea');
     const joined = await does(['join', '--home', bea, '--network', join(net(), 'network.json'), '--name', 'Bea']);
     const application = /application (0x[0-9a-f]{32})/.exec(joined)?.[1] as string;
@@ -160,8 +160,8 @@ describe('a backup', () => {
     expect(await does(['pkg', 'list', '--network-home', other()])).toContain(`${application}  approved`);
     await does(['network', 'fund', address, '2', '--home', other()]);
     expect(await does(['identity', 'show', '--home', bea])).toMatch(/pseudonym 0 .* 7 coins/);
-    // Publishing tests both restored services. It checks a key from the PKG against the network's parameters, and it needs the proxy's
-    // files.
+    // Publishing a dataset shows that both restored services work. The command checks a key from the PKG against the network's
+    // parameters. The command also needs the proxy's files.
     expect(await publishes(bea)).toContain('ready');
     expect(readdirSync(join(other(), 'proxy-1', 'ciphertexts'))).toHaveLength(2);
     expect(readdirSync(join(other(), 'proxy-1', 'artifacts')).length).toBeGreaterThan(0);
@@ -182,7 +182,7 @@ describe('a backup', () => {
     expect(validator.errors).toContain('vouchsafe validator init');
   });
 
-  test("restores all homes in a network's folder under one passphrase", async () => {
+  test("of a network's folder restores all its homes, and one passphrase unlocks them", async () => {
     expect(await save('net', other())).toMatchObject({ code: 0, errors: '' });
     const third = join(folder, 'third');
     const restored = await withBackup(['backup', 'restore', backupOf('net'), '--home', third], [ofBackup, passphrase]);

@@ -33,7 +33,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe('a clock that was an hour ahead', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('is reported, and does not stop the chain after the clock is corrected', async () => {
+  test('does not stop the chain when it is set back, and the validators log the time difference', async () => {
     const lock = { key: new Uint8Array(32).fill(7) };
     const network = await makeValidators({ folder, groups: [3, 3, 3, 3], lock, wallets: [testWallet(0)] });
     const running: Running[] = [];
@@ -101,7 +101,7 @@ describe('a service started from the command line', () => {
   test('keeps running if the disk that holds its log is full, and stops cleanly when its terminal closes', async () => {
     const validator = start(process.execPath, ['core/cli/main.ts', 'validator', '--home', home], openSync('/dev/full', 'w'));
     await answers();
-    // The service writes the line "ready: ..." after it starts answering, so wait for that write.
+    // The service logs "ready: ..." shortly after it starts answering. Wait until that write has failed on the full disk.
     await new Promise((resolve) => setTimeout(resolve, 500));
     await answers();
     validator.kill('SIGHUP');
@@ -109,7 +109,7 @@ describe('a service started from the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('refuses a second start and reports the id of the running process, and stops when npm is stopped', async () => {
+  test('cannot be started twice, the error shows its process id, and it stops when its parent npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });

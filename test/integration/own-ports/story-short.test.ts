@@ -1,4 +1,7 @@
-/** Tests `vouchsafe demo` with small files: an existing chain, data that fails the requirement, signals and invalid arguments. */
+/**
+ * Tests `vouchsafe demo` with small files.
+ * The tests use an existing chain, data that does not meet the requirement, signals that end the demo, and invalid arguments.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +23,7 @@ describe('the demo', () => {
   });
   afterEach(() => rmSync(temporary, { recursive: true, force: true }));
 
-  test('completes on an existing EVM chain with a negative bound, and leaves no files', async () => {
+  test('completes on an existing EVM chain, accepts a negative lower bound, and leaves no files', async () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--rows', '600', '--between', '-5', '110');
     expect(errors).toBe('');
     expect(output).toContain('5 services run: PKG, 4 proxies');
@@ -32,7 +35,7 @@ describe('the demo', () => {
     expect(readdirSync(temporary)).toEqual([]);
   });
 
-  test('stops at the dry run and says what fails when the data does not meet the requirement', async () => {
+  test('stops before making an offer if the data does not meet the requirement, and says which condition fails', async () => {
     const { code, output } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600');
     expect(output).toMatch(/FAILS {2}value: the greatest value at most 20; found: 94\.367446/);
     expect(output).toContain('Stopped before anything was offered.');
@@ -41,7 +44,7 @@ describe('the demo', () => {
     expect(code).toBe(1);
   });
 
-  test('shows with --force that no proof can be made, and that the contract refuses a proof for another requirement', async () => {
+  test('with --force shows that unsuitable data gets no proof, and the contract refuses a proof for another requirement', async () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600', '--force');
     expect(errors).toBe('');
     expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);
