@@ -1,4 +1,4 @@
-/** A short chain with valid certificates, for tests of ledger copying. */
+/** A short chain with valid certificates, for tests in which a node copies a peer's ledger. */
 import { createEthereumjsEvm } from '../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../core/adapters/ledger/ledger-crypto.ts';
 import { loadMclBn254 } from '../../core/adapters/ledger/mcl-bn254.ts';
@@ -36,7 +36,7 @@ export async function copyOptions(store: LedgerStore): Promise<LedgerCopyOptions
   return { store, genesis, keccak256: crypto.keccak256, decodeTransaction, verify, pause: async () => undefined };
 }
 
-/** Starts a copy in `store`, from a ledger that has only the genesis block. */
+/** Starts a ledger copy in `store`, for a node whose own ledger has only the genesis block. */
 export async function begunIn(store: LedgerStore): Promise<LedgerCopy> {
   const own = memoryStore();
   await openLedger(own);
@@ -68,14 +68,14 @@ export async function append(
   if (!verdict.ok) throw new Error(verdict.reason);
   const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group does not vote. `makeChain` replaces a validator in that group, and `certificate` cannot sign for the replacement,
-  // because it knows only the original keys.
+  // The second group does not vote. `makeChain` replaces a validator in that group.
+  // The function `certificate` knows only the original keys, so it cannot sign for the new validator.
   const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
   await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });
 }
 
 /**
- * Builds a chain with two contracts, storage slots that are written and cleared, and a transfer to a new account. The chain also has a
+ * Builds a chain whose transactions create two contracts, write and clear storage slots, and pay a new account. The chain also has a
  * failed contract creation, a failed call and an epoch change.
  */
 export async function makeChain(): Promise<{ store: LedgerStore; ledger: Ledger }> {

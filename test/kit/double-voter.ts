@@ -1,4 +1,4 @@
-/** Simulates a faulty validator in a running network. It votes for two blocks at the same height and view, and broadcasts both votes. */
+/** Simulates a faulty validator in a running network. The validator broadcasts votes for two blocks at the same height and view. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { askValidators } from '../../core/adapters/chain/epoch-reader.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -13,7 +13,7 @@ import { voteBytes } from '../../core/consensus/vote.ts';
 import { type ListedValidator, membersOf } from '../../core/ledger/validators.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 
-/** Sends double votes until the other validators record the misbehaviour. The real validator with these keys must be stopped. */
+/** Sends double votes until the other validators record the misbehaviour. Stop the real validator with these keys first. */
 export async function voteTwice(network: Network, keys: ValidatorKeys): Promise<void> {
   const provider = new ChainProvider(network.chain.rpcUrls, network.chain.chainId);
   const name = publicKeyName(keys.consensus);

@@ -1,7 +1,7 @@
 /**
- * Runs the version 1 network in test/vectors/network-version-1.tar.gz. The archive has a chain with one trade for each offer state, and the
- * homes of an owner and a buyer. The chain's clock resumes at the archived time.
- * The current program cannot recreate the archive, because it cannot make version 1 proofs.
+ * Runs the version 1 network that is archived in test/vectors/network-version-1.tar.gz. The archive has a chain, and the homes of an owner
+ * and a buyer. The chain has one trade for each state of an offer. The chain's clock resumes from the time of archiving.
+ * The current program cannot recreate the archive, because the program cannot make version 1 proofs.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,9 +29,9 @@ interface Contents {
   readonly datasetId: Hex;
   /** A dataset that was imported but not published. */
   readonly unpublished: Hex;
-  /** Offers by their state. */
+  /** For each state, the ID of an offer that is in that state. */
   readonly offers: Readonly<Record<'none' | 'proving' | 'verified' | 'accepted' | 'granted' | 'paid', string>>;
-  /** A requirement without offers, funded for two purchases. */
+  /** The ID of a request that has no offers. The buyer has locked enough money for two purchases. */
   readonly unused: Hex;
   /** The chain's time when it was archived, in Unix seconds. */
   readonly endedAt: number;
@@ -85,13 +85,13 @@ export async function startFirstNetwork() {
       await stopServices();
       await startServices(4);
     },
-    /** Moves the chain's clock. */
+    /** Advances the chain's clock. */
     async wait(seconds: number): Promise<void> {
       await provider.send('evm_increaseTime', [seconds]);
       await provider.send('evm_mine', []);
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it.
+      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it already.
       await stopServices();
       provider.destroy();
       const exit = once(anvil, 'exit');

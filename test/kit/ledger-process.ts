@@ -1,5 +1,5 @@
 /**
- * Runs a validator in its own process, for tests that kill it. Prints the validator's URL as one line of JSON.
+ * Runs a validator in its own process, for tests that kill the validator. Prints the validator's URL as one line of JSON.
  * Usage: ledger-process.ts <folder> <port>
  */
 import { start } from '../../core/services/validator.ts';

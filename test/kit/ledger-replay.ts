@@ -57,7 +57,7 @@ async function openLedger(store: LedgerStore, genesis: GenesisDocument): Promise
   });
 }
 
-/** Compares the stored accounts, storage slots and trie nodes, not only the state root in the header. */
+/** Compares the accounts, storage slots and trie nodes in the two stores. Comparing only the state roots would miss a damaged entry. */
 async function requireSameState(store: LedgerStore, replayedStore: LedgerStore): Promise<void> {
   for (const kind of ['a', 's', 'n', 'm']) {
     const range = { from: Uint8Array.of(kind.charCodeAt(0)), to: Uint8Array.of(kind.charCodeAt(0) + 1), limit: 1_000_000 };

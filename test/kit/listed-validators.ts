@@ -1,4 +1,4 @@
-/** A validator list with twelve validators in four groups. The validators have the keys of the consensus simulator. */
+/** A validator list with twelve validators in four groups. They use the same keys as the members in the consensus simulator. */
 import { toHex } from '../../core/base/bytes.ts';
 import type { ListedValidator, ValidatorList } from '../../core/ledger/validators.ts';
 import { ed25519Keys } from '../simulator/keys.ts';

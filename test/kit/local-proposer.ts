@@ -1,6 +1,6 @@
 /**
  * Replaces consensus in ledger tests: every proposed block is final. `LocalProposer` proposes as soon as a transaction is executable,
- * and never proposes an empty block. It tolerates no faults. Its certificates have the kind `local` and carry no votes.
+ * and never proposes an empty block. The proposer tolerates no faults. Its certificates have the kind `local` and carry no votes.
  */
 import type { BlockCertificate } from '../../core/ledger/block.ts';
 import type { OrderedLedger, Ordering } from '../../core/ledger/ordering.ts';

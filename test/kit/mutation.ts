@@ -1,4 +1,7 @@
-/** Fuzzes decoders with seeded mutations and random bytes. Every accepted input must encode back to the same bytes. */
+/**
+ * Fuzzes a decoder with inputs that are generated from a seed. If the decoder accepts an input, encoding the decoded value must give that
+ * input again.
+ */
 import { concatBytes, equalBytes } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
 import { Seeded } from '../simulator/seeded.ts';
@@ -11,7 +14,8 @@ interface FuzzOutcome {
 }
 
 /**
- * Feeds a decoder `count` inputs: random bytes, and samples that are flipped, overwritten, truncated, duplicated or spliced.
+ * Feeds a decoder `count` inputs. Each input is either random bytes or a mutated sample. A mutation flips a bit, truncates the sample, or
+ * joins parts of two samples. It can also overwrite, insert or delete bytes.
  * @throws If the decoder throws anything but a DecodeError, or accepts an input that is not canonical.
  */
 export function fuzz<T>(options: {

@@ -1,4 +1,4 @@
-/** A network file without a running network, for tests that only read the file. */
+/** The content of a network file, for tests that only read the file. The network that it describes does not run. */
 import type { NetworkContent } from '../../core/sharing/network-file.ts';
 
 export const repeated = (byte: string, length: number) => `0x${byte.repeat(length)}` as const;

@@ -1,4 +1,7 @@
-/** A pairing engine on @noble/curves, an audited JavaScript library. Tests use it as the reference for core/crypto/mcl-engine.ts. */
+/**
+ * A pairing engine built on @noble/curves, an audited JavaScript library. Tests compare its results with those of
+ * core/crypto/mcl-engine.ts.
+ */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { equalBytes } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -20,8 +23,9 @@ const element2 = (point: G2Point): G2Element => point as unknown as G2Element;
 const elementT = (value: Fp12Element): GtElement => value as unknown as GtElement;
 
 /**
- * Computes base^exponent for a base of order p. Since p < |u|^4, the exponent has four digits in radix |u|, where u is the curve's
- * parameter. Digit i needs base^(|u|^i), which the Frobenius map computes cheaply.
+ * Computes base^exponent. The base must have order p, the order of GT. Let u be the curve's parameter. Since p < |u|^4, the exponent has
+ * four digits in radix |u|. The result is the product of the four values base^(|u|^i), each raised to digit i. The Frobenius map computes
+ * these four values cheaply.
  */
 function power(base: Fp12Element, exponent: bigint): Fp12Element {
   let result = Fp12.ONE;
@@ -34,15 +38,15 @@ function power(base: Fp12Element, exponent: bigint): Fp12Element {
   return result;
 }
 
-/** The part of noble's two point types that decoding needs. */
+/** The methods that `decodePoint` needs. The G1 and G2 points of @noble/curves both have them. */
 interface Point {
   is0(): boolean;
   toBytes(compressed: boolean): Uint8Array;
 }
 
 /**
- * `fromBytes` checks that the point is on the curve and has order p. An input is canonical if encoding the decoded point gives the same
- * bytes.
+ * `fromBytes` checks that the point is on the curve and has order p. `decodePoint` also checks that the input is canonical: encoding the
+ * decoded point must give the input again.
  */
 function decodePoint<P extends Point>(group: string, length: number, fromBytes: (bytes: Uint8Array) => P, bytes: Uint8Array): P {
   if (bytes.length !== length) throw new DecodeError(`an element of ${group} must have ${length} bytes`);

@@ -1,4 +1,4 @@
-/** The two pairing engines, for tests that run on each. */
+/** The two pairing engines, for tests that run once with each engine. */
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { createNobleEngine } from './noble-engine.ts';
 

@@ -1,5 +1,6 @@
 /**
- * Simulates a disk that loses power at a chosen system call. The seed decides whether unsynced data is lost, is truncated or has holes.
+ * Simulates a disk that loses power at a chosen system call. A seed decides whether unsynced data survives, is lost, is truncated or has
+ * holes.
  * If a rename was not synced, the file name points to either the old or the new file after the power loss.
  */
 import type { LogFile, LogFiles } from '../../core/adapters/validator/log-files.ts';
@@ -13,14 +14,14 @@ interface Content {
 
 export class PowerLossDisk implements LogFiles {
   readonly folder = 'the-folder';
-  /** System calls so far. */
+  /** The number of system calls so far. */
   calls = 0;
   syncs = 0;
-  /** The number of the first system call that fails. All later calls fail too. */
+  /** The system call with this number fails, and so do all later calls. Calls are numbered from 1. */
   failAt = Number.POSITIVE_INFINITY;
   /** The error code of a failed call. */
   failure = 'EIO';
-  /** Every sync waits for this promise. */
+  /** Every sync of a file waits for this promise. */
   gate: Promise<void> = Promise.resolve();
   readonly #open = new Set<Content | undefined>();
   #names = new Map<string, Content>();

@@ -1,4 +1,4 @@
-/** Builds version 2 sales on an in-memory chain: a dataset with header and file, a request, and an offer's grant. */
+/** Builds version 2 sales on an in-memory chain. A sale needs a dataset (a header and a file), a request, an offer and a grant. */
 
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
@@ -32,7 +32,7 @@ export class MemoryTrade {
   readonly requests = new Map<Hex, TradeRequest>();
   readonly offers = new Map<bigint, TradeOffer>();
   now = 1_800_000_000n;
-  /** Called after an offer was read. */
+  /** The method `offer` calls this hook after it has read an offer. */
   afterOffer: () => void = () => undefined;
 
   request = async (requestId: Hex) => this.requests.get(requestId) ?? null;
@@ -60,7 +60,7 @@ export function marketOfOne(): TradeMarket {
   return { version: 2, address: address('44'), verifier: address('55'), circuits: {}, threshold: 1, proxies: [] };
 }
 
-/** Records a dataset. The `header` option replaces the dataset's header with a false one. */
+/** Records a dataset on the chain. With the option `header`, the dataset gets that header instead of a correct one. */
 export function recordDataset(
   world: World,
   parameters: PublicParameters,
@@ -117,7 +117,7 @@ export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudo
 }
 export type AskedRequest = ReturnType<typeof askOnChain>;
 
-/** Sets the offer's state. `dueAt` is the time at which that state ends, and may be in the past. */
+/** Sets the offer's state. `dueAt` is the deadline of that state, and may be in the past. */
 export function setOffer(
   trade: MemoryTrade,
   { record }: RecordedDataset,

@@ -1,4 +1,4 @@
-/** Randomness for tests: SHA-256 in counter mode over a seed, so that every run draws the same bytes. */
+/** Random bytes for tests. The bytes are SHA-256 hashes of a seed and a counter, so every run gets the same bytes. */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { concatBytes, toBigEndian, utf8 } from '../../core/base/bytes.ts';
 import type { Random } from '../../core/base/ports.ts';

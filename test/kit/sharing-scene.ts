@@ -20,7 +20,7 @@ export const market = repeated('a2', 20);
 export const owner = repeated('b1', 20);
 export const consumer = repeated('b2', 20);
 
-/** Returns the context of the owner's dataset with this number. */
+/** Returns the context of a dataset that belongs to `owner`. `number` becomes the dataset's ID. */
 export function sourceContextOf(number: number): SourceContext {
   const datasetId = `0x${number.toString(16).padStart(64, '0')}` as Hex;
   const ownerIdentity = formatIdentity({ kind: 'dataset', chainId, contract: records, pseudonym: owner, datasetId });
@@ -89,7 +89,7 @@ export function fragmentsOf(
   return shares.map((share) => createFragment(net.engine, net.publicParameters, grantContext, grant, share, header, random));
 }
 
-/** Builds a delivery whose recorded hashes match its contents. */
+/** Builds a delivery. Its field `recorded` stands for the record on the chain, and has the correct hashes of the header and the grant. */
 export function deliveryOf(
   net: Network,
   dataset: Pick<Dataset, 'sourceContext' | 'header'>,

@@ -2,7 +2,7 @@
 import { BLOCK_ROWS } from '../../core/dataset/table/constants.ts';
 import { type Column, EMPTY, type Table } from '../../core/dataset/table/table.ts';
 
-/** A column with its cells: integers or texts, null for an empty cell. */
+/** A column with its cells. Each cell is an integer or a text, or null if the cell is empty. */
 export type FilledColumn = Column & { readonly cells: readonly (bigint | string | null)[] };
 
 export function tableOf(columns: readonly FilledColumn[]): Table {

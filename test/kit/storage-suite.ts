@@ -1,4 +1,4 @@
-/** A shared test suite for the storage backends of a proxy. It uses real HTTP. */
+/** A shared test suite for the storage backends of a proxy. The tests send real HTTP requests. */
 import { createHash, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { type BucketChoice, moveStorage } from '../../core/services/proxy-storag
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments } from './services-scene.ts';
 
-/** Starts a proxy with the chosen storage (null for the disk), and creates an owner with a file. */
+/** Starts a proxy and creates an owner with a file. The proxy stores files in the bucket `choice`, or on disk if `choice` is null. */
 export async function storageScene(choice: BucketChoice | null, bytes = 1000, content = randomBytes(bytes)) {
   const world = await createWorld();
   onTestFinished(() => world.end());
@@ -58,7 +58,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     expect([scene.filesIn('uploads').length, scene.filesIn('ciphertexts').length]).toEqual([0, choice() === null ? 1 : 0]);
   });
 
-  test('serves ranges', async () => {
+  test('serves byte ranges of a file', async () => {
     const { upload, ask, content } = await storageScene(choice());
     await upload();
     const part = async (range: string) => Buffer.from(await (await ask('GET', { range })).arrayBuffer());
@@ -91,7 +91,7 @@ export function storageSuite(choice: () => BucketChoice | null): void {
     }
   });
 
-  test('reports a damaged file instead of moving it, and accepts a new upload of it', async () => {
+  test('reports a damaged file instead of moving it, and accepts a new upload of that file', async () => {
     const scene = await storageScene(null);
     const { sha256 } = scene.file;
     await scene.upload();

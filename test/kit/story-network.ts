@@ -11,8 +11,8 @@ import { cheapCost } from './cheap-passphrase.ts';
 const sample = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const chainId = 76_402;
 /**
- * The product assigns ports from 20,000 up. This harness uses lower ports, so a network that another test creates cannot take the port of a
- * stopped service.
+ * The product assigns ports from 20,000 up. This harness uses lower ports. While a service of the harness is stopped, the network of
+ * another test therefore cannot take that service's port.
  */
 const portsFrom = 10_000;
 const portsTo = 20_000;
@@ -31,7 +31,10 @@ export const storyShape = { proxies: 4, groups };
 /** The number of services: the PKG, the proxies and the validators. */
 export const storyServices = 1 + storyShape.proxies + validators;
 
-/** Creates a network in `folder`/network: twelve validators (one process per group), the PKG, and proxies with a threshold of two. */
+/**
+ * Creates a network in `folder`/network, with twelve validators, the PKG, and four proxies with a threshold of two. `services` has one
+ * entry for each process to start. The validators of a group share one process.
+ */
 export async function createStoryNetwork(folder: string, passphrase: string): Promise<{ network: Network; services: ServiceHomes[] }> {
   const home = join(folder, 'network');
   const network = await createNetwork({
@@ -53,13 +56,13 @@ export async function createStoryNetwork(folder: string, passphrase: string): Pr
   return { network, services };
 }
 
-/** Writes the header and the first rows of the sample to a file. */
+/** Copies the line of column titles and the first `rows` rows of the sample CSV file to `path`. */
 export async function writeSampleRows(path: string, rows: number): Promise<void> {
   const lines = (await readFile(sample, 'utf8')).split('\n', rows + 1);
   await writeFile(path, `${lines.join('\n')}\n`);
 }
 
-/** Returns the first of `count` consecutive free ports, at or above `from`. */
+/** Finds `count` consecutive free ports, and returns the lowest of them. The search starts at the port `from`. */
 export async function freePortsInARow(
   count: number,
   from = portsFrom + ((process.pid * count) % Math.floor((portsTo - portsFrom) / 2)),

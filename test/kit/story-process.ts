@@ -1,8 +1,8 @@
 /**
  * Runs the story (the demo trade) in its own process, for harnesses that kill or observe that process.
- * Usage: story-process.ts <folder> <data> [<owner's name> <buyer's name>], with the homes' passphrase on file descriptor 3.
- * Prints JSON lines: first the story's output, then either `ended` or `failed` with the error code. Exits with 0 only if the story
- * completes.
+ * Usage: story-process.ts <folder> <data> [<owner's name> <buyer's name>]. The process reads the homes' passphrase from file descriptor 3.
+ * It prints the story's output as JSON lines. The last line has the kind `ended`, or the kind `failed` and an error code.
+ * The exit code is 0 only if the story completes.
  */
 import { readPassphrase } from '../../core/adapters/home/passphrase-input.ts';
 import { AppError } from '../../core/base/app-error.ts';

@@ -1,4 +1,4 @@
-/** A test network with an owner and a buyer. Its services run in this process, and tests can advance the chain's clock. */
+/** A test network with an owner and a buyer. The network's services run in this process, and tests can advance the chain's clock. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -118,7 +118,7 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
       people.push(participant);
       return participant;
     },
-    /** Moves the chain's clock. */
+    /** Advances the chain's clock. */
     async wait(seconds: number): Promise<void> {
       await provider.send('evm_increaseTime', [seconds]);
       await provider.send('evm_mine', []);
@@ -132,7 +132,7 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
       }
     },
     async end(): Promise<void> {
-      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it.
+      for (const participant of people) await participant.close().catch(() => undefined); // The test may have closed it already.
       provider.destroy();
       await site.end();
     },

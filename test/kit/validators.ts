@@ -1,4 +1,4 @@
-/** A network of validators without contracts, PKG or proxies, for consensus tests with real sockets and disks. */
+/** A network that has only validators, and no contracts, PKG or proxies. It serves consensus tests that use real sockets and disks. */
 import { join } from 'node:path';
 import { type BaseWallet, parseEther } from 'ethers';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
@@ -17,7 +17,7 @@ export interface ValidatorNetwork {
   readonly rpcUrls: readonly string[];
 }
 
-/** Creates the homes in `folder`. Each wallet has a million coins, and the first wallet may change the validator list. */
+/** Creates the validators' homes in `folder`. Each wallet gets a million coins, and the first wallet may change the validator list. */
 export async function makeValidators(options: {
   readonly folder: string;
   readonly groups: readonly number[];

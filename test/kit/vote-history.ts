@@ -23,7 +23,7 @@ export function voteOf(phase: Phase, height: number, view: number): DurableRecor
   return { kind: 'vote', vote: { phase, height, view, blockHash: hashOf(height), member: 0, signature } };
 }
 
-/** Returns the records for `blocks` blocks, with one array per append. */
+/** Returns the records that a member writes for `blocks` blocks. Each inner array has the records of one call to the log's `append`. */
 export function voteHistory(seed: number, blocks: number): readonly (readonly DurableRecord[])[] {
   const random = new Seeded(seed);
   const appends: DurableRecord[][] = [];

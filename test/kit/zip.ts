@@ -43,8 +43,8 @@ function uint32(value: number): Buffer {
 }
 
 /**
- * Builds a workbook. `sheets` maps sheet names to rows in XML, and `texts` is the shared string table. Style 1 is a date, style 2 a
- * date with a time, and style 3 a time of day.
+ * Builds a workbook. `sheets` maps each sheet's name to the XML of its rows. `texts` is the shared string table.
+ * Cells can use three styles: style 1 is a date, style 2 is a date with a time, and style 3 is a time of day.
  */
 export function workbookOf(sheets: Readonly<Record<string, string>>, texts: readonly string[] = []): Buffer {
   const names = Object.keys(sheets);

@@ -1,6 +1,6 @@
 /**
- * Runs the attacks of docs/paper-scheme.md. Each succeeds against the scheme in the published paper, and fails against our scheme in
- * core/crypto.
+ * Runs the attacks that docs/paper-scheme.md describes. That page also explains the symbols. Each attack succeeds against the scheme in the
+ * published paper, and fails against our scheme in core/crypto.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -60,7 +60,7 @@ function invert(matrix: readonly (readonly Scalar[])[]): Scalar[][] {
   return rows.map((row) => row.slice(matrix.length));
 }
 
-/** Solves `matrix * exponents = right` in the exponent, in both groups. */
+/** Solves the linear system `matrix * x = y` in the exponent. `inG1` and `inG2` are g^y and h^y. The result is g^x and h^x. */
 const solve = (matrix: readonly (readonly Scalar[])[], inG1: readonly G1Element[], inG2: readonly G2Element[]) => {
   const inverse = invert(matrix);
   return { g1: inverse.map((row) => combineG1(engine, inG1, row)), g2: inverse.map((row) => combineG2(engine, inG2, row)) };
@@ -72,7 +72,12 @@ interface Recovered {
   readonly g2: readonly G2Element[];
 }
 
-/** One full key gives three equations: t = A1 a + A1 I b - c, x = (B1 - 1) a + B1 I b, y = B2 a + (B2 I - 1) b. */
+/**
+ * One full key gives three equations in the master secrets a, b and c:
+ *   x = (B1 - 1) a + B1 I b
+ *   y = B2 a + (B2 I - 1) b
+ *   t = A1 a + A1 I b - c
+ */
 const recoverFromFullKey = (key: FullKey): Recovered =>
   solve(
     [
@@ -84,7 +89,7 @@ const recoverFromFullKey = (key: FullKey): Recovered =>
     [cell(key.d, 0), cell(key.d, 1), key.a2],
   );
 
-/** Forges a key for identity I. For any alpha, (alpha, h^t, g^t) with t = alpha (a + b I) - c is a valid key. */
+/** Forges a key for identity I. Take any alpha, and let t = alpha (a + b I) - c. Then (alpha, h^t, g^t) is a valid key. */
 const forgeKey = ({ g1, g2 }: Recovered, identity: Scalar, alpha: Scalar): DecryptionKey => {
   const coefficients = [alpha, multiplyScalars(alpha, identity), minus(one)];
   return { a1: alpha, a2: combineG2(engine, g2, coefficients), a3: combineG1(engine, g1, coefficients) };
@@ -127,14 +132,14 @@ const isUseless = (key: IdentityKey) => {
   expect(keyOf(engine, decapsulationOf(engine, key, target.header), encodeSourceContext(target.sourceContext))).not.toEqual(target.key);
 };
 
-test('the paper’s scheme with its misprints fixed decrypts directly and after re-encryption', () => {
+test('in the paper’s corrected scheme, the owner can decrypt, and the receiver can decrypt only after re-encryption', () => {
   const [owner, receiver] = [paperKeyGen(engine, secret, victim, random), keyOfPaper('receiver')];
   expect(opens(owner)).toBe(true);
   expect(opens(receiver)).toBe(false);
   expect(opens(receiver, paperReEncrypt(engine, paperReKeyGen(engine, owner, receiver.identity, random), ciphertext))).toBe(true);
 });
 
-describe('1. one full key opens every identity', () => {
+describe('1. one full key lets an attacker decrypt the data of every identity', () => {
   test('reproduces the forged key in the test vectors', () => {
     const { paperScheme } = JSON.parse(readFileSync(new URL('../vectors/identity-based-re-encryption.json', import.meta.url), 'utf8'));
     const hex = (text: string) => fromHex(`0x${text}`);
@@ -178,7 +183,7 @@ describe('1. one full key opens every identity', () => {
   });
 });
 
-describe('2. three decryption keys open every identity', () => {
+describe('2. three decryption keys let an attacker decrypt the data of every identity', () => {
   test('succeeds against the paper’s scheme', () => {
     const keys = ['first', 'second', 'third'].map(keyOfPaper);
     const recovered = solve(
@@ -189,7 +194,7 @@ describe('2. three decryption keys open every identity', () => {
     expect(opens(forgeKey(recovered, victim, randomScalar(random)))).toBe(true);
   });
 
-  test('fails against our scheme: keys interpolated to the victim’s identity open nothing', () => {
+  test('fails against our scheme: interpolating keys of other identities gives no key for the victim', () => {
     const keys = [net.keyOf(other.sourceContext.ownerIdentity), net.keyOf(third.sourceContext.ownerIdentity)];
     isUseless(combineKeys(keys, weights(scalarOf(2), scalarOf(3), scalarOf(1))));
     const [again] = [net.keyOf(other.sourceContext.ownerIdentity)];
@@ -203,8 +208,8 @@ describe('2. three decryption keys open every identity', () => {
 });
 
 /**
- * Whether a receiver who knows `mask` can open the target's header after re-encryption with K1 and K2. The mask is the value that hides the
- * owner's key in K2.
+ * Re-encrypts the header of the dataset `target` with K1 and K2. Returns whether a receiver who knows `mask` can decrypt the result. The
+ * mask is the value that hides the owner's key in K2.
  */
 const serves = (key: Pick<ReEncryptionKey, 'k1' | 'k2'>, mask: G2Element) => {
   const point = identityPoint(engine, parameters, scalarOf(1));
@@ -235,7 +240,7 @@ describe('3. a proxy with two unrelated re-encryption keys forges a key between 
         to: identityScalar('consumer 2'),
       },
     ];
-    // rho = (rk1 - 1) a + (rk1 I_u - I_d) b
+    // Each re-encryption key gives one equation in the secrets a and b: rho = (rk1 - 1) a + (rk1 I_u - I_d) b
     const { g1, g2 } = solve(
       grants.map(({ rk, from, to }) => [addScalars(rk.rk1, minus(one)), addScalars(multiplyScalars(rk.rk1, from), minus(to))]),
       grants.map(({ rk }) => rk.rk3),
@@ -305,7 +310,7 @@ describe('4. two grants from one identity combine into a grant to a third receiv
     expect(opens(accomplice, paperReEncrypt(engine, forged, ciphertext))).toBe(true);
   });
 
-  test('fails against our scheme: a third receiver opens nothing by combining the K2 and R of two grants', () => {
+  test('fails against our scheme: combining the K2 and R of two grants does not let a third receiver decrypt', () => {
     const ownerKey = net.keyOf(target.sourceContext.ownerIdentity);
     const grants = [reKey(target, ownerKey, 1n), reKey(target, ownerKey, 2n)];
     const accomplice = net.keyOf(receivingIdentityOf(3n));
@@ -349,7 +354,8 @@ describe('5. grants from u to d and from d to e combine into a grant from u to e
     const owner = paperKeyGen(engine, secret, victim, random);
     const [middle, last] = [keyOfPaper('middle'), keyOfPaper('last')];
     const [first, second] = [paperReKeyGen(engine, owner, middle.identity, random), paperReKeyGen(engine, middle, last.identity, random)];
-    // The composed key is [(x_d + rho_1) / x_u] * [(x_e + rho_2) / x_d]. The two masks add up to rho_2 + (rho_1 * rk1').
+    // Let x_u = a + b I_u, and define x_d and x_e likewise. The composed rk1 is [(x_d + rho_1) / x_u] * [(x_e + rho_2) / x_d].
+    // This product equals (x_e + rho) / x_u, where rho = rho_2 + (rho_1 * second.rk1).
     const composed: PaperReEncryptionKey = {
       rk1: multiplyScalars(first.rk1, second.rk1),
       rk2: combineG2(engine, [second.rk2, first.rk2], [one, second.rk1]),
@@ -358,7 +364,7 @@ describe('5. grants from u to d and from d to e combine into a grant from u to e
     expect(opens(last, paperReEncrypt(engine, composed, ciphertext))).toBe(true);
   });
 
-  test('fails against our scheme: a receiver cannot pass on a grant, and the keys do not compose', () => {
+  test('fails against our scheme: a receiver cannot pass on a grant, and two re-encryption keys do not combine into a new one', () => {
     const received = contextOf(target, 1n);
     expect(() => encodeGrantContext({ ...contextOf(target, 2n), ownerIdentity: received.receiverIdentity })).toThrow(
       'must match its dataset and offer',

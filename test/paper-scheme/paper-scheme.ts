@@ -1,15 +1,15 @@
 /**
- * The scheme of Feng et al., sections 6.2 to 6.9, with its misprints fixed. It is insecure and exists only for the attack tests
- * (docs/paper-scheme.md). Identities are given as scalars.
- * The paper uses a symmetric pairing, but this file uses e : G1 x G2 -> GT. So some values exist twice, once in each group. These pairs are
- * (A3, A2), (E_i, D_i) and (rk3, rk2).
+ * The scheme of Feng et al., sections 6.2 to 6.9, with its misprints fixed. The scheme is insecure, and this file exists only for the
+ * attack tests (docs/paper-scheme.md). Identities are given as scalars.
+ * The paper uses a symmetric pairing, but this file uses e : G1 x G2 -> GT. Some values therefore exist twice, in G1 and in G2. These pairs
+ * are (A3, A2), (E_i, D_i) and (rk3, rk2).
  */
 import type { Random } from '../../core/base/ports.ts';
 import type { G1Element, G2Element, GtElement, PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar } from '../../core/crypto/scalar.ts';
 import type { MasterSecret } from '../../core/crypto/scheme-algebra.ts';
 
-/** The part of a key that decrypts. The scheme's flaw is that the holder knows A1 as a scalar. */
+/** The part of a key that is needed to decrypt. The scheme's flaw is that the key's holder knows A1 as a scalar. */
 export interface DecryptionKey {
   readonly a1: Scalar;
   readonly a2: G2Element;
@@ -51,7 +51,7 @@ export function combineG2(engine: PairingEngine, points: readonly G2Element[], c
 /** Returns a + b * I for the identity I. */
 const exponentOf = (secret: MasterSecret, identity: Scalar) => addScalars(secret.a, multiplyScalars(secret.b, identity));
 
-/** Equation 1. The paper misprints y as x in B2. */
+/** Equation 1 of the paper. In the formula for B2, the paper prints x where it must be y. */
 export function paperKeyGen(engine: PairingEngine, secret: MasterSecret, identity: Scalar, random: Random): FullKey {
   const [t, x, y, z] = [randomScalar(random), randomScalar(random), randomScalar(random), randomScalar(random)];
   const over = (numerator: Scalar) => divideScalars(numerator, exponentOf(secret, identity));
@@ -70,7 +70,7 @@ export function paperKeyGen(engine: PairingEngine, secret: MasterSecret, identit
   };
 }
 
-/** Equation 2. The last component of the ciphertext is called C4 here. */
+/** Equation 2. The paper uses one label for two components of the ciphertext. This file calls the last component C4. */
 export function paperEncrypt(engine: PairingEngine, secret: MasterSecret, identity: Scalar, m: GtElement, random: Random): Ciphertext {
   const [r, s] = [randomScalar(random), randomScalar(random)];
   const both = addScalars(r, s);
@@ -82,13 +82,16 @@ export function paperEncrypt(engine: PairingEngine, secret: MasterSecret, identi
   };
 }
 
-/** Equation 10, plus the factor e(A3, C3), which the paper omits. */
+/** Equation 10. This function adds the factor e(A3, C3), which the paper omits. */
 export function paperDecrypt(engine: PairingEngine, key: DecryptionKey, ciphertext: Ciphertext): GtElement {
   const opened = engine.pairingProduct([ciphertext.c2, key.a2], [key.a3, ciphertext.c3]);
   return engine.divideGt(engine.multiplyGt(ciphertext.c1, opened), engine.powerGt(ciphertext.c4, key.a1));
 }
 
-/** Equation 8, with the receiver's identity. rk3 cancels the remaining term of C3. */
+/**
+ * Equation 8, with two fixes. This function multiplies by the receiver's identity, where the paper prints the owner's. It also adds rk3,
+ * which re-encryption needs to cancel the term that belongs to C3.
+ */
 export function paperReKeyGen(engine: PairingEngine, key: FullKey, receiver: Scalar, random: Random): PaperReEncryptionKey {
   const [k1, k2] = [randomScalar(random), randomScalar(random)];
   const coefficients = [1n as Scalar, receiver, addScalars(k1, multiplyScalars(k2, receiver))];

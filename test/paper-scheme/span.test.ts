@@ -1,8 +1,8 @@
 /**
- * Tests our scheme against generic-group attackers, who can only combine pairings and known elements of GT. Such an attacker can compute a
- * target element only if the target's exponent is a linear combination of the known exponents.
- * The test looks for such a combination in many random samples, with an error probability of about 2^-240. Hashes are modelled as
- * independent random values.
+ * Tests our scheme against generic-group attackers, who can only compute pairings and multiply elements of GT. Such an attacker can compute
+ * a target element only if the target's exponent is a linear combination of the exponents of known elements.
+ * The test looks for one such combination that works in many random samples. The answer is wrong with a probability of about 2^-240.
+ * Hashes are modelled as independent random values. docs/paper-scheme.md explains the symbols.
  */
 import { expect, test } from 'vitest';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar, toScalar } from '../../core/crypto/scalar.ts';
@@ -13,7 +13,7 @@ const draw = () => randomScalar(random);
 const add = addScalars;
 const times = multiplyScalars;
 
-/** The exponents of the elements that the attacker holds, by group, and the exponent of the element that the attacker wants. */
+/** `g1`, `g2` and `gt` list the exponents of the attacker's elements in each group. `target` is the exponent of the wanted element. */
 interface World {
   readonly g1: Scalar[];
   readonly g2: Scalar[];
@@ -47,7 +47,10 @@ function isInReach(world: () => World): boolean {
 const identities = { victim: 11n, other: 13n, first: 17n, second: 19n, mine: 23n, mineToo: 29n };
 type Name = keyof typeof identities;
 
-/** Samples a network. The attacker starts with the public parameters. The returned functions give the attacker keys, headers and grants. */
+/**
+ * Creates a network with random secrets. At first, the attacker knows only the public parameters. The returned functions `leak`, `header`
+ * and `grant` reveal keys, headers and grants to the attacker.
+ */
 function network() {
   const [a, b, c] = [draw(), draw(), draw()];
   const exponent = (name: Name) => add(a, times(b, toScalar(identities[name])));
@@ -64,8 +67,9 @@ function network() {
     return { m, r };
   };
   /**
-   * Creates a 2-of-3 grant that publishes K1, W and R. `has` says how many shares the attacker gets, and how many fragments of `source`.
-   * With `has.mask`, the attacker also gets the mask that hides the owner's key. This models an attacker who can open R.
+   * Creates a 2-of-3 grant. The attacker sees its public parts: K1, the commitments W to the shares, and the receiver's header R.
+   * `has` says how many shares the attacker gets, and how many fragments of the header `source`.
+   * With `has.mask`, the attacker also gets the mask that hides the owner's key. This models an attacker who can decrypt R.
    */
   const grant = (
     owner: { a1: Scalar; a2: Scalar },
@@ -90,7 +94,7 @@ const reach = (play: (net: Network) => Scalar) =>
     return net.world;
   });
 
-test('control: the attacker succeeds with a key, with a full delivery, or with old shares and a new header', () => {
+test('control case: the attacker can decrypt with the victim’s key or a full delivery, and old shares decrypt a new header', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');
@@ -112,7 +116,7 @@ test('control: the attacker succeeds with a key, with a full delivery, or with o
   expect(delivered(1, 1, false)).toBe(false);
 });
 
-test('attacks 1 and 2: keys of other identities open no header, even with two keys for one identity', () => {
+test('attacks 1 and 2: keys of other identities do not decrypt the victim’s header, even if two keys have the same identity', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');
@@ -136,7 +140,7 @@ test('attack 3: the re-encryption keys and masks of another owner do not open th
   ).toBe(false);
 });
 
-test('attack 4: without a receiver’s key, all shares of two grants reveal neither the header’s secret nor X', () => {
+test('attack 4: an attacker with all shares of two grants, but no receiver’s key, learns neither the header’s secret nor X', () => {
   for (const wanted of ['m', 'x'] as const) {
     expect(
       reach(({ key, leak, header, grant }) => {
@@ -151,7 +155,7 @@ test('attack 4: without a receiver’s key, all shares of two grants reveal neit
   }
 });
 
-test('a receiver and one proxy cannot open a header, even with shares of two grants', () => {
+test('a receiver and one proxy together cannot decrypt a header, even with shares of two grants', () => {
   expect(
     reach(({ key, leak, header, grant }) => {
       const source = header('victim');
@@ -164,7 +168,7 @@ test('a receiver and one proxy cannot open a header, even with shares of two gra
   ).toBe(false);
 });
 
-test('KeyGen needs a random t: two keys whose A1 has the same exponent open every header', () => {
+test('KeyGen needs a random t: if the A1 of two identities has the same exponent, their keys together decrypt every header', () => {
   expect(
     isInReach(() => {
       const [a, b, c, r, m, shared] = [draw(), draw(), draw(), draw(), draw(), draw()];

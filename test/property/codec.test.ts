@@ -1,4 +1,4 @@
-/** Compares the fast integer and hexadecimal codecs with simple reference versions, including their errors. */
+/** Compares the fast integer and hexadecimal codecs with simple reference versions. Both the results and the errors must match. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { fromBigEndian, toHex } from '../../core/base/bytes.ts';
@@ -23,7 +23,7 @@ function outcome<T>(read: () => T): T | string {
   }
 }
 
-/** Bytes biased towards edge cases: leading zeros, all ones, and the largest safe integer. */
+/** Random byte arrays that often contain edge cases: leading zeros, bytes of 0xff, and values near the largest safe integer. */
 const bytes = fc.oneof(
   fc.uint8Array({ maxLength: 40 }),
   fc
@@ -57,7 +57,7 @@ describe('the fast codec', () => {
           expect(outcome(() => decoder.count(length))).toBe(expected);
           if (typeof expected === 'number') taken++;
           else refused++;
-          // A truncated integer leaves the offset unchanged. An integer that is too large advances the offset.
+          // If the input ends early, the decoder keeps its offset. If the integer is too large, the decoder moves past the integer.
           if (expected !== 'input ends early') offset += length;
         }
         expect(outcome(() => decoder.finish())).toBe(offset === value.length ? undefined : 'bytes after the end');

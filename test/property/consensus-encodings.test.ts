@@ -1,4 +1,7 @@
-/** Tests the encodings of consensus records and messages: one encoding per value, size limits, and decoding of arbitrary input. */
+/**
+ * Tests the encodings of consensus records and envelopes (batches of messages). Each value must have exactly one encoding. The tests also
+ * check the size limits, and feed arbitrary input to the decoders.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeAs } from '../../core/base/binary-format.ts';
@@ -98,7 +101,7 @@ describe('envelopes', () => {
     expect(Math.min(taken, refused)).toBeGreaterThan(fuzzInputs / 20);
   });
 
-  it('refuse input that the encoder never produces', () => {
+  it('are refused if they contain bytes that the encoder never produces', () => {
     const head = (count: number) => new Encoder().uint(0, 8).uint(count, 2).finish();
     const poll = (isEntered: number) => new Encoder().uint(9, 1).uint(0, 8).uint(0, 8).uint(isEntered, 1).finish();
     expect(decodeEnvelope(concatBytes(head(1), poll(1)))).toEqual({
@@ -148,7 +151,7 @@ describe('envelopes', () => {
   });
 });
 
-describe('the limits', () => {
+describe('the size limits of the encodings', () => {
   const hash: Hex = `0x${'ab'.repeat(32)}`;
   const signature = new Uint8Array(signatureBytes);
   const signatures = Array.from({ length: groupMembersMax }, (_, member) => ({ member, signature }));
@@ -185,7 +188,7 @@ describe('the limits', () => {
     },
   });
 
-  it('equal the limits of the ledger', () => {
+  it('allow the largest transaction and the largest block of the ledger', () => {
     expect(spreadTransactionBytesMax).toBe(transactionBytesMax);
     const largest = encodeBlock({
       header: {
@@ -207,7 +210,8 @@ describe('the limits', () => {
   });
 
   it('are high enough to send the largest message of each kind without splitting', () => {
-    // Each byte of a block costs 4 gas. Assume that a full block spends all its remaining gas on logs, at 8 gas per byte.
+    // Each byte of a block costs 4 gas. To get the largest receipts, assume that a full block spends all its remaining gas on logs.
+    // Each byte of a log costs 8 gas.
     const receipts = new Uint8Array((Number(blockGasMax) - 4 * blockBytesMax) / 8);
     const largest: Message[] = [
       { kind: 'pre-prepare', prePrepare },

@@ -1,6 +1,6 @@
 /**
- * Feeds the consensus state machine well-formed messages with extreme numbers, in any order and from any member. Every signature counts as
- * valid. The machine must never throw, and its output must be bounded and encodable.
+ * Sends well-formed messages to the consensus state machine, in any order and from any member. The messages contain extreme numbers. Every
+ * signature counts as valid. The machine must never throw, and its output must be limited in size and possible to encode.
  */
 import { describe, expect, it } from 'vitest';
 import { encodeEnvelope } from '../../core/consensus/envelope-encoding.ts';
@@ -33,7 +33,7 @@ class Liar {
   readonly #random: Seeded;
   /** The machine's current height, view and term. Numbers near these are the most likely to find bugs. */
   place = { height: 1, view: 0, term: 1, parentHash: genesisHash };
-  /** The nonce that the machine sent when it asked its peers for the votes that its log had lost. */
+  /** The nonce of the machine's last `votes-wanted` message. With that message, the machine asks its peers for votes that it has lost. */
   nonce = 0;
   readonly self: number;
 
@@ -262,7 +262,7 @@ function attack(seed: number, steps: number, tally: Tally): void {
     records.push(...persist);
     tally.records += persist.length;
     for (const packet of send) {
-      // Each receiver gets at most the messages that the machine has stored, plus a few for each incoming message.
+      // A packet may repeat the messages that the machine has stored. Beyond those, it may have only a few replies per incoming message.
       expect(packet.messages.length).toBeLessThanOrEqual(500 + 10 * given);
       tally.sent += packet.messages.length;
       for (const message of packet.messages) {

@@ -1,4 +1,7 @@
-/** Any majority of the authorities can make a key, even after the list of authorities changes. The checks refuse every modified value. */
+/**
+ * Tests that any majority of the authorities can make a key, even after the list of authorities changes. Also tests that modified shares,
+ * key parts and contributions are refused.
+ */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';
@@ -48,7 +51,7 @@ function keyFrom(twins: Twins, shares: readonly { index: number; share: G2Elemen
   );
 }
 
-test('data encrypted under a single PKG still opens after each change of the authorities', () => {
+test('data encrypted under a single PKG can still be decrypted after each change of the authorities', () => {
   const { masterSecret, publicParameters: parameters } = setUp(engine, random);
   const message = randomElement(engine, random);
   const header = encapsulateElement(engine, parameters, identity, message, context);
@@ -69,7 +72,7 @@ test('data encrypted under a single PKG still opens after each change of the aut
   }
 });
 
-describe('five founders', () => {
+describe('five authorities that create a master secret together', () => {
   const { keys, open } = recipients(5);
   const pieces = keys.map(() => contribute(engine, keys, context, random));
   const { parameters, twins } = addContributions(
@@ -89,7 +92,7 @@ describe('five founders', () => {
     }
   });
 
-  test('a key part matches only its own authority and identity', () => {
+  test('a key part is valid only for the authority that made it, and only for its own identity', () => {
     const part = keyFrom(twins, shares.slice(1, 2));
     const matches = (name: string) =>
       checkDeal(engine, deal, parameters.zc)?.map((commitment) => checkKeyPart(engine, parameters, commitment, name, part));
@@ -110,12 +113,12 @@ describe('five founders', () => {
       expect(checkPublishedShares(engine, parameters, { twins: { ...twins, [name]: engine.g2 }, deal })).toBeNull();
   });
 
-  test('a deal (a secret divided into shares) is refused if it is for another secret, or if its threshold is above the majority', () => {
+  test('a deal (a list of encrypted shares) is refused if it divides another secret, or needs more shares than a majority has', () => {
     expect(checkDeal(engine, deal, engine.gt)).toBeNull();
     expect(checkDeal(engine, deal.slice(0, 3), parameters.zc)).toBeNull();
   });
 
-  test('a contribution is refused if its context or any field changes', () => {
+  test('an authority’s contribution to the master secret is refused if its context or any field changes', () => {
     const good = decodeContribution(engine, encodeContribution(engine, contribute(engine, keys, context, random).contribution));
     expect(checkContribution(engine, good, context)).toBe(true);
     expect(checkContribution(engine, good, utf8('another network'))).toBe(false);

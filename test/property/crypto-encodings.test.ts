@@ -1,5 +1,6 @@
 /**
  * Checks that both pairing engines refuse 10,000 malformed encodings. Also shows why decoders must check that elements of GT have order p.
+ * In this file, p is the order of the groups, q is the modulus of the base field, and u is the curve's parameter.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import fc from 'fast-check';
@@ -45,7 +46,10 @@ const times = <Value>(count: number, make: (position: number) => Value): Value[]
 const flipped = (bytes: Uint8Array, bit: number) =>
   bytes.map((byte, position) => (position === bit >> 3 ? byte ^ (0x80 >> (bit & 7)) : byte));
 const withFlags = (bytes: Uint8Array, flags: number) => bytes.map((byte, position) => (position === 0 ? (byte & 0x1f) | flags : byte));
-/** Picks a random bit other than the sign of y. Flipping the sign would give the negated point, which is valid. */
+/**
+ * Picks the position of a random bit, but never the bit that stores the sign of y. Flipping that bit would give the negated point, which is
+ * valid.
+ */
 const anyBit = (bytes: Uint8Array, from = 0) => {
   for (;;) {
     const bit = Number(below(BigInt(8 * bytes.length)));
@@ -81,7 +85,7 @@ const raised = (bytes: Uint8Array, offset: number, bits: number): Uint8Array | n
 
 const fp12 = (coefficients: bigint[]): Fp12Element => Fp12.fromBigTwelve(coefficients as Parameters<typeof Fp12.fromBigTwelve>[0]);
 const randomField = () => fp12(times(12, () => below(q)));
-/** Raises a value to (q^6 - 1)(q^2 + 1). This maps it into the cyclotomic subgroup, which contains GT. */
+/** Raises a value to the power (q^6 - 1)(q^2 + 1). The result is in the cyclotomic subgroup, which contains GT. */
 const cyclotomic = (value: Fp12Element) => {
   const half = Fp12.div(Fp12.frobeniusMap(value, 6), value);
   return Fp12.mul(Fp12.frobeniusMap(half, 2), half);
@@ -136,7 +140,7 @@ const dataset = net.dataset(1);
 const { grantContext, ownerKey, grant, shares } = grantOf(net, dataset, 1n, 2, 3);
 const [fragment] = fragmentsOf(net, grantContext, grant, shares.slice(0, 1), dataset.header) as [Fragment];
 
-/** Each composite value has an encoding, and a function that decodes and re-encodes it. */
+/** Values that consist of several fields. `bytes` is a valid encoding of the value. `again` decodes bytes and encodes the result. */
 const composites: {
   name: string;
   bytes: Uint8Array;
@@ -217,7 +221,7 @@ const malformed: { name: string; decode: Decode; inputs: Uint8Array[] }[] = [
       ...times(200, () => bytes.slice(0, Number(below(BigInt(bytes.length))))),
       ...times(50, () => concatBytes(bytes, random.bytes(1 + Number(below(40n))))),
       ...times(50, (position) => concatBytes(Uint8Array.of(position === 0 ? 0 : position + 1), bytes.slice(1))),
-      // An invalid first field: a number that is too large, or a point that is off the curve or has the wrong order.
+      // Make the first field invalid. A number is then too large, and a point is off the curve or has the wrong order.
       ...times(50, () => random.bytes(bytes.length).map((byte, position) => (position === 0 ? 1 : position === 1 ? byte | 0x80 : byte))),
       ...times(gt === null ? 0 : 100, () => {
         const [from, to] = gt as readonly [number, number];
@@ -265,14 +269,14 @@ describe('well-formed encodings', () => {
 describe('the check that an element of GT has order p', () => {
   const parameter = -bls12_381.params.ateLoopSize;
 
-  test('has two conditions that imply order p: gcd(q^4 - q^2 + 1, q - u) = p', () => {
+  test('is sound: an order that divides both (q^4 - q^2 + 1) and (q - u) divides p, because their gcd is p', () => {
     const gcd = (left: bigint, right: bigint): bigint => (right === 0n ? left : gcd(right, left % right));
     expect(gcd(q ** 4n - q ** 2n + 1n, q - parameter)).toBe(groupOrder);
     expect((q ** 4n - q ** 2n + 1n) % groupOrder).toBe(0n);
     expect(groupOrder < parameter ** 4n).toBe(true);
   });
 
-  test('agrees with the definition, value^p = 1', () => {
+  test('gives the same answer as the direct test value^p = 1', () => {
     const inGroup = fc
       .bigInt({ min: 1n, max: groupOrder - 1n })
       .map((exponent) => Fp12.fromBytes(noble.encodeGt(noble.powerGt(noble.gt, toScalar(exponent)))));
@@ -294,8 +298,8 @@ describe('the check that an element of GT has order p', () => {
     const share = shares[0] as (typeof shares)[number];
     const raw = (element: GtElement) => element as unknown as Fp12Element;
     const made = (value: Fp12Element) => value as unknown as GtElement;
-    // Use textbook exponentiation. The engines' exponentiation assumes that the base has order p, so it would stop the attack only by
-    // accident.
+    // Use textbook exponentiation. The engines' faster method assumes that the base has order p.
+    // That method might stop the attack, but only by accident.
     const textbook = { ...noble, powerGt: (base: GtElement, exponent: bigint) => made(Fp12.pow(raw(base), exponent)) };
     const forge = () => {
       for (let tries = 1; tries <= 30; tries++) {

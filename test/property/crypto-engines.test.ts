@@ -87,7 +87,7 @@ describe('both engines agree on', () => {
     );
   });
 
-  test('hashing to G2, also of long messages and tags', () => {
+  test('hashing to G2, even with long messages and long tags', () => {
     fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 3_000 }),
@@ -143,7 +143,7 @@ test('elements of one engine are refused by the other', () => {
   expect(() => plain.encodeG1(fast.g1)).toThrow();
 });
 
-test('results are unchanged when the ledger uses mcl on another curve in the same process', async () => {
+test('the mcl engine stays correct when the ledger uses the mcl library with another curve in the same process', async () => {
   const [plain, fast] = engines as [PairingEngine, PairingEngine];
   await curveOfProofs.init(curveOfProofs.BN_SNARK1);
   const point = fast.multiplyG1(fast.g1, 2n as Scalar);

@@ -1,4 +1,4 @@
-/** Tests the re-encryption scheme end to end: which deliveries open, and which party is blamed for a failure. */
+/** Tests the re-encryption scheme end to end: which deliveries the receiver can open (decrypt), and which party is blamed for a failure. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { toHex } from '../../core/base/bytes.ts';
@@ -89,7 +89,7 @@ test.each([
   [2, 4],
   [3, 4],
   [4, 4],
-])('%i of %i: every set of t fragments opens, and no smaller set does', (threshold, count) => {
+])('with a threshold of t = %i and %i proxies, any t fragments open the header, and fewer do not', (threshold, count) => {
   const net = network(engine, `threshold ${threshold} of ${count}`);
   const dataset = net.dataset(1);
   const { grantContext, grant, shares } = grantOf(net, dataset, 1n, threshold, count);
@@ -104,7 +104,7 @@ test.each([
   }
 });
 
-test('a header opens for any context and element', () => {
+test('the owner can open a header, for any dataset ID, plaintext length and chunk size', () => {
   const net = network(engine, 'any context');
   fc.assert(
     fc.property(fc.nat(), fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.nat(), (number, plaintextLength, chunkSize) => {
@@ -157,7 +157,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a header that differs from the record on the chain is refused, and does not open directly either', () => {
+  test('a header that differs from the record on the chain is refused, and the owner’s key does not open it either', () => {
     const { c1, c2, c4 } = dataset.header;
     for (const header of [
       { c1: tweak(c1), c2, c4 },
@@ -221,7 +221,7 @@ describe('refusals', () => {
       }
   });
 
-  test('an invalid fragment is blamed on its proxy, and the honest fragments still open', () => {
+  test('an invalid fragment is blamed on its proxy, and the honest fragments still open the header', () => {
     const honest = at(fragments, 1);
     const other = at(fragments, 0);
     for (const altered of [
@@ -246,7 +246,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a fragment for another header, grant or context fails its proof', () => {
+  test('the proof of a fragment is invalid if the fragment was made for another header, grant or context', () => {
     const second = net.dataset(1);
     const [share] = shares;
     if (share === undefined) throw new RangeError('the grant must have shares');
@@ -257,7 +257,7 @@ describe('refusals', () => {
     }
   });
 
-  test('a duplicate index counts once, and an index outside the grant does not count', () => {
+  test('fragments with the same proxy index count as one, and a fragment whose index is not in the grant is ignored', () => {
     const first = at(fragments, 0);
     expect(open(engine, parameters, receiverKey, { ...delivery, fragments: [first, first, first] })).toMatchObject({
       fault: 'FRAGMENTS',
@@ -271,7 +271,7 @@ describe('refusals', () => {
     expect(() => combineFragments(engine, grant, [first])).toThrow('exactly t');
   });
 
-  test('the owner is blamed if the commitment W is not on the polynomial, even if the proofs are valid', () => {
+  test('the owner is blamed if the commitments W to the shares do not lie on one polynomial, even if all proofs are valid', () => {
     const bent = shares.map((share) => (share.index === 3 ? { ...share, share: engine.addG2(share.share, engine.g2) } : share));
     const dishonest = { ...grant, commitments: bent.map(({ share }) => commitmentOf(engine, share)) };
     const answers = fragmentsOf(net, grantContext, dishonest, bent, dataset.header);
@@ -318,7 +318,7 @@ describe('refusals', () => {
     expect(openWith({ ...grant, receiverHeader: forAnother.receiverHeader })).toMatchObject({ fault: 'RECEIVER_HEADER', party: 'owner' });
   });
 
-  test('the owner is blamed if K1, K2 and X do not belong together', () => {
+  test('the owner is blamed if the re-encryption key is made from another identity’s key, or has the R of another key', () => {
     const foreign = generateReEncryptionKey(engine, parameters, net.keyOf(sourceContextOf(2).ownerIdentity), grantContext, net.random);
     const shared = shareReEncryptionKey(engine, foreign, 2, proxyKeys(3), net.random);
     expect(openWith(shared.grant, shared.shares)).toMatchObject({ fault: 'RE_ENCRYPTION_KEY', party: 'owner' });
@@ -364,7 +364,7 @@ describe('leaked shares', () => {
     expect(decapsulate(engine, parameters, stolen, first.header, first.sourceContext)).toEqual(first.key);
   });
 
-  test('the leak reveals nothing of the owner’s other datasets or the receiver’s other offers', () => {
+  test('the leaked key reveals nothing about the owner’s other datasets or the receiver’s other offers', () => {
     expect(checkIdentityKey(engine, parameters, second.sourceContext.ownerIdentity, stolen)).toBe(false);
     expect(decapsulate(engine, parameters, stolen, second.header, second.sourceContext)).toBeNull();
     const x = decapsulationOf(engine, receiverKey, elsewhere.grant.receiverHeader);
@@ -380,7 +380,7 @@ describe('leaked shares', () => {
     expect(openR(stolen, receivingIdentityOf(1n), granted)).toBeNull();
   });
 
-  test('t - 1 shares are not enough, even with the receiver', () => {
+  test('t - 1 proxies cannot open the header, even together with the receiver', () => {
     const [share] = fragmentsOf(net, granted.grantContext, granted.grant, granted.shares.slice(0, 1), first.header);
     const delivery = deliveryOf(net, first, granted.grantContext, granted.grant, share === undefined ? [] : [share]);
     expect(open(engine, parameters, receiverKey, delivery)).toMatchObject({ opened: false, fault: 'FRAGMENTS' });
@@ -392,7 +392,7 @@ describe('leaked shares', () => {
     );
   });
 
-  test('old shares open a new header only if it has the same identity, so an identity must never get a second header', () => {
+  test('old shares open a new header of the same identity (and of no other), so an identity must never get a second header', () => {
     const x = decapsulationOf(engine, receiverKey, granted.grant.receiverHeader);
     const mask = maskOf(engine, x, encodeGrantContext(granted.grantContext));
     const openWithOldShares = (target: typeof first) => {

@@ -1,4 +1,4 @@
-/** Property tests of Poseidon, decimal rounding, stored values and CSV parsing. */
+/** Property tests of the Poseidon hash, decimal rounding, stored values and CSV parsing. */
 
 import fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -20,7 +20,7 @@ const power = (exponent: number) => 10n ** BigInt(exponent);
 /** Returns the value times 10^60, which is an integer for every generated decimal. */
 const scaled = ({ digits, exponent }: Decimal) => digits * power(exponent + 60);
 
-describe('Poseidon', () => {
+describe('the Poseidon hash', () => {
   let hash: FieldHash;
   beforeAll(async () => {
     hash = await loadPoseidon();
@@ -148,7 +148,7 @@ test('keywords do not change when they are normalized again', () => {
   );
 });
 
-test('any rows survive a round trip through CSV, for any chunk size', async () => {
+test('arbitrary rows survive a round trip through CSV, for any chunk size', async () => {
   const cell = fc.string({ unit: fc.constantFrom('a', 'ü', '"', ',', ';', '\n', ' ', '1') });
   const row = fc.array(cell, { minLength: 2, maxLength: 2 });
   await fc.assert(

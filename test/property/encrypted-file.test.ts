@@ -1,4 +1,7 @@
-/** Tests encrypted files on disk: round trips at sizes near chunk and block boundaries, and tampering with each part of a file. */
+/**
+ * Tests encrypted files on disk. Files must survive a round trip, even if their size is near the boundary of a chunk or a cipher block.
+ * Decryption must refuse a file if any part of the file was changed.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -24,7 +27,7 @@ const labelFor = (plaintext: Uint8Array, bytes = chunkBytes): FileLabel => ({
   chunkBytes: bytes,
 });
 
-/** Splits bytes into blocks, cycling through `sizes`. */
+/** Splits bytes into blocks. The blocks take their lengths from `sizes` in turn, and start again at the end of that list. */
 async function* blocksOf(bytes: Uint8Array, sizes: readonly number[]): AsyncGenerator<Uint8Array> {
   for (let offset = 0, turn = 0; offset < bytes.length; turn++) {
     const size = sizes[turn % sizes.length] ?? 1;
@@ -92,7 +95,7 @@ describe('files on disk', () => {
 describe('decryption refuses', () => {
   const plaintext = new Uint8Array(Array.from({ length: 3 * chunkBytes + 50 }, (_, index) => (index * 7) % 256));
 
-  test('any flipped bit in header, chunks, tags and last chunk', async () => {
+  test('a flipped bit in the file header, a chunk, an authentication tag or the last chunk', async () => {
     const { key, label, ciphertext } = await encrypted(plaintext);
     const regions = [
       0,
@@ -149,7 +152,7 @@ describe('decryption refuses', () => {
     expect(await of(own(0), own(1), own(2), chunk(other.ciphertext, 3))).toBe('FILE_CHANGED');
   });
 
-  test('another key, context, announced length or chunk size', async () => {
+  test('a wrong key, a wrong context, a wrong plaintext length and a wrong chunk size', async () => {
     const { key, label, ciphertext } = await encrypted(plaintext);
     expect(await codeOfDecrypting(ciphertext, new Uint8Array(32), label)).toBe('FILE_CHANGED');
     expect(await codeOfDecrypting(ciphertext, key, { ...label, context: utf8('context of another') })).toBe('FILE_CHANGED');

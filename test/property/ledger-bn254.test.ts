@@ -47,7 +47,7 @@ const g2 = scalar.map((value) =>
   value % Fr.ORDER === 0n ? new Uint8Array(128) : encodeG2(bn254.G2.Point.BASE.multiply(value % Fr.ORDER).toAffine()),
 );
 
-/** A point of the twist that is (almost surely) outside the group of order r. */
+/** A point on the twisted curve that contains G2. The point is almost certainly outside G2, the subgroup of order r. */
 const foreignG2 = fc.bigInt({ min: 1n, max: 2n ** 64n }).map((start) => {
   const b = Fp2.sub(
     Fp2.sqr(bn254.G2.Point.BASE.toAffine().y),
@@ -107,7 +107,7 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('pair as the stock implementation does', () => {
+  it('compute pairings as the stock implementation does', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(anyG1, anyG2), { maxLength: 3 }), (pairs) => expectEqual('pairing', concatBytes(...pairs.flat()))),
       { seed, numRuns: 60 },
@@ -134,7 +134,7 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('refuse a point of the twist outside the group', () => {
+  it('refuse a point that is on the twisted curve but outside G2', () => {
     fc.assert(
       fc.property(foreignG2, (point) => {
         const input = concatBytes(word(1n), word(2n), point);
@@ -145,7 +145,7 @@ describe('BN254 precompiles', () => {
     );
   });
 
-  it('do not change the curve for other users of mcl in this process', async () => {
+  it('do not change the curve that other code in this process has selected in mcl', async () => {
     await mcl.init(mcl.BLS12_381);
     expect(mcl.hashAndMapToG1('x').serialize().length).toBe(48);
     expectEqual('add', concatBytes(word(1n), word(2n), word(1n), word(2n)));

@@ -78,7 +78,7 @@ const account = fc.oneof(
   fc.constant(firstKitchen),
   fc.integer({ min: 0, max: 20 }).map((value) => `0x${value.toString(16).padStart(40, '0')}`),
 );
-/** All Cancun precompiles except point evaluation, for which this network has no trusted set-up. */
+/** Calls to the precompiles of Cancun. Point evaluation is left out, because it needs a trusted set-up that this network lacks. */
 const precompileCall = fc.oneof(
   fc.tuple(fc.constantFrom(1, 2, 3, 4, 5, 6, 7, 8, 9), bytes(400)),
   fc.tuple(fc.constant(6), joined(g1, g1)),
@@ -181,7 +181,7 @@ const blocks = fc.array(fc.record({ steps: fc.array(step, { minLength: 1, maxLen
 type Step = typeof step extends fc.Arbitrary<infer Value> ? Value : never;
 
 describe('execution', () => {
-  it('equals the stock implementation', { timeout: 300_000 }, async () => {
+  it('gives the same results as the stock implementation', { timeout: 300_000 }, async () => {
     const crypto = await loadLedgerCrypto();
     const bn254Fast = await loadMclBn254();
     const counts = { executed: 0, failed: 0, logs: 0, created: 0 };

@@ -9,7 +9,7 @@ import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { emptyTrieRoot, MerklePatriciaTrie, orderedTrieRoot } from '../../core/ledger/merkle-patricia-trie.ts';
 
 const seed = 20_261_122;
-/** Keys of 2 bytes, which often have a common prefix. */
+/** Keys of 2 bytes. The bytes come from a small set, so the keys often have a common prefix. */
 const key = fc.array(fc.constantFrom(0x00, 0x01, 0x10, 0x11, 0xff), { minLength: 2, maxLength: 2 }).map((bytes) => Uint8Array.from(bytes));
 const value = fc.oneof(fc.uint8Array({ minLength: 1, maxLength: 3 }), fc.uint8Array({ minLength: 33, maxLength: 40 }));
 const change = fc.tuple(key, fc.option(value));

@@ -1,6 +1,6 @@
 /**
- * A payload is the decrypted content of a dataset's file. The judge must reach a verdict on every altered payload. If the check threw an
- * exception, the judge could not decide, and a cheating owner would keep the deposit.
+ * A payload is the decrypted content of a dataset's file. The judge must reach a verdict on every altered payload. If `openTable` threw an
+ * exception instead, the judge could not decide, and a cheating owner would keep the deposit.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -39,7 +39,10 @@ const column = fc.constantFrom('number', 'time', 'text').chain((kind) =>
         : fc.tuple(cell, cell).map((cells) => encodeIntegers(BigInt64Array.from(cells))),
   }),
 );
-/** Pairs of position and new byte. Positions count back from the payload's end, where the compressed cells are. */
+/**
+ * Each change is a position and the new byte for that position. Positions count back from the payload's end, where the compressed cells
+ * are.
+ */
 const changes = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 1 });
 
 test('a payload with extreme cells, unusual units or a changed byte gets a verdict and throws no error', async () => {

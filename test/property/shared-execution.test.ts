@@ -1,6 +1,6 @@
 /**
- * Validators in one process reuse each other's results of block execution. They must reach exactly the same state as a validator that
- * executes every block itself, even after they lag or restart.
+ * Validators in one process reuse each other's results of block execution. These validators must reach exactly the same state as a
+ * validator that executes every block itself. This must also be true after they fall behind or restart.
  */
 import { getBytes } from 'ethers';
 import fc from 'fast-check';
@@ -25,7 +25,7 @@ const senders = [0, 1, 2];
 const validators = 4;
 /** The last validator executes every block itself, and reuses no results. */
 const alone = validators - 1;
-/** A contract that stores its second argument in the slot that its first argument specifies. A value of zero clears the slot. */
+/** A contract that takes a storage slot and a value, and writes the value to that slot. A value of zero clears the slot. */
 const keeper = `0x${'55'.repeat(20)}` as const;
 const keeperCode = '0x6020355f3555';
 const genesis = createGenesisDocument({
@@ -106,7 +106,7 @@ async function entriesOf(store: LedgerStore): Promise<string[]> {
 }
 
 const who = fc.nat({ max: validators - 1 });
-/** Validator 0 builds most blocks. The others can then fall far behind, and need results that the cache has already dropped. */
+/** Validator 0 builds most blocks. The others can then fall so far behind that the shared cache has dropped the results they need. */
 const builder = fc.constantFrom(0, 0, 0, 0, 1, alone);
 const step = fc.oneof(
   // One validator builds a block of storage writes, transfers and contract creations. All up-to-date validators execute the block.

@@ -1,4 +1,7 @@
-/** Compares the facts (column statistics) of random tables with a direct implementation of docs/data-and-proofs.md. */
+/**
+ * Computes the facts (column statistics) of random tables twice: with the product's code, and with simple code that follows
+ * docs/data-and-proofs.md. The results must be equal.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

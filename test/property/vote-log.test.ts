@@ -1,4 +1,7 @@
-/** Tests the vote log against a model. Also checks that a member restores the same state with and without compaction. */
+/**
+ * Compares the vote log with a simple in-memory model. Also tests compaction, which drops the records that a member does not need. A member
+ * must restore the same state from a compacted log as from the full log.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FileVoteLog } from '../../core/adapters/validator/vote-log.ts';
@@ -19,7 +22,7 @@ import { World } from '../simulator/world.ts';
 const textOf = (records: readonly DurableRecord[]) => records.map((record) => toHex(encodeRecord(record))).join('\n');
 
 describe('the log', () => {
-  it('keeps all acknowledged records and a prefix of the later ones, across restarts, power loss and compaction', async () => {
+  it('keeps all acknowledged records across restarts, power loss and compaction, and keeps later records only without gaps', async () => {
     const act = fc.oneof(
       { weight: 12, arbitrary: fc.constant('append' as const) },
       { weight: 4, arbitrary: fc.constant('wait' as const) },
@@ -86,7 +89,7 @@ describe('the log', () => {
     expect(losses).toBeGreaterThan(300);
   });
 
-  it('keeps the same records in a compaction, whether or not it was compacted before', () => {
+  it('has the same records after two compactions as after a single compaction at the end', () => {
     fc.assert(
       fc.property(fc.nat(), fc.nat({ max: 30 }), fc.nat({ max: 30 }), (seed, at, settled) => {
         const history = voteHistory(seed, 30);
@@ -103,7 +106,7 @@ describe('the log', () => {
 
 const [groups, groupMembers] = [4, 3];
 
-/** Simulates a network with lossy links, crashes with unsynced writes, and a replaced member. */
+/** Simulates a network in which links lose messages, nodes crash before their writes are synced, and one member is replaced. */
 function troubledWorld(seed: number): World {
   const options = {
     ...setUpOf(seed),

@@ -24,7 +24,7 @@ interface AdversaryOptions {
   readonly keyOf: ReadonlyMap<Hex, number>;
   /** Members that try to become leader, and then send only heartbeats. */
   readonly idleLeaders: ReadonlySet<Hex>;
-  /** Leaders that serve their own group but send nothing to other groups. */
+  /** Members that lead their own group normally, but send nothing to other groups. */
   readonly selfishLeaders: ReadonlySet<Hex>;
   readonly keys: Keys;
   readonly random: Seeded;
@@ -48,13 +48,16 @@ export class Adversary {
   #votes = new Map<string, MemberVote[]>();
   readonly #old: Envelope[] = [];
   readonly #seen = new WeakSet<object>();
-  /** Forged NEW-VIEWs and blocks, for views in which the adversary is the primary (the group that proposes blocks). */
+  /**
+   * Forged NEW-VIEWs (`#crafted`) and conflicting blocks (`#rivals`), keyed by view. The adversary makes them for views in which it has a
+   * member in the primary (the group that proposes blocks).
+   */
   #crafted = new Map<number, NewView>();
   #rivals = new Map<number, ProposedBlock>();
   readonly #idleLeaders: Set<Hex>;
   readonly #lying: boolean;
   #term = 0;
-  /** The attacks. Repeating an entry makes it more likely. */
+  /** `act` picks one of these attacks at random. An attack that is listed twice is twice as likely. */
   readonly #acts: readonly ((from: MemberId) => void)[] = [
     (from) => this.#voteForEverything(from),
     (from) => this.#voteForEverything(from),
@@ -81,7 +84,7 @@ export class Adversary {
     this.onEpoch(committee);
   }
 
-  /** Starts a new epoch. The adversary can use messages of earlier epochs only to replay them. */
+  /** Starts a new epoch. The adversary keeps some messages of earlier epochs, but only to replay them. */
   onEpoch(committee: Committee): void {
     if (this.#groupVotes.length > 0)
       this.#old.push({ epoch: this.#committee.epoch, messages: this.#groupVotes.map((vote) => ({ kind: 'group-vote', vote })) });
@@ -111,7 +114,7 @@ export class Adversary {
     return this.#members.length > 0;
   }
 
-  /** Records an overheard message. */
+  /** Stores a message that the adversary has overheard, for use in later attacks. */
   onSeen(message: Message): void {
     if (!this.isActive || this.#seen.has(message)) return;
     this.#seen.add(message);
@@ -207,7 +210,7 @@ export class Adversary {
     return [message];
   }
 
-  /** Replaces a primary's honest message with a forged NEW-VIEW or a conflicting block. */
+  /** If `from` is in the primary group, this may replace a NEW-VIEW with a forged one, or a proposed block with a conflicting one. */
   #rivalOf(
     from: MemberId,
     entry: Extract<LogEntry, { kind: 'new-view' | 'pre-prepare' }>,
@@ -227,8 +230,8 @@ export class Adversary {
   }
 
   /**
-   * Resends the latest forged NEW-VIEW and its conflicting block to all members. Does nothing unless `from` is in the primary group of that
-   * view.
+   * Resends the latest forged NEW-VIEW to all members, followed by the conflicting block for the same view. Does nothing unless `from` is
+   * in the primary group of that view.
    */
   #press(from: MemberId): void {
     const [view, newView] = [...this.#crafted].at(-1) ?? [];
@@ -279,7 +282,7 @@ export class Adversary {
       finalHash: finalCertificate?.blockHash ?? start?.finalHash ?? genesisHash,
       lock: lockCertificate === null ? null : { view: lockCertificate.view, blockHash: lockCertificate.blockHash },
     };
-    // Sometimes add a claim without a proof.
+    // Sometimes claim a higher final height than the certificate proves.
     const claimed = this.#random.chance(0.05) ? { ...unsigned, finalHeight: finalHeight + 1 } : unsigned;
     const signature = this.#signerOf(from)(viewChangeBytes(this.#committee, this.#committee.groupOf(from), claimed));
     return { viewChange: { ...claimed, signature }, finalCertificate, lockCertificate };
@@ -288,7 +291,7 @@ export class Adversary {
   #lie(from: MemberId): void {
     const views = this.#viewChanges.map(({ viewChange }) => viewChange.newView);
     const newView = (views.length > 0 ? this.#recent(views) : 0) + this.#random.below(2) + (views.length > 0 ? 0 : 1);
-    // Half of the time, all Byzantine members request the view. That can force the honest members to join the view change.
+    // Half of the time, all Byzantine members ask for a change to `newView`. That can force the honest members to join the view change.
     for (const member of this.#random.chance(0.5) ? [from] : this.#members) {
       const proven = this.#viewChange(member, newView);
       keep(this.#viewChanges, proven);
@@ -307,7 +310,7 @@ export class Adversary {
     if (this.#random.chance(0.7)) this.#proposeIn(from, view, receivers);
   }
 
-  /** Builds a NEW-VIEW from selected VIEW-CHANGEs, possibly with false or missing fields. */
+  /** Builds a NEW-VIEW from VIEW-CHANGEs that the adversary selects. The NEW-VIEW may have false or missing fields. */
   #craftNewView(view: number): NewView | null {
     const viewChanges: ViewChange[] = [];
     let groups = 0;
@@ -322,7 +325,7 @@ export class Adversary {
       for (const member of this.#members)
         if (this.#committee.groupOf(member) === group && this.#random.chance(0.7))
           own.set(member, this.#viewChange(member, view).viewChange);
-      // Prefer Byzantine members, and sometimes include one twice.
+      // Prefer the VIEW-CHANGEs of Byzantine members, and sometimes include the same VIEW-CHANGE more than once.
       const sorted = [...own.values()].sort(
         (left, right) => Number(this.#members.includes(right.member)) - Number(this.#members.includes(left.member)),
       );
@@ -336,7 +339,7 @@ export class Adversary {
     if (groups < this.#committee.quorum || summary === null) return null;
     this.#coverage.craftedNewViews++;
     const { finalHeight } = summary;
-    // Pick the correct lock, no lock or another lock.
+    // Either attach the certificate of the highest reported lock, or leave that certificate out.
     const lock = this.#random.pick([summary.lock, null]);
     const locks = this.#certificates.filter(({ phase, height }) => phase === 'prepare' && height === finalHeight + 1);
     return {
@@ -359,7 +362,7 @@ export class Adversary {
     keep(this.#blocks, { block, view });
     this.#coverage.doubleProposals++;
     this.#send(from, receivers, [this.#prePrepare(from, block, view)]);
-    // Send a conflicting block to the others.
+    // Half of the time, send a second variant of the block to the remaining members.
     const others = Array.from({ length: this.#committee.size }, (_, member) => member).filter((member) => !receivers.includes(member));
     if (this.#random.chance(0.5)) this.#send(from, others, [this.#prePrepare(from, this.#variant(known, view), view)]);
   }
@@ -372,7 +375,8 @@ export class Adversary {
       case 1:
         return withOtherTime(movedTo(block, { view }), 1);
       case 2:
-        // Backdates the block to a lower view, to evade the timestamp check.
+        // Move the timestamp far into the future, and claim that the block was built in an earlier view.
+        // Members compare only a newly built block with their clocks, so the claim might evade that check.
         this.#coverage.backdated++;
         return withOtherTime(movedTo(block, { view: Math.max(0, view - 1) }), 100_000);
       case 3:
@@ -391,7 +395,7 @@ export class Adversary {
     return { kind: 'pre-prepare', prePrepare: { proposal, block, groupVote: this.#groupVoteOf(group, ballot) } };
   }
 
-  /** Replays old messages to other recipients, sometimes across epochs. */
+  /** Replays old messages to randomly chosen members. Some of these messages are sent with a wrong epoch number. */
   #replay(from: MemberId): void {
     const messages: Message[] = [];
     if (this.#certificates.length > 0) messages.push({ kind: 'certificate', certificate: this.#random.pick(this.#certificates) });
@@ -408,7 +412,7 @@ export class Adversary {
         return;
       }
       case 1: {
-        // Signed for another network.
+        // Send a vote that is signed for another network.
         this.#coverage.foreignChains++;
         if (this.#blocks.length === 0) return;
         const { block, view } = this.#random.pick(this.#blocks);
@@ -422,7 +426,7 @@ export class Adversary {
     }
   }
 
-  /** Sends invalid votes and certificates, with a repeated signer, a repeated group or signatures for another ballot. */
+  /** Sends invalid group votes and certificates. They repeat a signer, repeat a group, or reuse the signatures of a different vote. */
   #forge(from: MemberId): void {
     if (this.#groupVotes.length === 0 || this.#blocks.length === 0) return;
     const vote = this.#recent(this.#groupVotes);
@@ -450,7 +454,7 @@ export class Adversary {
     ]);
   }
 
-  /** Starts an unnecessary election, sometimes with a far higher term, and votes for every candidate. */
+  /** Starts an unnecessary election, sometimes with a far higher term. `from` also votes for every other member of its group. */
   #campaign(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const term = this.#term + (this.#random.chance(0.3) ? 1 + this.#random.below(1_000_000) : 1);
@@ -477,7 +481,7 @@ export class Adversary {
       );
   }
 
-  /** Adds Byzantine signatures to the overheard votes of a group to form a group vote, and sends the group vote to some members. */
+  /** Forms a group vote from overheard votes and from the signatures of Byzantine members. Sends the group vote to some members. */
   #joinVotes(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const ballots = [...this.#votes.values()].flatMap(([first]) =>
@@ -520,7 +524,7 @@ export class Adversary {
     return this.#options.keys.signerOf(key);
   }
 
-  /** Picks a value, preferring recent ones because they concern the current height and view. */
+  /** Picks a random value. Recent values are more likely, because they belong to the current height and view. */
   #recent<Value>(values: readonly Value[]): Value {
     return this.#random.chance(0.8) ? this.#random.pick(values.slice(-6)) : this.#random.pick(values);
   }
@@ -532,7 +536,7 @@ export class Adversary {
   }
 }
 
-/** Keeps only election messages and empty appends. */
+/** Keeps an election message, and turns an append message into a heartbeat by removing its entries. Drops all non-Raft messages. */
 function heartbeatOf(message: Message): Message[] {
   if (message.kind !== 'raft') return [];
   if (message.message.kind !== 'append') return [message];

@@ -6,7 +6,7 @@ import type { Edit } from './canaries.ts';
 
 const projectRoot = path.resolve(import.meta.dirname, '../..');
 
-/** Copies the sources to a temporary folder and applies the edits. Each pattern must match exactly once. */
+/** Copies the sources to a temporary folder and applies the edits. Each edit's `find` text must occur exactly once in its file. */
 export function makeBrokenCopy(edits: readonly Edit[]): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'vouchsafe-canary-'));
   writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }\n');

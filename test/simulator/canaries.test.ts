@@ -1,4 +1,4 @@
-/** Checks that the simulator catches each canary (a deliberately broken consensus variant) within the seeds allowed for that canary. */
+/** Checks that the simulator catches each canary (a deliberately broken consensus variant) within that canary's limit of seeds. */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makeBrokenCopy } from './broken-copy.ts';
@@ -10,7 +10,7 @@ test('has at least twelve canaries with unique names', () => {
   expect(new Set(canaries.map(({ name }) => name)).size).toBe(canaries.length);
 });
 
-test("every canary's patterns match the sources", () => {
+test("every canary's edits can be applied to the sources", () => {
   for (const { edits } of canaries) rmSync(makeBrokenCopy(edits), { recursive: true });
 });
 

@@ -1,6 +1,7 @@
 /**
- * Canaries are variants of the consensus that each break one rule. The simulator must catch each within a set number of seeds.
+ * Canaries are variants of the consensus that each break one rule. The simulator must catch each canary within a set number of seeds.
  * Each canary patches a copy of the sources, so the product needs no test hooks. The test fails if a patch does not apply.
+ * docs/consensus.md explains the rules V1 and V2, and the invariants S1 to S11.
  */
 
 /** A text replacement. `find` must occur exactly once in the file. */
@@ -14,11 +15,11 @@ export interface Canary {
   /** Describes the fault. */
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** Matches the start of the expected violation. */
+  /** The message of the violation that the simulator reports must match this pattern. */
   readonly caughtAs: RegExp;
   /** The number of seeds to try, starting at 1. */
   readonly seedsMax: number;
-  /** Restricts the seeds to one network size. For example, `5x3` means five groups of three. */
+  /** If set, only seeds with this network size run. For example, `5x3` means five groups of three. */
   readonly network?: string;
 }
 
@@ -37,7 +38,7 @@ const runtime = 'core/consensus/runtime.ts';
 
 export const canaries: readonly Canary[] = [
   {
-    name: 'V1 is left out: the locks and heights in a NEW-VIEW are not checked',
+    name: 'rule V1 is missing: the locks and heights in a NEW-VIEW are not checked',
     edits: [
       {
         file: viewChange,
@@ -49,7 +50,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V1: an unproven lock is dropped, and its VIEW-CHANGE still counts',
+    name: 'rule V1 is broken: an unproven lock is ignored, but the rest of its VIEW-CHANGE is accepted',
     edits: [
       {
         file: viewChange,
@@ -61,7 +62,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V1: VIEW-CHANGEs omit the final height',
+    name: 'rule V1 is broken: VIEW-CHANGEs omit the final height',
     edits: [
       {
         file: replica,
@@ -78,7 +79,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 50,
   },
   {
-    name: 'V2: NEW-VIEW clears a lock',
+    name: 'rule V2 is broken: a NEW-VIEW clears the lock of a member',
     edits: [
       {
         file: replica,
@@ -90,7 +91,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'V2 is left out: after a VIEW-CHANGE there are still votes in lower views',
+    name: 'rule V2 is missing: a member that has sent a VIEW-CHANGE still votes in lower views',
     edits: [
       {
         file: voteBook,
@@ -104,7 +105,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'there is no lock',
+    name: 'a member that votes COMMIT does not lock on the block',
     edits: [{ file: replica, find: '    this.#lock = certificate;\n    // The lock first', replace: '    // The lock first' }],
     caughtAs: /^S(1|7|10)/,
     seedsMax: 50,
@@ -149,7 +150,7 @@ export const canaries: readonly Canary[] = [
     network: '1x5',
   },
   {
-    name: 'entering a view is not durable: a restart restores the view only from VIEW-CHANGEs',
+    name: 'a restarted member restores its view only from its VIEW-CHANGEs, and forgets other views that it has entered',
     edits: [
       { file: voteBook, find: '        this.#advanceTo(record.vote.height, record.vote.view);\n', replace: '' },
       { file: replica, find: '        this.#book.enter(record.view);\n', replace: '' },
@@ -163,14 +164,14 @@ export const canaries: readonly Canary[] = [
     seedsMax: 300,
   },
   {
-    name: 'the quorum is 2F + 1 at k = 5',
+    name: 'the quorum is 2F + 1 groups, which is too small for five groups',
     edits: [{ file: committee, find: 'Math.floor((groups + unsafeGroupsOf(groups)) / 2) + 1', replace: '2 * unsafeGroupsOf(groups) + 1' }],
     caughtAs: /^S[15]/,
     seedsMax: 5,
     network: '5x3',
   },
   {
-    name: 'the Raft term is in the vote key: a new leader gets another vote',
+    name: 'a member remembers its votes per Raft term, so it can vote again for the same slot under a new leader',
     edits: [
       {
         file: voteBook,
@@ -245,7 +246,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 50,
   },
   {
-    name: 'bodies are dropped before their height is final',
+    name: 'a member drops the contents of proposed blocks before a block at that height is final',
     edits: [
       {
         file: replica,
@@ -257,7 +258,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'epochs are mixed: the old members decide one more block after the one that ends their epoch',
+    name: 'the old members decide on one more block after the block that ends their epoch',
     edits: [
       { file: replica, find: '    this.#isEpochOver = endsEpoch;', replace: '' },
       {
@@ -296,7 +297,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 100,
   },
   {
-    name: 'heartbeats count although the leader does nothing',
+    name: 'followers keep a leader that sends only heartbeats',
     edits: [
       {
         file: machine,
@@ -322,7 +323,7 @@ export const canaries: readonly Canary[] = [
     seedsMax: 200,
   },
   {
-    name: 'members that lag are not given blocks',
+    name: 'members that fall behind get no blocks from their peers',
     edits: [
       { file: catchUp, find: "    this.#parts.out.apply({ kind: 'serve', to, fromHeight });", replace: '    void [to, fromHeight];' },
     ],

@@ -5,10 +5,10 @@ import path from 'node:path';
 import { makeBrokenCopy } from './broken-copy.ts';
 import type { Canary } from './canaries.ts';
 
-/** Canaries that need more seeds run in canaries.long.test.ts. */
+/** Canaries that need more than this number of seeds run in canaries.long.test.ts. */
 export const quickSeedsMax = 50;
 
-/** Returns the first violation, or the simulator's output if it finds none. */
+/** Returns the first violation that the simulator finds. If there is no violation, returns the simulator's output. */
 export function violationIn({ edits, seedsMax, network }: Canary): string {
   const folder = makeBrokenCopy(edits);
   try {

@@ -54,7 +54,7 @@ const names = [
   'falseComplaints',
   'censored',
   'twins',
-  // Seed configurations.
+  // Kinds of runs, such as runs with Byzantine members or with real signatures.
   'byzantineSeeds',
   'wholeGroupsByzantine',
   'manyUnsafeGroups',

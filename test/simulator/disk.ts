@@ -1,6 +1,6 @@
 /**
- * A simulated disk with one log. Appends become durable at the next sync. A crash keeps only a prefix of the unsynced records, and
- * drops a torn record as the real log does.
+ * A simulated disk with one vote log. Appended records become durable at the next sync. After a crash, only a prefix of the unsynced
+ * records remains. A partly written (torn) record is dropped, as in the real log.
  */
 import type { DurableRecord } from '../../core/consensus/record.ts';
 import type { VoteLog } from '../../core/consensus/runtime.ts';
@@ -44,7 +44,10 @@ export class VirtualDisk implements VoteLog {
     for (const { done } of batches) done();
   }
 
-  /** Keeps the first `kept(count)` of the `count` unsynced records, and drops the rest. Returns the number of dropped records. */
+  /**
+   * Simulates a crash. `kept` receives the number of unsynced records, and returns how many of them survive. The oldest records survive,
+   * and the rest are dropped. Returns the number of dropped records.
+   */
   crash(kept: (count: number) => number): number {
     const records = this.#unsynced.flatMap((batch) => batch.records);
     this.#unsynced = [];

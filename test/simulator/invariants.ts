@@ -1,6 +1,6 @@
 /**
  * Checks the safety invariants S1 to S11 at every step. They are listed in docs/consensus.md, "Testing". This file computes quorums with
- * its own formulas instead of the product's. An error in the product's formulas therefore shows up as a violation.
+ * its own formulas, and does not call the product's code for that. An error in the product's formulas therefore shows up as a violation.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { accusedBy, type Evidence, forgets } from '../../core/consensus/evidence.ts';
@@ -29,7 +29,7 @@ interface Count {
   readonly honestIn: number[];
 }
 
-/** The retained Raft log of an honest member. */
+/** The part of its group's Raft log that an honest member still stores. `base` is the number of earlier entries. */
 interface GroupLog {
   readonly term: number;
   readonly base: number;
@@ -45,7 +45,7 @@ export class Invariants {
   readonly #viewChanges = new Map<string, ViewChange[]>();
   /** The hashes of blocks that have enough votes for a PREPARE certificate. Keyed by epoch and height, then by view. */
   readonly #prepared = new Map<string, Map<number, Hex>>();
-  /** For each height, the block that has enough COMMIT votes to be final, and the lowest view in which it got those votes. */
+  /** For each height, the block that has enough COMMIT votes to be final. `views` has the lowest view in which the block got them. */
   readonly #committed = new Map<number, { readonly hash: Hex; readonly views: Map<string, number> }>();
   readonly #chain: { readonly hash: Hex; readonly stateRoot: string }[] = [];
   readonly #applied = new Set<string>();
@@ -57,7 +57,7 @@ export class Invariants {
   /** The keys of members that lost durable records. */
   readonly #forgetful = new Set<Hex>();
 
-  /** Registers an epoch. `byzantine` is indexed by member. */
+  /** Registers an epoch. `byzantine[i]` says whether member i is Byzantine. */
   addEpoch(members: Members, byzantine: readonly boolean[]): void {
     const groups = members.length;
     const groupOf = members.flatMap((group, index) => group.map(() => index));
@@ -80,7 +80,7 @@ export class Invariants {
     return this.#chain.length;
   }
 
-  /** Records a sent vote. */
+  /** Records a vote that a node has sent. */
   onVote(epochNumber: number, vote: MemberVote): void {
     if (this.#seen.has(vote.signature)) return;
     this.#seen.add(vote.signature);
@@ -118,7 +118,7 @@ export class Invariants {
     if (groups >= epoch.quorum) this.#onFormable(epochNumber, phase, height, view, blockHash);
   }
 
-  /** Records a sent VIEW-CHANGE. Returns whether it is new and from an honest member. */
+  /** Records a VIEW-CHANGE that a node has sent. Returns true if the VIEW-CHANGE is new and its signer is honest. */
   onViewChange(epochNumber: number, viewChange: ViewChange): boolean {
     if (this.#seen.has(viewChange.signature)) return false;
     this.#seen.add(viewChange.signature);
@@ -186,19 +186,23 @@ export class Invariants {
   /** Checks an honest node's epoch, view and height after a restart. */
   onRestart(node: number, epoch: number, member: number | undefined, view: number, height: number): void {
     if (height < (this.#reportedHeights.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
-    // A member may restart in a lower view, but never below a view for which it has sent a signature.
+    // A member may restart in a lower view than before. But that view must be at least the highest view in which it sent a signature.
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and restarted in view ${view}`);
     this.#places.set(node, { epoch, view, height });
   }
 
-  /** Records that a node lost durable records. Until the node rejoins, its view and height may decrease, and it may forget a COMMIT. */
+  /**
+   * Records that a node lost durable records. Until the node rejoins, its view and height may decrease, and it may forget a COMMIT vote.
+   */
   onForgotten(node: number, name: Hex): void {
     this.#forgetful.add(name);
     this.#places.delete(node);
   }
 
-  /** Checks that a recovered node resumes in a view that is higher than every view in which it may have signed. */
+  /**
+   * Checks the view in which a node resumes after vote recovery. That view must be at least the highest view in which it sent a signature.
+   */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and rejoined in view ${view}`);
@@ -243,15 +247,15 @@ export class Invariants {
     return epoch;
   }
 
-  /** Whether a member may have forgotten a COMMIT. The invariants S1 and S7 check that a forgotten COMMIT does no harm. */
+  /** Whether a member may have forgotten a COMMIT vote. The invariants S1 and S7 check that such a forgotten vote does no harm. */
   #mayForget(epoch: Epoch, member: number): boolean {
     return this.#forgetful.has(epoch.names[member] ?? '0x');
   }
 
   #isSafe(epoch: Epoch, member: number): boolean {
     const group = epoch.groupOf[member] ?? 0;
-    // A member that lost records may vote twice in a Raft term. Recovery does not restore Raft votes, because block safety does not
-    // depend on them.
+    // A member that lost records may vote twice in a Raft term. Recovery does not restore Raft votes, because a double Raft vote cannot
+    // make conflicting blocks final.
     if (epoch.names.some((name, other) => epoch.groupOf[other] === group && this.#forgetful.has(name))) return false;
     const size = epoch.groupOf.filter((other) => other === group).length;
     return (epoch.byzantineIn[group] ?? 0) < 2 * (epoch.majorities[group] ?? 0) - size;

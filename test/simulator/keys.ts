@@ -1,7 +1,7 @@
 /**
- * The simulator's signatures. Most seeds sign with a fingerprint (a fast, non-cryptographic hash) of the key and the message. That is a
- * hundred times faster than Ed25519. Nobody in the simulation can forge such a signature, because only a key's owner gets the `sign`
- * function for that key. Some seeds use real Ed25519.
+ * The simulator's signatures. In most runs, a signature is a fingerprint (a fast, non-cryptographic hash) of the key and the message. That
+ * is a hundred times faster than Ed25519. Nobody in the simulation can forge such a signature, because only a key's owner gets the `sign`
+ * function for that key. Some runs use real Ed25519.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, sign as signEd25519, verify as verifyEd25519 } from 'node:crypto';
 import type { Sign, Verify } from '../../core/consensus/signing.ts';
@@ -13,7 +13,7 @@ export interface Keys {
   readonly verify: Verify;
 }
 
-/** Keyed fingerprints, which are not cryptographically secure. */
+/** Keys that sign with fingerprints. These signatures are not cryptographically secure. */
 export const quickKeys: Keys = {
   publicKey(node) {
     const key = new Uint8Array(32);

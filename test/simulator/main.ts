@@ -1,4 +1,7 @@
-/** `npm run simulate -- --seeds N --from S` runs seeds and prints a summary. `--seed X --trace` replays one seed with its trace. */
+/**
+ * `npm run simulate -- --seeds N --from S` runs N simulations, with seeds from S upwards, and prints a summary.
+ * `--seed X --trace` repeats the simulation with seed X, and prints each event.
+ */
 import { parseArgs } from 'node:util';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
 import { runSeed, setUpOf } from './run.ts';
@@ -11,7 +14,7 @@ const { values } = parseArgs({
     trace: { type: 'boolean', default: false },
     /** Stops after this many failures. */
     failures: { type: 'string', default: '10' },
-    /** Restricts the seeds to one network size. For example, `5x3` means five groups of three. */
+    /** Runs only the seeds with this network size. For example, `5x3` means five groups of three. */
     network: { type: 'string' },
   },
 });

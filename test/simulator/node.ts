@@ -47,11 +47,11 @@ export class SimulatedNode {
   pausedUntil = 0;
   /** The error of the node's clock, in ticks. */
   clockOffset = 0;
-  /** Whether the node's election timeouts are always the shortest. */
+  /** Whether the node always picks the shortest election timeout. It then usually starts an election before the others do. */
   campaignsFirst = false;
   /** Selects the transactions that this node censors as leader. */
   censors: (transaction: ToyTransaction) => boolean = () => false;
-  /** Whether the node's log was truncated or restored from a backup, and the node has not finished its recovery. */
+  /** True if the node's log was truncated or restored from a backup. It stays true until the node has recovered its votes. */
   needsRecovery = false;
   /** Whether the node's log has lost durable records. */
   isForgetful = false;
@@ -59,7 +59,7 @@ export class SimulatedNode {
   /** Blocks that stay in the ledger even if the log is truncated. */
   #settled: readonly CertifiedBlock[] = [];
   #wasMute = false;
-  /** Counts restarts. The node uses the count to ignore events that were scheduled before its last restart. */
+  /** Counts starts and crashes. The node uses the count to ignore events that were scheduled before its last crash. */
   #life = 0;
   #ledgerWork: (() => void)[] = [];
   #isLedgerBusy = false;
@@ -114,14 +114,14 @@ export class SimulatedNode {
     this.check();
   }
 
-  /** Simulates a power failure. Returns the number of unsynced records lost. */
+  /** Simulates a power failure. Returns the number of unsynced records that were lost. */
   crash(kept: (count: number) => number): number {
     this.isUp = false;
     this.#life++;
     return this.disk.crash(kept);
   }
 
-  /** Truncates the log of a stopped node. The node's ledger is not affected. */
+  /** Truncates the vote log of a stopped node to its first `records` records. The node's ledger is not affected. */
   forget(records: number): void {
     this.isForgetful = true;
     this.needsRecovery = true;
@@ -247,7 +247,7 @@ export class SimulatedNode {
     };
   }
 
-  /** Runs ledger operations in order, with a delay. */
+  /** Queues a ledger operation. The operations run in order, each after a random delay. */
   #work(work: () => void): void {
     if (this.#isBooting) {
       work();
@@ -274,7 +274,7 @@ export class SimulatedNode {
   #onEvidence(evidence: Evidence, epoch: number): void {
     if (!this.isHonest) return;
     this.#around.coverage.proofs++;
-    // The proof must be verifiable with the member list alone.
+    // Anyone who knows only the list of members must be able to verify the proof.
     const { committee } = this.runtime;
     const holds = committee.epoch !== epoch || isProof(committee, this.#around.keys.verify, evidence);
     this.#around.invariants.onEvidence(epoch, evidence, holds);

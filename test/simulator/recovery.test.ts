@@ -1,4 +1,4 @@
-/** Measures how long the chain stops after the leader of the proposing group crashes. Time is virtual, so results are reproducible. */
+/** Measures how long the chain stalls after the leader of the proposing group crashes. Time is virtual, so results are reproducible. */
 import { expect, test } from 'vitest';
 import { tickMs } from '../../core/consensus/limits.ts';
 import { quickKeys } from './keys.ts';
@@ -51,7 +51,7 @@ function proposingLeader(world: World): SimulatedNode {
   }
 }
 
-/** Submits a transaction, and returns the number of ticks until it is final on the last running node. */
+/** Submits a transaction, and returns the number of ticks until the transaction is final on the running node with the highest ID. */
 function untilNextFinal(world: World): number {
   const running = world.nodes.filter(({ isUp }) => isUp);
   world.submit(0, running[0]);

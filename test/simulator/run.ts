@@ -1,4 +1,4 @@
-/** Runs one seed. The seed determines the network's size, its Byzantine members and every event. */
+/** Runs one simulation. Its seed determines the network's size, its Byzantine members and every event. */
 import type { Hex } from '../../core/base/bytes.ts';
 import { type Coverage, noCoverage } from './coverage.ts';
 import { Violation } from './invariants.ts';
@@ -16,11 +16,11 @@ interface Outcome {
 
 /** The configuration derived from a seed. */
 interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
-  /** The number of ticks during which faults are injected. The network then heals. */
+  /** The number of ticks during which faults are injected. After that, all faults end (the network heals). */
   readonly faultTicks: number;
   /** Groups that fail permanently. */
   readonly deadGroups: readonly number[];
-  /** Whether a membership transaction is submitted. */
+  /** Whether the run submits a transaction that replaces a member. */
   readonly changesMembers: boolean;
   /** Whether an honest member loses durable records. */
   readonly forgets: boolean;
@@ -28,13 +28,15 @@ interface SeedOptions extends Omit<NetworkOptions, 'onTrace'> {
 
 /** All transactions must be final within two virtual minutes after the faults end. That is four times the longest view timeout. */
 const healedTicksMax = 4_800;
-/** An idle chain must have no election or view change for three seconds, which is three times the longest election timeout. */
+/**
+ * A chain with no pending work must go three seconds without an election or view change. That is three times the longest election timeout.
+ */
 const idleTicks = 120;
-/** The maximum number of attempts to observe `idleTicks` quiet ticks. During the first attempts, a view change may still be running. */
+/** The simulator waits for such a quiet period up to this many times. During the first attempts, a view change may still be running. */
 const idleWindowsMax = 20;
 /** Three seconds, which is usually enough for a member with `campaignsFirst` to be elected. */
 const electedTicks = 120;
-/** Under load, an idle leader (one that sends only heartbeats) must be replaced within thirty seconds. */
+/** While transactions arrive, an idle leader (one that sends only heartbeats) must be replaced within thirty seconds. */
 const deposedTicksMax = 1_200;
 
 export function setUpOf(seed: number): SeedOptions {
@@ -82,7 +84,7 @@ export function setUpOf(seed: number): SeedOptions {
   };
 }
 
-/** Runs a seed. Any error other than a violation is a simulator bug and is rethrown. */
+/** Runs the simulation for a seed. Any error other than a violation is a simulator bug and is rethrown. */
 export function runSeed(seed: number, onTrace?: (line: string) => void, changes: Partial<SeedOptions> = {}): Outcome {
   const options = { ...setUpOf(seed), ...changes };
   const run = new Run(options, onTrace);
@@ -139,13 +141,13 @@ class Run {
       if (byzantine.length > 0 && random.chance(0.35)) world.adversary.act();
       world.turn();
     }
-    // A group with only one member counts as failed while that member recovers. The recovery needs replies from all other groups, so no
-    // other group may fail during it.
+    // A group with only one member counts as failed while that member recovers its votes.
+    // The member needs replies from all other groups, so the simulator lets no other group fail in this case.
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
-    // Restart the honest nodes to force a new election. The selfish leaders, which send nothing to other groups, can win it by campaigning
-    // first.
+    // Restart the honest nodes to force a new election. The selfish members can win that election, because they campaign first.
+    // As leaders, they then send nothing to other groups.
     if (selfishLeaders.length > 0)
       for (const node of world.honest.filter(({ isUp }) => isUp)) {
         world.crash(node);
@@ -181,10 +183,10 @@ class Run {
     throw new Violation(`an idle chain is not quiet:\n${world.describe()}`);
   }
 
-  /** Checks that idle leaders are replaced under load, in groups with enough honest members. */
+  /** Checks that a group replaces an idle leader while transactions arrive. Only groups with a working honest majority are checked. */
   #depose(world: World): void {
     const { coverage } = world;
-    // In each group, make one Byzantine member an idle leader, regardless of its earlier behaviour.
+    // In each group that has Byzantine members, make one of them an idle leader, regardless of that member's earlier behaviour.
     const idle = new Set<Hex>();
     const idleGroups = new Set<number>();
     const { committee } = world;
@@ -206,7 +208,7 @@ class Run {
           isUp && member !== undefined && committee.groupOf(member) === group && runtime.machine !== null && !runtime.isMute,
       ),
     ).filter((members, group) => idleGroups.has(group) && members.length >= committee.majority(group));
-    // Members refuse to vote for a recent candidate, but a restart makes them forget who was a candidate.
+    // A member refuses to vote again for a recent candidate (the cooldown). A restart ends all cooldowns.
     // After the restart, the idle leaders campaign first and can win.
     for (const node of groups.flat()) {
       world.crash(node);
@@ -241,7 +243,7 @@ function changeNetworkConditions(world: World): void {
       coverage.partitions++;
     }
   } else if (random.chance(0.2)) {
-    // A partial partition cuts random links.
+    // Simulate a partial partition by cutting random links.
     coverage.partitions++;
     for (const node of nodes)
       world.disconnect(
@@ -303,7 +305,7 @@ function crashFor(world: World, node: SimulatedNode): void {
   world.in(1 + world.random.below(120), () => world.restart(node));
 }
 
-/** Truncates the log of an honest member, unless another member of its group is recovering. Returns false if no member qualifies. */
+/** Truncates the vote log of a random honest member whose group can answer its recovery requests. Returns false if there is none. */
 function forget(world: World): boolean {
   const { random } = world;
   const members = world.honest.filter(

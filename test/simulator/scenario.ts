@@ -1,6 +1,7 @@
 /**
- * Plays a scenario from a Markdown file. Each indented `> command` line is run, and the lines below it are its transcript. If several
- * nodes report the same event, the transcript has one line for it, with the first and last time in virtual milliseconds.
+ * Plays a scenario from a Markdown file. The player runs each indented `> command` line. The lines below a command are that command's
+ * transcript. If several nodes report the same event, the transcript has only one line for the event. That line shows the times of the
+ * first and the last report, in virtual milliseconds.
  */
 import { tickMs } from '../../core/consensus/limits.ts';
 import { Violation } from './invariants.ts';
@@ -10,7 +11,7 @@ import { World } from './world.ts';
 
 const untilTicksMax = 4_800;
 
-/** Returns the scenario with regenerated transcripts. */
+/** Plays the scenario in `text`. Returns the same text, with each transcript replaced by the output of this run. */
 export function playScenario(text: string): string {
   const player = new Player();
   const lines: string[] = [];

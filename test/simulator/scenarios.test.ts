@@ -8,7 +8,7 @@ const folder = path.join(import.meta.dirname, 'scenarios');
 const files = readdirSync(folder).sort();
 
 describe('scenarios', () => {
-  test('finds at least eight, all in Markdown', () => {
+  test('the folder has at least eight scenarios, and only Markdown files', () => {
     expect(files.length).toBeGreaterThanOrEqual(8);
     expect(files.filter((file) => !file.endsWith('.md'))).toEqual([]);
   });

@@ -1,4 +1,4 @@
-/** Runs several seeds for a test. */
+/** Runs the simulator with several seeds, for use in tests. */
 import type { Coverage } from './coverage.ts';
 import { runSeed } from './run.ts';
 

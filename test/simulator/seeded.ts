@@ -1,6 +1,6 @@
 /** Seeded randomness, which makes every run reproducible. */
 
-/** A generator of numbers from a seed (mulberry32). */
+/** A pseudo-random number generator that starts from a seed. It uses the algorithm mulberry32. */
 export class Seeded {
   #state: number;
 
@@ -42,7 +42,7 @@ export class Seeded {
   }
 }
 
-/** A non-cryptographic 64-bit hash, kept in two halves. */
+/** A non-cryptographic 64-bit hash, stored as two 32-bit numbers. */
 export class Fingerprint {
   high = 0x811c9dc5;
   low = 0x01000193;

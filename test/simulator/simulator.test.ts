@@ -1,4 +1,4 @@
-/** Runs a sample of seeds, and checks their invariants, coverage and reproducibility. */
+/** Runs the simulator with a sample of seeds. All invariants must hold, every kind of event must occur, and runs must be repeatable. */
 import { describe, expect, test } from 'vitest';
 import { addCoverage, coverageNames, noCoverage } from './coverage.ts';
 import { ed25519Keys } from './keys.ts';
@@ -6,7 +6,7 @@ import { runSeed } from './run.ts';
 import { violationsOf } from './seed-range.ts';
 
 describe('seeds', () => {
-  // Seed 251 is added because it covers a rare case: primaries leave a transaction out of many blocks.
+  // Seed 251 is added because it produces a rare case: primaries leave a transaction out of many blocks.
   const seeds = [...Array.from({ length: 200 }, (_, index) => 1 + index), 251];
 
   test('keep all invariants and cover every fault and protocol step', { timeout: 600_000 }, () => {
@@ -17,7 +17,7 @@ describe('seeds', () => {
 });
 
 describe('replay', () => {
-  test('a seed replays exactly, traced or not', () => {
+  test('the same seed gives the same run, with or without tracing', () => {
     const lines: string[] = [];
     const first = runSeed(11, (line) => lines.push(line));
     const second = runSeed(11);

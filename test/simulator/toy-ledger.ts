@@ -1,4 +1,4 @@
-/** A ledger without an EVM. It has account nonces and membership changes, and checks state roots and timestamps like the real ledger. */
+/** A ledger without an EVM. It has account nonces and membership changes, and checks state roots and timestamps as the real ledger does. */
 import { fromHex, type Hex, toHex, utf8 } from '../../core/base/bytes.ts';
 import { firstFitting } from '../../core/consensus/fitting.ts';
 import { blocksLeftOutMax, catchUpBlocksMax, catchUpBytesMax } from '../../core/consensus/limits.ts';
@@ -8,7 +8,7 @@ import type { CertifiedBlock } from '../../core/consensus/rbft/message.ts';
 import type { Certificate } from '../../core/consensus/vote.ts';
 import { Fingerprint } from './seeded.ts';
 
-/** The `nonce`-th transaction of an account, or the replacement of a member. */
+/** Either an ordinary transaction, which is only an account and a nonce, or a transaction that replaces a member. */
 export type ToyTransaction = { readonly account: number; readonly nonce: number } | { readonly replaced: Hex; readonly by: Hex };
 
 interface ToyContent {
@@ -16,17 +16,17 @@ interface ToyContent {
   readonly parentHash: Hex;
   readonly epoch: number;
   readonly view: number;
-  /** In ticks. */
+  /** The block's time, in ticks. */
   readonly timestamp: number;
   readonly transactions: readonly string[];
   readonly nextMembers: readonly (readonly Hex[])[] | null;
-  /** State after the block. */
+  /** The state after the block. */
   readonly stateRoot: string;
 }
 
 export const genesisHash = hashOf('genesis');
 const blockTransactionsMax = 20;
-/** How far a fresh block's timestamp may be ahead of the local clock, in ticks. */
+/** How far a newly built block's timestamp may be ahead of the local clock, in ticks. */
 const clockToleranceTicks = 120;
 
 const contents = new WeakMap<ProposedBlock, ToyContent | null>();
@@ -52,7 +52,7 @@ function makeBlock(content: ToyContent): ProposedBlock {
   return block;
 }
 
-/** Decodes a block. Returns null if its fields do not match its bytes. */
+/** Decodes a block. Returns null if the block's fields, such as `hash` and `height`, do not match the content of `block.bytes`. */
 function contentOf(block: ProposedBlock): ToyContent | null {
   const known = contents.get(block);
   if (known !== undefined) return known;
@@ -68,7 +68,7 @@ function contentOf(block: ProposedBlock): ToyContent | null {
   return matches ? content : null;
 }
 
-/** Whether a block's fields match its bytes. */
+/** Whether a block's fields match the content of `block.bytes`. */
 export function isWellFormed(block: ProposedBlock): boolean {
   return contentOf(block) !== null;
 }
@@ -116,7 +116,7 @@ export class ToyLedger {
   readonly chain: (CertifiedBlock & { readonly epoch: number })[] = [];
   readonly #next: number[];
   readonly #pool = new Map<string, ToyTransaction>();
-  /** The original byte arrays, keyed by their text. */
+  /** The bytes of each accepted transaction, keyed by the transaction's text. */
   readonly #bytes = new Map<string, Uint8Array>();
   readonly #leftOut = new Map<string, number>();
   #members: Members;
@@ -145,7 +145,7 @@ export class ToyLedger {
     return `${this.#epoch} ${this.#next.join(' ')}`;
   }
 
-  /** Whether a transaction is applied or obsolete. */
+  /** Whether a transaction has been applied, or cannot be applied any more. */
   isSettled(transaction: ToyTransaction): boolean {
     if ('account' in transaction) return (this.#next[transaction.account] ?? 0) > transaction.nonce;
     return this.#changed(transaction) === null;
@@ -178,7 +178,10 @@ export class ToyLedger {
     return false;
   }
 
-  /** Builds the next block, or returns null if there are no transactions. `isLeftOut` simulates censorship. */
+  /**
+   * Builds the next block. Returns null if the block would be empty and `mayBeEmpty` is false, or if `height` is not the next height.
+   * `isLeftOut` selects transactions to leave out, which simulates censorship.
+   */
   build(
     { height, view, mayBeEmpty }: { readonly height: number; readonly view: number; readonly mayBeEmpty: boolean },
     clock: number,
@@ -216,7 +219,7 @@ export class ToyLedger {
     });
   }
 
-  /** Checks a block's parent, transaction order and state root. With `clock`, it also checks the timestamp. */
+  /** Checks a block's parent, transaction order and state root. If `clock` is not null, also compares the timestamp with `clock`. */
   isValid(block: ProposedBlock, clock: number | null): boolean {
     const content = contentOf(block);
     if (content === null || content.height !== this.height + 1 || content.parentHash !== this.headHash) return false;
@@ -259,7 +262,7 @@ export class ToyLedger {
     return true;
   }
 
-  /** Returns whether too many blocks have left out one transaction. If so, the count of such blocks restarts for that transaction. */
+  /** Returns true if some transaction has been left out of too many blocks. The count for that transaction then restarts at zero. */
   takeLeftOut(): boolean {
     for (const [text, count] of this.#leftOut)
       if (count >= blocksLeftOutMax) {

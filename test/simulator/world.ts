@@ -1,6 +1,6 @@
 /**
- * A simulated network with a virtual clock, links and disks. Its nodes run the real consensus runtime. Time advances in ticks, and only
- * the seed or a scenario decides what happens.
+ * A simulated network with a virtual clock, links and disks. Its nodes run the real consensus runtime. Time advances in steps called ticks.
+ * Only the seed or a scenario decides what happens.
  */
 import { type Hex, toHex } from '../../core/base/bytes.ts';
 import { Committee } from '../../core/consensus/committee.ts';
@@ -29,7 +29,7 @@ export interface NetworkOptions {
   readonly idleLeaders: readonly number[];
   /** Byzantine nodes that lead their group normally, but do not send the group's votes to other groups. */
   readonly selfishLeaders: readonly number[];
-  /** Nodes that start as observers. */
+  /** The number of extra nodes that start as observers. */
   readonly spares: number;
   readonly keys: Keys;
   readonly onTrace?: (line: string) => void;
@@ -47,13 +47,13 @@ export class World {
   readonly invariants = new Invariants();
   readonly submitted: { readonly transaction: ToyTransaction; readonly bytes: Uint8Array }[] = [];
   now = 0;
-  /** Network conditions: the chances of loss and duplication, and the maximum delay. */
+  /** The next three fields set how likely a link is to lose or duplicate an envelope, and the link's maximum delay. */
   loss = 0;
   duplication = 0;
   delayTicks = 2;
-  /** The phase whose votes the network drops, and the probability of a drop. */
+  /** If set, the network drops the votes and certificates of `phase`, with the probability `chance`. */
   hides: { readonly phase: Phase; readonly chance: number } | null = null;
-  /** The links that drop all messages. Each entry covers one direction. */
+  /** The links that drop all messages. Each entry is a link in one direction. */
   readonly cut = new Set<number>();
   readonly #options: NetworkOptions;
   readonly #byName = new Map<Hex, SimulatedNode[]>();
@@ -179,7 +179,7 @@ export class World {
     this.#hand(bytes, to);
   }
 
-  /** Resubmits every transaction that no honest node has settled. */
+  /** Resubmits every transaction that is not yet settled (applied or obsolete) on any honest node. */
   resubmit(): void {
     for (const { transaction, bytes } of this.submitted)
       if (!this.honest.some(({ ledger }) => ledger.isSettled(transaction))) this.#hand(bytes);
@@ -193,7 +193,7 @@ export class World {
       if (kept > 0 && kept < count) {
         if (!isAnswered) return 0;
         this.coverage.tornTails++;
-        node.needsRecovery = true; // The log was truncated.
+        node.needsRecovery = true; // A real node truncates a partly written batch, and must then recover its votes.
       }
       return kept;
     });
@@ -203,14 +203,14 @@ export class World {
   }
 
   /**
-   * Whether the other members of a node's group can answer the node's recovery requests. A recovering member counts as crashed, and only a
-   * minority of a group may crash.
+   * Whether the other members of a node's group could answer if the node had to recover its votes. A recovering member counts as crashed,
+   * and only a minority of a group may crash.
    */
   isAnswered(node: SimulatedNode): boolean {
     const { member } = node;
     if (member === undefined) return true;
-    // F is the number of faulty groups that the network tolerates. If more than F groups have Byzantine members, every honest member is
-    // needed.
+    // F is the number of faulty groups that the network tolerates. If more than F groups have Byzantine members, a quorum needs every
+    // honest member, so no honest member may lose votes.
     const { byzantine, members } = this.#options;
     if (new Set(byzantine.map((key) => Math.floor(key / members))).size > this.committee.unsafeGroupsMax) return false;
     const group = this.committee.members(this.committee.groupOf(member));
@@ -257,7 +257,7 @@ export class World {
     this.note('', 'HEALED');
   }
 
-  /** Whether all running honest nodes have settled every transaction and have the same height. */
+  /** Whether all running honest nodes have the same height, and every submitted transaction is applied or obsolete. */
   isSettled(): boolean {
     const running = this.honest.filter(({ isUp }) => isUp);
     const height = this.invariants.finalHeight;
@@ -324,7 +324,7 @@ export class World {
     for (const receiver of this.#byName.get(to) ?? []) this.#carry(sender, receiver, envelope);
   }
 
-  /** Sends over a link that may lose, delay, reorder or duplicate envelopes. */
+  /** Sends an envelope (a batch of messages) over a link that may lose, delay, reorder or duplicate envelopes. */
   #carry(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): void {
     this.coverage.messages++;
     this.#trace.add(from.id * 64 + to.id).add(envelope.messages.length);
@@ -343,7 +343,7 @@ export class World {
     }
   }
 
-  /** Removes from an envelope the certificates and group votes of the phase that the network hides (see `hides`). */
+  /** Returns the envelope without the messages that the network hides. These messages contain votes of the phase in `hides`. */
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
@@ -364,7 +364,7 @@ export class World {
     }
     if (this.#observed.has(message)) return;
     this.#observed.add(message);
-    // Forged signatures do not count.
+    // Ignore messages with invalid signatures.
     if (!from.isHonest && !this.#holds(epoch, message)) return;
     switch (message.kind) {
       case 'vote':
@@ -482,7 +482,7 @@ export class World {
   }
 }
 
-/** Whether a message contains no votes of a phase. */
+/** Returns true if the message contains no votes of the given phase. */
 function isSilentOn(message: Message, phase: Phase): boolean {
   switch (message.kind) {
     case 'vote':

@@ -21,7 +21,10 @@ export interface Aftermath {
   readonly certificates: number;
 }
 
-/** Compares the blocks and roots of all validators, verifies their certificates, and looks up every acknowledged transaction. */
+/**
+ * Checks that all validators have the same blocks, state roots and receipt roots, and that each block's certificate is valid. Also checks
+ * that every acknowledged transaction is final.
+ */
 export async function examineChain(
   { genesis }: ValidatorNetwork,
   members: readonly Member[],

@@ -1,6 +1,6 @@
 /**
  * Plans the faults (disturbances) of a soak run from a seed. At most one whole group and one member of each other group are down at once.
- * The network tolerates that many failures. A member that cannot sign because of a truncated log counts as down.
+ * The network tolerates that many failures. If a member cannot sign because its vote log was truncated, the member counts as down.
  */
 import type { Seeded } from '../simulator/seeded.ts';
 
@@ -20,7 +20,7 @@ export interface Scene {
   /** The leader of each group, if known. */
   readonly leaders: readonly Place[];
   readonly primaryGroup: number;
-  /** Members that are up but sign nothing. */
+  /** Members that are running but cannot sign. */
   readonly mute: readonly Place[];
   /** Members whose disk can be filled. */
   readonly smallDisks: readonly Place[];
@@ -42,13 +42,13 @@ export function* disturbanceOrder(random: Seeded): Generator<Disturbance, never>
 /** Chooses the members to disturb. Chooses none if too many members would be down. */
 export function planOf(kind: Disturbance, scene: Scene, random: Seeded): Plan {
   const groups = Array.from({ length: scene.groups }, (_, group) => group);
-  /** Returns the group's member that already counts as down, or the wanted member if there is none. */
+  /** If a member of the group already counts as down, returns that member. Otherwise returns the member with the index `wanted`. */
   const oneOf = (group: number, wanted: number): Place => scene.mute.find((place) => place.group === group) ?? { group, index: wanted };
   const any = (group: number) => oneOf(group, random.below(scene.membersPerGroup));
   const leaderOf = (group: number) => oneOf(group, scene.leaders.find((place) => place.group === group)?.index ?? 0);
   const whole = (group: number) => Array.from({ length: scene.membersPerGroup }, (_, index) => ({ group, index }));
   const some = random.shuffled(groups).slice(0, 1 + random.below(scene.groups));
-  // Half of the time, choose the proposing group, which forces a view change.
+  // Half of the time, choose the group that proposes blocks. Disturbing that group forces a view change.
   const cut = random.chance(0.5) ? scene.primaryGroup : random.below(scene.groups);
   const awayMs = 500 + random.below(7_500);
   const nobody = { kill: [], pause: [], fill: [], awayMs };

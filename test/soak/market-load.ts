@@ -1,6 +1,6 @@
 /**
- * Generates trades on the real contracts. The verifying keys have a known trapdoor, so proofs take no time. One account is owner, buyer and
- * proxy. The nonces of that account keep the steps of a trade in order, even while validators are down.
+ * Generates trades on the real contracts. The test knows the trapdoor (the secret) of the verifying keys, so it can forge proofs instantly.
+ * One account is owner, buyer and proxy. The nonces of that account keep the steps of a trade in order, even while validators are down.
  */
 
 import { type BaseWallet, toBeHex, Wallet } from 'ethers';
@@ -24,7 +24,7 @@ import { trapdoorKey, trapdoorProof } from '../contracts/trapdoor-proofs.ts';
 const PRICE = 1000n;
 const ROOT = 7n;
 const MONTH_SECONDS = 30 * 24 * 3600;
-/** A placeholder for every hash, salt and key that the contracts only store. */
+/** A placeholder for every hash, salt and key whose value does not matter to the contracts. */
 const word = toBeHex(1, 32) as Hex;
 
 const callOf = (contract: ContractName, to: Hex, method: string, values: readonly unknown[], value = 0n) => ({
@@ -34,13 +34,13 @@ const callOf = (contract: ContractName, to: Hex, method: string, values: readonl
   gasLimit: 1_000_000n,
 });
 
-/** The transactions of one account, starting at its current nonce. */
+/** The transactions that one account should send. The first transaction must use the nonce `firstNonce`. */
 export interface MarketLoad {
   readonly firstNonce: number;
   readonly steps: Iterator<ReturnType<typeof callOf>, never>;
 }
 
-/** Deploys the contracts, enrols the wallet and records a dataset for it. */
+/** Deploys the contracts, enrols the wallet's account, and records a dataset that this account owns. */
 export async function openMarket(rpcUrls: readonly string[], chainId: number, wallet: BaseWallet): Promise<MarketLoad> {
   const owner = wallet.address.toLowerCase() as Hex;
   const account = { address: owner, privateKey: fromHex(wallet.privateKey as Hex) };
