@@ -1,4 +1,7 @@
-/** Attacks rule V1 of docs/consensus.md. Unproven VIEW-CHANGEs must not count, and a NEW-VIEW must not hide an honest member's lock. */
+/**
+ * Tests rule V1 of docs/consensus.md with forged messages. A VIEW-CHANGE must prove the final block and the lock that it reports.
+ * A NEW-VIEW must not hide the lock of an honest member.
+ */
 import { describe, expect, test } from 'vitest';
 import { isNewView, isProvenViewChange, type NewView, type ProvenViewChange } from '../../../../core/consensus/view-change.ts';
 import { isCertificate, isGroupVote } from '../../../../core/consensus/vote.ts';
@@ -25,7 +28,7 @@ const next = certificate(committee, 'prepare', { height: 2, view: 1, blockHash: 
 
 const holds = (newView: NewView) => isNewView(committee, verify, start, newView);
 const isProven = (proven: ProvenViewChange) => isProvenViewChange(committee, verify, start, proven);
-/** Returns a quorum's VIEW-CHANGEs for view 2, with `special` as the first message. */
+/** Returns enough VIEW-CHANGEs for view 2 to form a quorum. The first message is `special`, and `others` creates the rest. */
 const viewChanges = (
   special: ProvenViewChange,
   others: (member: number) => ProvenViewChange = (member) => viewChange(committee, member, 2, null, null),
@@ -36,7 +39,7 @@ describe('votes and certificates', () => {
   const vote = groupVote(committee, 1, ballot);
   const [first, second] = vote.signatures;
 
-  test('need a majority of distinct members from the right group', () => {
+  test('need signatures from a majority of the voting group, and each member counts only once', () => {
     expect(isGroupVote(committee, verify, vote)).toBe(true);
     const bad = [
       { ...vote, signatures: first === undefined ? [] : [first] },
@@ -68,23 +71,23 @@ describe('votes and certificates', () => {
 
 describe('a VIEW-CHANGE is valid only if every field is proven', () => {
   test.each([
-    ['nothing final, no lock', viewChange(committee, 0, 2, null, null), true],
+    ['no final block and no lock', viewChange(committee, 0, 2, null, null), true],
     ['a final block', viewChange(committee, 0, 2, final, null), true],
     ['a lock', viewChange(committee, 0, 2, null, lockB), true],
-    ['a final block and a lock after it', viewChange(committee, 0, 2, final, next), true],
-    ['a height without a certificate', viewChange(committee, 0, 2, null, null, { finalHeight: 1, finalHash: hashOf(1) }), false],
-    ['a hash that differs from the certificate', viewChange(committee, 0, 2, final, null, { finalHash: hashOf(2) }), false],
-    ['another genesis', viewChange(committee, 0, 2, null, null, { finalHash: hashOf(5) }), false],
-    ['a PREPARE certificate for finality', viewChange(committee, 0, 2, lockA, null), false],
+    ['a final block, and a lock at the next height', viewChange(committee, 0, 2, final, next), true],
+    ['a final height without a certificate', viewChange(committee, 0, 2, null, null, { finalHeight: 1, finalHash: hashOf(1) }), false],
+    ['a final hash that differs from the certified hash', viewChange(committee, 0, 2, final, null, { finalHash: hashOf(2) }), false],
+    ['a wrong genesis hash', viewChange(committee, 0, 2, null, null, { finalHash: hashOf(5) }), false],
+    ['a PREPARE certificate as proof of a final block', viewChange(committee, 0, 2, lockA, null), false],
     ['a lock without a certificate', viewChange(committee, 0, 2, null, null, { lock: { view: 1, blockHash: hashOf(2) } }), false],
     [
-      'a lock of a higher view than its certificate',
+      'a lock whose view is higher than the view of its certificate',
       viewChange(committee, 0, 3, null, lockB, { lock: { view: 2, blockHash: hashOf(2) } }),
       false,
     ],
-    ['a lock of the new view itself', viewChange(committee, 0, 1, null, lockB), false],
-    ['a lock at a height that is not the next', viewChange(committee, 0, 2, final, lockB), false],
-    ['a COMMIT certificate for a lock', viewChange(committee, 0, 2, null, final), false],
+    ['a lock from the new view instead of an earlier view', viewChange(committee, 0, 1, null, lockB), false],
+    ['a lock at a height that does not directly follow the final block', viewChange(committee, 0, 2, final, lockB), false],
+    ['a COMMIT certificate as proof of a lock', viewChange(committee, 0, 2, null, final), false],
     ['a lock certificate without a lock', { ...viewChange(committee, 0, 2, null, null), lockCertificate: lockB }, false],
   ] as const)('%s', (_, proven, expected) => {
     expect(isProven(proven)).toBe(expected);
@@ -152,13 +155,13 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(2, mixed, { finalCertificate: final }))).toBe(true);
   });
 
-  test('needs VIEW-CHANGEs for its own view from a majority of distinct members in each group of a quorum', () => {
+  test('needs VIEW-CHANGEs for its own view from a quorum of groups, with a majority of distinct members in each group', () => {
     expect(holds(newViewOf(2, free.slice(1)))).toBe(false);
     expect(holds(newViewOf(2, [...free.slice(1), ...free.slice(1, 2)]))).toBe(false);
     expect(holds(newViewOf(3, free))).toBe(false);
     const mixedViews = [...free.slice(1), viewChange(committee, 0, 3, null, null)];
     expect(holds(newViewOf(2, mixedViews))).toBe(false);
-    // Six members could form a quorum, but these six cover only two groups.
+    // Six members from three groups can form a quorum. These six members come from only two groups.
     const members = [0, 1, 2, 3, 4, 5].map((member) => viewChange(committee, member, 2, null, null));
     expect(holds(newViewOf(2, members))).toBe(false);
   });

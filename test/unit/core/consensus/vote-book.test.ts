@@ -1,4 +1,8 @@
-/** Checks that the vote book never signs two hashes for one slot (phase, height and view), and never signs in an earlier view. */
+/**
+ * Tests the vote book, which signs a validator's consensus messages. A slot is one combination of phase, height and view.
+ * The vote book must never sign two block hashes for one slot, and must never sign in a view that the validator has left.
+ * V1 and V2 are rules in docs/consensus.md.
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { forgets } from '../../../../core/consensus/evidence.ts';
@@ -14,19 +18,19 @@ function outcomeOf(signed: Signed<unknown>): string {
 }
 
 describe('vote book', () => {
-  test('refuses a second hash for a slot, and returns the first vote again', () => {
+  test('refuses a second hash for a slot, and returns the same vote if the first hash is requested again', () => {
     const votes = book();
     const ballot = { phase: 'prepare', height: 1, view: 0, blockHash: hashOf(1) } as const;
     const first = votes.vote(ballot);
     expect(first.outcome).toBe('new');
     expect(votes.vote(ballot)).toEqual({ ...first, outcome: 'known' });
     expect(votes.vote({ ...ballot, blockHash: hashOf(2) }).outcome).toBe('refused');
-    // Another phase, view or height is another slot.
+    // A vote with a different phase, view or height belongs to a different slot.
     expect(votes.vote({ ...ballot, phase: 'commit', blockHash: hashOf(2) }).outcome).toBe('new');
     expect(votes.vote({ ...ballot, view: 1, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('refuses votes and proposals in a view lower than that of its VIEW-CHANGE (V2)', () => {
+  test('refuses votes and proposals in lower views after it has signed a VIEW-CHANGE (V2)', () => {
     const votes = book();
     expect(votes.signViewChange(3, 0, genesisHash, null).outcome).toBe('new');
     for (const phase of ['prepare', 'commit'] as const)
@@ -61,7 +65,7 @@ describe('vote book', () => {
     expect(votes.vote({ phase: 'prepare', height: 2, view: 0, blockHash: hashOf(2) }).outcome).toBe('new');
   });
 
-  test('never signs conflicting messages, for any order of requests and restarts', () => {
+  test('never signs conflicting messages, in whichever order requests and restarts occur', () => {
     const ask = fc.record({
       what: fc.constantFrom('prepare', 'commit', 'state', 'propose', 'enter', 'settle', 'restart'),
       height: fc.integer({ min: 1, max: 3 }),

@@ -1,4 +1,7 @@
-/** Tests the encrypted file format: known answers, a reference implementation, headers and truncation. */
+/**
+ * Tests the format of encrypted files. The output must equal the known answers (test vectors) and the output of a reference implementation.
+ * Invalid headers and truncated files must be refused.
+ */
 import { createCipheriv, createHash, hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

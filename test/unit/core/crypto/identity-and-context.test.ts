@@ -1,6 +1,7 @@
 /**
- * A context describes the dataset or the offer to which encrypted data is bound. Each identity and each context has exactly one encoding. A
- * context must refer to the same dataset and offer as the identities in it.
+ * Tests the encodings of identities and contexts. Each identity and each context has exactly one valid encoding.
+ * A context says which dataset (source context) or which offer (grant context) some encrypted data belongs to.
+ * A context also contains identities, and they must refer to that same dataset or offer.
  */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, toHex } from '../../../../core/base/bytes.ts';
@@ -29,7 +30,7 @@ const dataset: Identity = { kind: 'dataset', chainId, contract: records, pseudon
 const reception: Identity = { kind: 'receive', chainId, contract: market, pseudonym: consumer, offerId: 2n ** 256n - 1n };
 
 describe('identities', () => {
-  test.each([dataset, reception, { ...reception, offerId: 0n, chainId: 0n }])('$kind survives a round trip', (identity) => {
+  test.each([dataset, reception, { ...reception, offerId: 0n, chainId: 0n }])('a $kind identity survives a round trip', (identity) => {
     expect(parseIdentity(formatIdentity(identity))).toEqual(identity);
   });
 
@@ -39,7 +40,7 @@ describe('identities', () => {
     ['an empty string', ''],
     ['another version', text.replace(':1:', ':2:')],
     ['another kind', text.replace('dataset', 'person')],
-    ['the id of the other kind', text.replace('dataset', 'receive')],
+    ['a dataset id in place of an offer id', text.replace('dataset', 'receive')],
     ['upper case', text.replace('0f', '0F')],
     ['a missing 0x prefix', text.replace(':0x0f', ':0f')],
     ['a short address', text.replace('a1', '')],
@@ -56,7 +57,7 @@ describe('identities', () => {
     expect(() => parseIdentity(malformed)).toThrow(DecodeError);
   });
 
-  test('invalid fields are a programming error', () => {
+  test('formatting an identity with invalid fields fails an assertion', () => {
     expect(() => formatIdentity({ ...dataset, contract: '0x12' })).toThrow('must have valid lengths');
     expect(() => formatIdentity({ ...reception, offerId: -1n })).toThrow('must have valid lengths');
   });
@@ -78,7 +79,7 @@ describe('contexts', () => {
     ['dataset', { datasetId: sourceContextOf(2).datasetId }],
     ['identity', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
-  test.each(otherSources)('a source context whose %s differs from its identity cannot be encoded', (_, change) => {
+  test.each(otherSources)('a source context cannot be encoded if a changed %s makes it inconsistent', (_, change) => {
     expect(() => encodeSourceContext({ ...source, ...change })).toThrow('must match its dataset');
   });
 
@@ -89,18 +90,18 @@ describe('contexts', () => {
     ['receiver', { receiverIdentity: source.ownerIdentity }],
     ['source', { ownerIdentity: receivingIdentityOf(1n) }],
   ];
-  test.each(otherGrants)('a grant context whose %s differs from its identities cannot be encoded', (_, change) => {
+  test.each(otherGrants)('a grant context cannot be encoded if a changed %s makes it inconsistent', (_, change) => {
     expect(() => encodeGrantContext({ ...grant, ...change })).toThrow('must match its dataset and offer');
   });
 
   test.each([
     ['source', encodeSourceContext(source), decodeSourceContext],
     ['grant', encodeGrantContext(grant), decodeGrantContext],
-  ] as const)('a %s context that was truncated, extended, retagged or made inconsistent is refused', (_, bytes, decode) => {
+  ] as const)('a %s context is refused if it is truncated, extended or inconsistent, or has a wrong tag', (_, bytes, decode) => {
     for (let length = 0; length < bytes.length; length++) expect(() => decode(bytes.slice(0, length))).toThrow(DecodeError);
     expect(() => decode(concatBytes(bytes, Uint8Array.of(0)))).toThrow(DecodeError);
-    // The first 54 bytes hold the tag, the chain id and the contract address. Any change to these bytes is detected. The tag is constant,
-    // and the identities in the context repeat the chain id and the contract address.
+    // The first 54 bytes hold the tag, the chain id and the contract address. The decoder detects any change to these bytes.
+    // It compares the tag with a constant. It compares the other two values with their copies inside the context's identities.
     for (let position = 0; position < 54; position++) {
       const changed = bytes.map((byte, at) => (at === position ? byte ^ 1 : byte));
       expect(() => decode(changed), toHex(changed)).toThrow(DecodeError);

@@ -1,6 +1,6 @@
 /**
- * Derives every key from the standard test recovery phrase, and compares each key with the result of ethers or of node:crypto's HKDF. Also
- * tests invalid phrases.
+ * Derives every key from the standard recovery phrase for tests. Compares each key with the key that ethers or the HKDF of node:crypto
+ * derives. Also tests invalid phrases.
  */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -41,7 +41,7 @@ describe('keys of the standard test phrase', async () => {
     expect(answers.seed).toMatch(/^0x408b285c123836004f4b8842c89324c1/);
   });
 
-  test('accounts use the BIP-44 paths and match ethers', () => {
+  test('accounts use the BIP-44 paths and have the same addresses as in ethers', () => {
     for (const answer of answers.pseudonyms) {
       const { account } = pseudonymKeys(seed, answer.index);
       expect(account).toEqual({ privateKey: fromHex(answer.privateKey), address: answer.address });
@@ -49,7 +49,7 @@ describe('keys of the standard test phrase', async () => {
     }
   });
 
-  test('the request keys and message keys equal the known answers and the HKDF of node:crypto', () => {
+  test('the request keys and message keys equal the known answers, and node:crypto derives the same request keys', () => {
     for (const answer of answers.pseudonyms) {
       const keys = pseudonymKeys(seed, answer.index);
       expect(toHex(keys.requestKey.privateKey)).toBe(answer.requestPrivateKey);
@@ -61,7 +61,7 @@ describe('keys of the standard test phrase', async () => {
     }
   });
 
-  test('the applicant key equals the known answer and HKDF of node:crypto', () => {
+  test('the applicant key equals the known answer, and node:crypto derives the same key', () => {
     const key = applicantKey(seed);
     expect(toHex(key.publicKey)).toBe(answers.applicantPublicKey);
     expect(toHex(key.privateKey)).toBe(toHex(new Uint8Array(hkdfSync('sha256', seed, '', 'vouchsafe:1:applicant-key', 32))));
@@ -88,7 +88,7 @@ describe('phrases', () => {
     expect(codeOf(answers.phrase.split(' ').slice(1).join(' '))).toMatchObject({ code: 'PHRASE_WORD_COUNT', data: { wordCount: 23 } });
   });
 
-  test('an unknown word is reported by its position, and is not quoted', () => {
+  test('the error for an unknown word gives the position of the word, but not the word itself', () => {
     const words = answers.phrase.split(' ');
     words[16] = 'abandonn';
     const { code, data, message } = codeOf(words.join(' '));

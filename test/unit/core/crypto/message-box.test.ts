@@ -1,6 +1,7 @@
 /**
- * Tests message boxes, which are messages encrypted to a recipient's public key. Covers the known answer, a reference implementation of RFC
- * 9180, and boxes that must not open.
+ * Tests message boxes, which are messages encrypted to a recipient's public key.
+ * A box must equal the known answer (test vector) and the output of a reference implementation of RFC 9180.
+ * A box must not open if it was changed, or if the key or the label is wrong.
  */
 import { createCipheriv, createHmac, createPrivateKey, createPublicKey, diffieHellman } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -71,7 +72,7 @@ function hpkeSeal(
 }
 
 describe('message boxes', () => {
-  test('the library and the reference both give the known answer', async () => {
+  test('the product and the reference implementation both give the known answer', async () => {
     expect(toHex(boxInfo(label))).toBe(answer.info);
     const random = { bytes: () => bytesOf('ephemeralSeed') };
     const box = await sealBox(random, recipient.publicKey, label, bytesOf('plaintext'), bytesOf('associatedData'));
@@ -82,7 +83,7 @@ describe('message boxes', () => {
     expect(await openBox(recipient, label, box, bytesOf('associatedData'))).toEqual(bytesOf('plaintext'));
   });
 
-  test('messages from empty to the maximum size survive a round trip', async () => {
+  test('messages survive a round trip, including an empty message and a message of the maximum size', async () => {
     for (const length of [0, 1, 1000, boxPlaintextBytesMax]) {
       const plaintext = new Uint8Array(length).fill(7);
       const box = await sealBox(systemRandom, recipient.publicKey, label, plaintext);
@@ -91,7 +92,7 @@ describe('message boxes', () => {
     }
   });
 
-  test('a box does not open for another purpose, context, associated data or key', async () => {
+  test('a box does not open if the purpose, the context, the associated data or the key is wrong', async () => {
     const box = await sealBox(systemRandom, recipient.publicKey, label, utf8('secret'), utf8('aad'));
     expect(await openBox(recipient, { ...label, purpose: 'identity-key' }, box, utf8('aad'))).toBeNull();
     expect(await openBox(recipient, { ...label, context: utf8('another grant') }, box, utf8('aad'))).toBeNull();
@@ -111,7 +112,7 @@ describe('message boxes', () => {
     expect(await openBox(recipient, label, concatBytes(new Uint8Array([0]), box.subarray(1)))).toBeNull();
   });
 
-  test('a newer format is reported as such', async () => {
+  test('a box in a newer format gets a specific error', async () => {
     await expect(openBox(recipient, label, new Uint8Array([2, 0, 0]))).rejects.toMatchObject({
       code: 'BOX_NEWER_VERSION',
       data: { version: 2 },

@@ -13,7 +13,7 @@ describe('request signatures', () => {
     );
   });
 
-  test('any changed bit of key, message or signature is refused', () => {
+  test('verification fails if the key, the message or a bit of the signature is changed', () => {
     const message = utf8('GET /v1/info');
     const signature = signWithRequestKey(key, message);
     expect(verifyRequestSignature(key.publicKey, message, signature)).toBe(true);
@@ -26,7 +26,7 @@ describe('request signatures', () => {
     expect(verifyRequestSignature(requestKeyFrom(new Uint8Array(32).fill(1)).publicKey, message, signature)).toBe(false);
   });
 
-  test('wrong lengths and a small-order key are refused without an exception', () => {
+  test('verification returns false for wrong lengths and for a small-order key, and does not throw', () => {
     const signature = signWithRequestKey(key, utf8('m'));
     expect(verifyRequestSignature(key.publicKey.subarray(1), utf8('m'), signature)).toBe(false);
     expect(verifyRequestSignature(key.publicKey, utf8('m'), signature.subarray(1))).toBe(false);

@@ -1,4 +1,7 @@
-/** Tests sealed documents: known answers, a reference implementation, damage, wrong passphrases and hostile headers. */
+/**
+ * Tests sealed documents. The output must equal the known answers (test vectors) and the output of a reference implementation.
+ * Damaged documents, wrong passphrases and hostile headers must be refused.
+ */
 import { createCipheriv, createHash, hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { argon2id } from '@noble/hashes/argon2.js';
@@ -36,7 +39,7 @@ async function failureOf(sealed: Uint8Array, lock: DocumentLock = byPassphrase, 
   return { code: 'opened', message: '' };
 }
 
-/** Changes the header and recomputes its digest, which an attacker can do without the passphrase. */
+/** Changes the header and recomputes the header's digest. An attacker can do both without the passphrase. */
 function withHeader(sealed: Uint8Array, change: (header: DataView) => void): Uint8Array {
   const header = sealed.slice(0, headerBytes);
   change(new DataView(header.buffer));
@@ -81,7 +84,7 @@ describe('sealed documents', () => {
     expect(await openDocument(systemSealing, name, { passphrase: 'cafe\u0301 cafe\u0301' }, sealed)).toEqual(value);
   });
 
-  test('a changed byte is reported as damage, unless it is in the version or in the value that checks the passphrase', async () => {
+  test('a changed byte is reported as damage, except in the version field and in the check value of the passphrase', async () => {
     for (let index = 0; index < sealedByPassphrase.length; index++) {
       const changed = sealedByPassphrase.slice();
       changed[index] = (changed[index] ?? 0) ^ 0x10;
@@ -103,7 +106,7 @@ describe('sealed documents', () => {
     expect((await failureOf(sealedByKey, byKey, 'other')).code).toBe('SEALED_DAMAGED');
   });
 
-  test('a newer version is reported as such', async () => {
+  test('a document with a newer format version gets a specific error', async () => {
     expect((await failureOf(withHeader(sealedByPassphrase, (header) => header.setUint16(8, 2)))).code).toBe('SEALED_NEWER_VERSION');
   });
 
@@ -115,7 +118,7 @@ describe('sealed documents', () => {
     for (const sealed of [memory, passes, lanes, none]) expect((await failureOf(sealed)).code).toBe('SEALED_COST_REFUSED');
   });
 
-  test('no error repeats the passphrase, the key or the content', async () => {
+  test('no error reveals the passphrase, the key or the content', async () => {
     const damagedBody = sealedByPassphrase.slice();
     damagedBody.set([1, 2, 3], damagedBody.length - 3);
     const messages = [

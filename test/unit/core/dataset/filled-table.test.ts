@@ -19,7 +19,7 @@ async function filled(text: string, answers?: ReadingAnswers): Promise<string[]>
   );
 }
 
-describe('a filled table', () => {
+describe('an imported table', () => {
   test('is sorted stably by time, and rows without a time come last', async () => {
     const text =
       'x,time,state\n1,2024-01-30T10:00:00Z,on\n2,2024-01-30T09:00:00.5Z,\n3,,off\n4,2024-01-30T10:00:00Z,n/a\n5,2024-01-30T08:00:00Z,on\n';
@@ -30,7 +30,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('is sorted even if the rows exceed the sort buffer', async () => {
+  test('is sorted even if its rows do not fit in the sort buffer', async () => {
     const rows = 50_000;
     const lines = Array.from(
       { length: rows },
@@ -53,7 +53,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('converts units to UCUM, including tenths of a unit', async () => {
+  test('writes units in the standard notation UCUM, and understands units such as "0.1 degrees Celsius"', async () => {
     const text =
       'T = Temperature (in 0.1 degrees Celsius)\nF = Flow (in m³/h)\n\ntime,T,F,Energy [kwh],Level (mm)\n2024-01-30,215,1.5,2,3\n2024-01-31,220,2.5,2,3\n';
     expect((await filled(text)).slice(1)).toEqual([
@@ -83,7 +83,7 @@ describe('a filled table', () => {
     ]);
   });
 
-  test('stores times as numbers if they are too far apart', async () => {
+  test('stores times in a number column if the first and the last time are too far apart', async () => {
     expect((await filled('time,x\n1850-01-01T00:00:00Z,1\n2020-01-01T00:00:00Z,2\n'))[0]).toBe(
       'number time [s{since1970}] -1: -378682560,157783680',
     );

@@ -14,7 +14,7 @@ const joined = async (...texts: string[]) =>
   );
 
 describe('files with the same columns', () => {
-  test('are joined in time order, without their titles and totals', async () => {
+  test('are joined in time order, without their title lines and their rows of totals', async () => {
     const file = (month: string) =>
       `Report of month ${month}\n\ntime;level [m]\n03.${month}.2024 00:00;1,5\n04.${month}.2024 00:00;2,5\nTotal;4\n`;
     const { rows, columns, time } = await joined(file('02'), file('01'), file('03'));
@@ -30,14 +30,14 @@ describe('files with the same columns', () => {
     expect(questions.map(({ about }) => english(about))).toEqual(['In which time zone are the times?']);
   });
 
-  test('may have no header', async () => {
+  test('can be joined without a header row', async () => {
     const file = (day: number) => `1,2024,${day},800,5.5\n1,2024,${day},900,6.5\n1,2024,${day},1000,7.5\n`;
     const { rows, time, decisions } = await joined(file(32), file(31));
     expect({ rows, first: time?.first, last: time?.last }).toEqual({ rows: 6, first: '2024-01-31T08:00:00', last: '2024-02-01T10:00:00' });
     expect(decisions.map(english).filter((decision) => decision.includes('no header'))).toHaveLength(1);
   });
 
-  test('each use their own start time for elapsed seconds', async () => {
+  test('each count elapsed seconds from their own start time', async () => {
     const file = (hour: string) =>
       `LabVIEW Measurement\t\nSeparator\tTab\nDate\t2024/01/30\nTime\t${hour}:00:00\n***End_of_Header***\t\n\nX_Value\tVoltage\n0.0\t1\n0.5\t2\n`;
     expect((await joined(file('09'), file('08'))).time).toMatchObject({ first: '2024-01-30T08:00:00', last: '2024-01-30T09:00:00.500000' });

@@ -38,11 +38,11 @@ describe('when summer time ends', () => {
       '23:30 00:00 00:30 01:00 01:30 02:00',
       'descending',
     ],
-  ])('the row order resolves the repeated hour for %s', async (_, times, hours, order) => {
+  ])('the row order shows whether a time in the repeated hour is summer time or standard time, for %s', async (_, times, hours, order) => {
     expect(await read(times)).toMatchObject({ hours, order, questions: [] });
   });
 
-  test('asks the user if the file has only one of the two occurrences of the repeated hour', async () => {
+  test('the import asks the user when the repeated hour appears only once in the file', async () => {
     const times = [...autumn('01:00', '02:00', '03:00'), ...day('2025-10-26', '02:00', '02:00', '03:00')];
     const open = await read(times);
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');
@@ -58,7 +58,7 @@ describe('when summer time ends', () => {
     });
   });
 
-  test('resolves the repeated hour separately for each sensor', async () => {
+  test('the import chooses between summer time and standard time separately for each sensor', async () => {
     const rows = autumn('02:00', '02:30', '02:00', '02:30').map((time, row) => `${time},A,${row}\n${time},B,${row}`);
     const reading = await readTable(textSource(`time,sensor,value\n${rows.join('\n')}\n`), berlin);
     expect(reading.series.map(({ first, last, duplicates }) => [first, last, duplicates])).toEqual([
@@ -74,7 +74,7 @@ test('reports times in the hour that is skipped when summer time begins', async 
   expect(decisions.join()).toContain('Clocks skip an hour when summer time begins. Number of rows in that hour: 1.');
 });
 
-test('a zone is a name or an offset', () => {
+test('a time zone can be given by its name or by its offset from UTC', () => {
   expect(['Europe/Berlin', 'America/St_Johns', '+05:30', 'utc'].map((name) => Zone.named(name)?.offsetOf(1_700_000_000))).toEqual([
     3600, -12_600, 19_800, 0,
   ]);

@@ -1,4 +1,4 @@
-/** Tests how a validator limits the EVM time, the memory and the priority that one client or contract gets. */
+/** Tests how a validator limits the EVM time and the memory that one client or contract can use. Blocks take priority over calls. */
 import { describe, expect, it } from 'vitest';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
@@ -77,14 +77,14 @@ describe('BLOCKHASH', () => {
       for (const height of [head + 1, head - blockHashesMax, 0])
         expect(await ask(height)).toMatchObject({ kind: 'returned', data: new Uint8Array(32) });
       store.reads = 0;
-      // JUMPDEST PUSH2 height BLOCKHASH POP PUSH0 JUMP, thousands of times.
+      // JUMPDEST PUSH2 height BLOCKHASH POP PUSH0 JUMP. This loop runs thousands of times, until the gas is used up.
       await run(open, `5b61${(head - 100).toString(16).padStart(4, '0')}40505f56`);
       expect(store.reads).toBeLessThan(10);
     }
   });
 });
 
-describe('calls', () => {
+describe('read-only contract calls', () => {
   it('have lower priority than blocks', async () => {
     const turns = new WorkQueue();
     const order: string[] = [];
@@ -101,7 +101,7 @@ describe('calls', () => {
     expect(order.at(-1)).toBe('after a failure');
   });
 
-  it('are refused when too many wait', async () => {
+  it('are refused when too many calls are already waiting', async () => {
     const ledger = await openLedger(memoryStore());
     const answers = await Promise.all(Array.from({ length: callsWaitingMax + 2 }, () => run(ledger, '00')));
     expect(answers.slice(0, -1).every(({ kind }) => kind === 'returned')).toBe(true);
@@ -127,7 +127,7 @@ describe('calls', () => {
     expect(await ledger.call(request)).toMatchObject({ kind: 'failed', reason: expect.stringContaining('EIP-3607') });
   });
 
-  it('keep the caches within their limits, even without new blocks', async () => {
+  it('clear caches that have grown past their limits, even if no new block arrives', async () => {
     const crypto = await loadLedgerCrypto();
     let reads = 0;
     const store: LedgerStore = {
@@ -152,7 +152,7 @@ describe('calls', () => {
   });
 });
 
-describe('answers', () => {
+describe('JSON-RPC answers', () => {
   it('have a size limit for log queries', async () => {
     const ledger = await openLedger(memoryStore());
     // PUSH3 1 MiB PUSH0 LOG0: the constructor logs a mebibyte of zeros.

@@ -1,4 +1,4 @@
-/** Tests the encodings of blocks, receipts, certificates and genesis documents: known answers, round trips and malformed input. */
+/** Tests the encodings of blocks, receipts, certificates and genesis documents with known answers, round trips and malformed input. */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -65,7 +65,7 @@ describe('blocks', () => {
     );
   });
 
-  it('carry certificates outside their hash', () => {
+  it('have certificates that are encoded separately and are not part of the block hash', () => {
     const certificate = { kind: 'local', votes: Uint8Array.of(1, 2) };
     expect(decodeCertificate(encodeCertificate(certificate))).toEqual(certificate);
     for (const bytes of damaged(encodeCertificate(certificate))) expect(() => decodeCertificate(bytes)).toThrow(DecodeError);
@@ -97,7 +97,7 @@ describe('receipts', () => {
 });
 
 describe('the genesis document', () => {
-  it('identifies the network by the genesis block hash, which covers every field', () => {
+  it('identifies the network by the genesis block hash, which depends on every field', () => {
     expect(genesisHash(genesis)).toBe('0x7a78595ffcdaa46b22dc8d173f6560b7b08bc2c617414b5ff17bd61b0652e157');
     const variants = [
       { ...genesis, chainId: 7332 },
@@ -115,7 +115,7 @@ describe('the genesis document', () => {
     expect(genesisBlock(genesis).header.height).toBe(0);
   });
 
-  it('is refused with the reason if invalid', () => {
+  it('is refused with a specific error if it is invalid or has an unknown version', () => {
     for (const wrong of [
       null,
       5,

@@ -1,4 +1,7 @@
-/** A ledger can be copied without executing its blocks. The copy must equal the original in every entry, or be refused. */
+/**
+ * A validator can copy a ledger without executing the ledger's blocks.
+ * The validator must refuse the copy unless every stored entry equals the entry in the original.
+ */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { toHex } from '../../../../core/base/bytes.ts';
 import type { PastBlock, StateEntry } from '../../../../core/consensus/rbft/message.ts';
@@ -57,7 +60,7 @@ describe('a copy', () => {
     await expect(openLedger(store)).rejects.toMatchObject({ code: 'LEDGER_STORE_CORRUPT' });
   });
 
-  test('continues after a refused part, and restarts the state download', async () => {
+  test('continues from the last good block after bad blocks, and downloads the state again after a bad part', async () => {
     const store = memoryStore();
     const copy = await begunIn(store);
     expect(await copy.addBlocks([...blocks.slice(0, 4), ...blocks.slice(5)])).toBe(false);
@@ -85,13 +88,13 @@ describe('a copy', () => {
       }
       const copy = await copyOf(changedBlocks, changedParts);
       if (typeof copy === 'string') refused++;
-      // Some changes are harmless: a certificate may omit extra signatures, and some receipt fields are derived from the block.
+      // Some changes are harmless. A certificate stays valid without its surplus signatures, and some receipt fields come from the block.
       else expect((await contentOf(copy)).join()).toBe(expected);
     }
     expect(refused).toBeGreaterThan(120);
   });
 
-  test('is abandoned if its blocks used too little gas to create a state of that size', async () => {
+  test('is abandoned if the received state is larger than the gas used by its blocks could have paid for', async () => {
     const copy = await begunIn(memoryStore());
     await copy.addBlocks(blocks);
     let bytes = 0;

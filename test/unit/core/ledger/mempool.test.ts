@@ -146,7 +146,7 @@ describe('the mempool', () => {
     expect(reasonOf(mempool, transaction(1, 2, 0n, transactionGasMax))).toBe('added');
   });
 
-  it('restores acknowledged transactions, even if their account has since spent its coins', () => {
+  it('restores transactions that it accepted earlier, even if their account has since spent its coins', () => {
     const mempool = pool({}, { [address(1)]: 0n });
     for (const nonce of [0, 1, 3]) expect(mempool.restore(transaction(1, nonce, 0n, transactionGasMax)).kind).toBe('added');
     expect(order(mempool)).toEqual([
@@ -172,7 +172,8 @@ describe('the mempool', () => {
     for (const waiting of [early, behindGap, poor]) mempool.add(waiting);
     const together = transaction(3, 0);
     mempool.add(together);
-    // Transactions that arrive between the same two blocks may reach other validators in a different order. So neither counts as skipped.
+    // All four transactions arrived with no block between them. Other validators may have received them in a different order.
+    // So a block that includes only the last transaction has not skipped the others.
     expect(mempool.passedOver([together])).toEqual([]);
     mempool.remove(together.hash);
     const later = transaction(5, 0);
@@ -181,11 +182,11 @@ describe('the mempool', () => {
     // This pool never saw the block's transaction, so it cannot tell whether that transaction arrived after the pending ones.
     expect(mempool.passedOver([transaction(6, 0)])).toEqual([]);
     expect(mempool.passedOver([later])).toEqual([early.hash]);
-    // An account was not skipped if the block includes any of its transactions.
+    // An account does not count as skipped if the block includes any transaction from that account.
     expect(mempool.passedOver([later, transaction(1, 0)])).toEqual([]);
   });
 
-  it('limits each account to its quota of a block until the other accounts are served', () => {
+  it('lets an account exceed its gas quota in a block only after the other funded accounts are served', () => {
     const mempool = pool({}, { [address(3)]: 0n });
     for (const nonce of [0, 1, 2]) mempool.add(transaction(1, nonce, 0n, accountBlockGasMax / 2n));
     mempool.restore(transaction(3, 0, 0n, accountBlockGasMax));
@@ -242,7 +243,7 @@ describe('the mempool', () => {
     expect(mempool.add(transaction(newcomer++, 0))).toMatchObject({ kind: 'refused', quota: true });
   });
 
-  it('when full, evicts transactions that wait for a missing earlier nonce, and keeps executable ones', () => {
+  it('keeps executable transactions when it is full, and evicts those that wait for a missing earlier nonce', () => {
     const mempool = pool();
     const behindGap = transaction(1, 1);
     mempool.add(behindGap);

@@ -60,7 +60,7 @@ async function storeWith(raw: Uint8Array): Promise<LedgerStore> {
 
 const balance = (ledger: Ledger, index: number): bigint => ledger.account(testWallet(index).address.toLowerCase() as Hex).balance;
 
-describe('the ordering port', () => {
+describe("the ledger's interface to consensus", () => {
   it('executes proposals without committing them, and commits the proposal that became final', async () => {
     const [proposer, follower] = [await openLedger(), await openLedger()];
     expect(proposer.head()).toEqual(follower.head());
@@ -81,7 +81,7 @@ describe('the ordering port', () => {
     expect(await follower.verify(first.block, { checkClock: true })).toMatchObject({ ok: false });
   });
 
-  it('refuses a block that differs from the result of its execution', async () => {
+  it('refuses a block if its header or its transactions do not match the result of executing the block', async () => {
     let nowMs = startMs;
     const ledger = await openLedger({ nowMs: () => nowMs });
     await ledger.submit(await transfer(0, 0));
@@ -173,7 +173,7 @@ describe('the ordering port', () => {
     expect((await again.blocks.logs({ addresses: [], topics: [] }, 0, 2)).ok).toBe(true);
   });
 
-  it('reports a transaction that five blocks skipped, but not one that waits its turn', async () => {
+  it('reports a skipped transaction only after five blocks have skipped it', async () => {
     const [censor, watcher] = [await openLedger(), await openLedger()];
     let reports = 0;
     watcher.onLeftOut(() => reports++);
@@ -189,7 +189,8 @@ describe('the ordering port', () => {
         await ledger.commit(verdict.executed, certificate);
       }
     }
-    // The first block does not count, because its transaction and the skipped transaction arrived with no block between them.
+    // Six blocks left the transaction out, but the first block does not count as skipping it.
+    // The transaction in that block is not considered newer, because no block became final between the two arrivals.
     expect(reports).toBe(1);
   });
 
@@ -216,7 +217,7 @@ describe('quotas', () => {
     );
   const addressOf = (index: number): Hex => testWallet(index).address.toLowerCase() as Hex;
   const poor = Array.from({ length: 60 }, (_, index) => 20 + index);
-  /** With this clock, one transaction uses up the time budget of a block. */
+  /** Returns a clock that jumps ahead at every reading. One transaction then uses up all the time allowed for building a block. */
   const slowClock = (): (() => number) => {
     let nowMs = startMs;
     return () => {
@@ -244,7 +245,7 @@ describe('quotas', () => {
     expect(senders(await ledger.propose(place))).toEqual([21]);
   });
 
-  it('give all unfunded accounts together one portion of a block', async () => {
+  it('make all unfunded accounts share one gas limit per block', async () => {
     const ledger = await openLedger();
     for (const index of poor) await ledger.submit(await burn(index, 0, unfundedTransactionGasMax));
     await ledger.submit(await transfer(0, 0));
@@ -263,24 +264,24 @@ describe('quotas', () => {
       expect(await open.submit(await burn(0, 11, transactionGasMax))).toMatchObject({ ok: false, quota: true });
       await open.submit(await transfer(1, 0));
     }
-    // The second large transaction of account 0 does not fit. The block still includes account 1 and the unfunded account 20.
+    // The block has no room for the second large transaction of account 0. The block still includes account 1 and the unfunded account 20.
     await ledger.submit(await burn(20, 0, unfundedTransactionGasMax));
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 20]);
-    // If a block has time for only one transaction, account 1 comes first in the next block.
+    // With the slow clock, the first block includes only account 0. So account 1 comes first in the next block.
     const first = await slow.propose(place);
     expect(senders(first)).toEqual([0]);
     await slow.commit(first, certificate);
     expect(senders(await slow.propose(place))).toEqual([1]);
   });
 
-  it('give the remaining room to accounts with more transactions', async () => {
+  it('give the remaining room in a block to accounts that still have pending transactions', async () => {
     const ledger = await openLedger();
     for (let nonce = 0; nonce < 4; nonce++) await ledger.submit(await burn(0, nonce, 9_000_000n));
     await ledger.submit(await transfer(1, 0));
     expect(senders(await ledger.propose(place))).toEqual([0, 1, 0, 0]);
   });
 
-  it('do not drop acknowledged transactions at a restart, even if their account has since spent its coins', async () => {
+  it('do not drop accepted transactions at a restart, even if their account has since spent its coins', async () => {
     const store = memoryStore();
     const ledger = await openLedger({ store, nowMs: slowClock() });
     const all = balance(ledger, 0);
@@ -310,7 +311,7 @@ describe('quotas', () => {
 });
 
 describe('a transaction that the EVM cannot run', () => {
-  it('leaves no trace and does not stop the others', async () => {
+  it('leaves the state unchanged and does not stop other transactions', async () => {
     const crypto = await loadLedgerCrypto();
     const bn254 = await loadMclBn254();
     const common = ledgerCommon(chainId, crypto);

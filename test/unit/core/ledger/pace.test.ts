@@ -50,7 +50,7 @@ describe('a history', () => {
     expect(pace.since(2_501).blocks.map(({ height }) => height)).toEqual([2]);
   });
 
-  test('counts a transaction once, and records no negative latency if the clock is set back', () => {
+  test('records the latency of a transaction only once, and records no negative latency if the clock is set back', () => {
     const { pace, submit, block } = history();
     submit(5_000, 1);
     block(4_000, 1);
@@ -99,7 +99,7 @@ describe('statistics', () => {
     expect(joinedPace([])).toBeNull();
   });
 
-  test('are grouped by interval, and do not show missing history as zero', () => {
+  test('are grouped by time interval, and show null instead of zero for intervals before the history begins', () => {
     const blocks = [block(1, 4_000, 3, 10), block(2, 4_900, 1, 40), block(3, 7_999, 2), block(4, 8_000, 9)];
     const series = paceSeries({ sinceMs: 3_500, blocks }, { fromMs: 0, toMs: 8_000, parts: 4 });
     expect(series.at).toEqual([1_000, 3_000, 5_000, 7_000]);

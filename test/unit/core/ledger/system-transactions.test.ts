@@ -1,4 +1,7 @@
-/** Tests system transactions (membership changes and proofs of misbehaviour): admission, block validation and effects. */
+/**
+ * Tests system transactions, which either change the list of validators or record a proof of misbehaviour.
+ * The tests check when the mempool accepts such a transaction, when it is valid in a block, and what it changes.
+ */
 
 import { getCreateAddress, Interface } from 'ethers';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -103,7 +106,7 @@ describe('a transaction that changes the validators', () => {
   const send = (ledger: Ledger, order: Partial<MembershipOrder> = {}, call: Call = {}, wallet = 0) =>
     signed(wallet, { to: membershipAddress, data: orderOf(ledger, order), ...call });
 
-  test('ends its block and its epoch, and is in the ledger after a restart', async () => {
+  test('is the last transaction of its block and its epoch, and the new epoch survives a restart', async () => {
     const store = memoryStore();
     const ledger = await openLedger({ store });
     expect(ledger.epoch).toEqual({ number: 0, startHeight: 0, validators });
@@ -125,7 +128,7 @@ describe('a transaction that changes the validators', () => {
     expect((await openLedger({ store })).epoch).toEqual(begun);
   });
 
-  test('must produce the member list that its block proposal announces', async () => {
+  test('must result in the same member list that the proposal of its block announces', async () => {
     const ledger = await openLedger();
     await ledger.submit(await send(ledger));
     const { block, hash } = await ledger.propose(place);
@@ -137,7 +140,7 @@ describe('a transaction that changes the validators', () => {
     expect(plain.nextMembers).toBeNull();
   });
 
-  test('is read from the raw bytes of every transaction type', async () => {
+  test('is recognized in the raw bytes of each Ethereum transaction type (0, 1 and 2)', async () => {
     const ledger = await openLedger();
     const data = toHex(orderOf(ledger));
     const fees = [
@@ -305,7 +308,7 @@ describe('the validator list under the control of the authorities', () => {
     return signed(1, { to: authorities, data: fromHex(abi.encodeFunctionData('make', [call, [signature]])), nonce: 1 });
   }
 
-  test('is handed over only if the operator sends the unchanged list and the address of a contract', async () => {
+  test('is handed over to the authorities only if the operator sends the unchanged list and a contract address', async () => {
     const ledger = await deployed();
     const refused = async (wallet: number, fields: Partial<MembershipOrder>) =>
       refusal(ledger, await signed(wallet, order(ledger, { epoch: 0, validators, authorities, ...fields })));
@@ -314,7 +317,7 @@ describe('the validator list under the control of the authorities', () => {
     expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
   });
 
-  test('changes once per approval recorded in an earlier block, and any account may send the change, even after a restart', async () => {
+  test('changes only after an approval in an earlier block; any account may use the approval once, even after a restart', async () => {
     const store = memoryStore();
     await handedOver(store);
     const ledger = await openLedger({ store });
@@ -407,20 +410,21 @@ describe('misbehaviour', () => {
     ).toBe('block records the same misbehaviour twice');
   });
 
-  test('is checked against the validators of its epoch, even after that epoch ends', async () => {
+  test('is checked against the validators of the epoch in which it happened, even after that epoch ends', async () => {
     const ledger = await openLedger();
     const before = committeeFor(ledger);
     const list = replaced(4, listed(20));
     const order = encodeMembershipOrder({ genesisHash: ledger.genesisHash, epoch: 0, validators: list });
     await ledger.submit(await signed(0, { to: membershipAddress, data: order }));
     const now = new Committee(ledger.genesisHash, 1, membersOf(list));
-    // Member 4 has been replaced, so its old key's signatures do not count in epoch 1.
+    // The ledger refuses a proof for epoch 1 until that epoch has begun.
     const later: Evidence = twoVotes(now, 'commit', 3);
     expect(await ledger.submit(await record(now, later, {}, 20, 1))).toMatchObject({
       ok: false,
       reason: expect.stringContaining('not a valid proof'),
     });
     await next(ledger);
+    // Member 4 has been replaced, so signatures made with its old key are invalid in epoch 1.
     expect(await ledger.submit(await record(now, twoVotes(now), {}, 20, 1))).toMatchObject({ ok: false });
     expect(await ledger.submit(await record(before, twoVotes(before), {}, 21))).toMatchObject({ ok: true });
     expect(await ledger.submit(await record(now, later, {}, 22, 1))).toMatchObject({ ok: true });
@@ -503,7 +507,8 @@ describe('misbehaviour', () => {
     await ledger.submit(await signed(0, { to: address, data: forward, nonce: 1, gasLimit: 5_000_000n }));
     const again = await next(ledger);
     const said = [receipts[0]?.logs.at(-1), again.receipts[0]?.logs.at(-1)].map((log) => toHex(log?.data ?? new Uint8Array(0)));
-    // A delegate call runs in the state of the calling contract, so it records no misbehaviour.
+    // The first 32 bytes of each log are the flag `called`, which must be false because the direct call fails.
+    // The delegate call runs on the state of the calling contract, so it records no misbehaviour either.
     expect(said.map((text) => text.slice(0, 66))).toEqual([`0x${'00'.repeat(32)}`, `0x${'00'.repeat(32)}`]);
     expect(await recordsOf(ledger)).toEqual([]);
   });

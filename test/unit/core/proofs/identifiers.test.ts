@@ -1,4 +1,4 @@
-/** Compares identifiers with the ABI encoder of ethers, and tests verifying keys. */
+/** Compares dataset ids and circuit ids with the values that ethers computes. Also tests how a verifying key is parsed and converted. */
 import { AbiCoder, id, keccak256 } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
@@ -57,7 +57,7 @@ describe('a verifying key', () => {
     expect(() => parseVerifyingKey(null)).toThrow(/malformed/);
   });
 
-  it('has its Fp2 coordinates swapped for the contracts, and so does a proof', () => {
+  it('is converted for the contracts by swapping the two parts of each G2 coordinate, and a proof is converted likewise', () => {
     expect(contractVerifyingKey(key).beta).toEqual([
       [11n, 10n],
       [13n, 12n],

@@ -43,14 +43,14 @@ describe('after a run, the agenda', () => {
 
 describe('an entry is due', () => {
   const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('after a new block or when a deadline may have passed, if it is waiting for another party', () => {
+  it('if it waits for another party, and a new block has arrived or a deadline may have passed', () => {
     const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, now)).toBe(false);
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
     expect(isDue({ ...waiting, lookedAtMs: 70_000 }, now)).toBe(true);
   });
 
-  it('after its retry delay or when the chain answers again, if it is waiting for the network', () => {
+  it('if it waits for the network, and its retry delay has passed or the chain answers again', () => {
     const waiting = { state: 'waiting-for-network', retryAtMs: 110_000, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(false);
     expect(isDue(waiting, { ...now, backOnline: true })).toBe(true);
@@ -70,7 +70,7 @@ describe('an entry is due', () => {
   });
 });
 
-describe('the loop', () => {
+describe("the agenda's loop", () => {
   const documents = () => new MemoryDocuments();
   let opened: Agenda[];
   let block: number | undefined;
@@ -213,7 +213,7 @@ describe('the loop', () => {
     expect(again.views()).toEqual([]);
   });
 
-  it('passes a decision that the user makes during a run to the next run, and keeps earlier decisions', async () => {
+  it("gives the user's decision to the next run if the user decides during a run, and keeps earlier decisions", async () => {
     const agenda = await open();
     const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];

@@ -1,4 +1,4 @@
-/** Tests backups. A restore must return the saved data, and must refuse a damaged or forged file without restoring anything. */
+/** Tests backups. A restore must return the saved data. It must refuse a damaged or forged file without restoring anything. */
 
 import { createHash, randomBytes } from 'node:crypto';
 import {
@@ -130,7 +130,7 @@ describe('a backup', () => {
   });
 
   test.each(['the process that has the home open', 'another process'])(
-    'is consistent during concurrent writes when saved by %s',
+    'is consistent if %s saves it while documents are being written',
     async (by) => {
       const source = by === 'another process' ? await HomeStore.openForBackup(at('home'), lock) : home;
       const saving = saveBackup(source, at('backup'), passphrase, { cost });
@@ -146,7 +146,7 @@ describe('a backup', () => {
     },
   );
 
-  test('includes a dataset whose document was saved, even if the import was then interrupted', async () => {
+  test("includes a dataset whose import was interrupted after the home had saved the dataset's document", async () => {
     renameSync(at('home', 'datasets', dataset), at('home', 'datasets', `${dataset}.import`));
     await save();
     await restore();
@@ -324,7 +324,7 @@ describe('a backup', () => {
       expect(await openDocument(systemSealing, 'identity', { key: homeKey }, sealed)).toEqual({ phrase: 'forged' });
     });
 
-    test("is refused if a home has no key or lies outside the network's folder", async () => {
+    test("is refused if the manifest lacks the key of a home, or places a home outside the network's folder", async () => {
       const key = toHex(homeKey);
       const sealed = (name: string) => sealDocument(systemSealing, name, { key: homeKey }, {});
       const entries = named([
@@ -373,7 +373,7 @@ describe('a backup', () => {
       expect(existsSync(at('outside'))).toBe(false);
     });
 
-    test.each(['symlink', 'link', 'directory', 'character-device', 'fifo'])('is refused if it has a %s', async (type) => {
+    test.each(['symlink', 'link', 'directory', 'character-device', 'fifo'])('is refused if an archive entry is a %s', async (type) => {
       const entries = good.map((entry) => (entry.name.startsWith('cipher') ? { ...entry, bytes: new Uint8Array() } : entry));
       const header = { type, size: 0, linkname: type.endsWith('link') ? '/etc/passwd' : null };
       await forge(
@@ -384,7 +384,7 @@ describe('a backup', () => {
       expectNothing();
     });
 
-    test('is refused if its manifest is newer, malformed, unsorted, too large, incomplete or has duplicates', async () => {
+    test('is refused if its manifest has a newer version or duplicates, or is malformed, unsorted, too large or incomplete', async () => {
       const [first, second, third] = manifestOf(good).files as [object, object, object];
       const disk = statfsSync(folder);
       const isTooSmall = disk.bavail * disk.bsize < 2 ** 39;

@@ -1,5 +1,6 @@
 /**
- * Tests the catalogue of datasets and the terms of use on real proxies. Some readers of the catalogue have proxies that lag, fail or lie.
+ * Tests how real proxies store the catalogue of datasets and the terms of use.
+ * Also tests reading the catalogue from proxies that are out of date, fail or lie.
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -38,7 +39,7 @@ async function start(name = 'proxy', limits: ProxyConfig['limits'] = {}) {
 const heldBy = async (proxy: ProxyClient) => (await proxy.cataloguePage(id(0))).entries;
 
 describe('a proxy', () => {
-  test('refuses a withdrawn entry, and accepts a newer entry', async () => {
+  test('refuses an entry that its owner has withdrawn, but accepts an entry with a higher serial number', async () => {
     const { own } = await start();
     for (const each of [entry(1), entry(1), entry(2, '')]) await own.putEntry(each);
     for (const old of [entry(1), entry(2)]) expect(await codeOf(own.putEntry(old))).toBe('PROXY_ENTRY_OUTDATED');
@@ -70,7 +71,7 @@ describe('a proxy', () => {
   });
 
   test.each([{ ownerEntriesMax: 1 }, { totalEntriesMax: 1 }])(
-    'enforces %o, and lets an owner with an expired enrolment withdraw an entry',
+    'enforces the limit %o, and lets an owner withdraw an entry even after the enrolment has expired',
     async (limits) => {
       const { own } = await start('proxy', limits);
       await own.putEntry(entry(1));
@@ -84,7 +85,7 @@ describe('a proxy', () => {
     },
   );
 
-  test('stores terms of the maximum length by hash, and refuses hidden characters', async () => {
+  test('stores terms of use of the maximum length under their hash, and refuses invisible characters', async () => {
     const { own, others } = await start();
     const text = '約'.repeat(TERMS_LENGTH_MAX);
     await own.putTerms(text);
@@ -94,7 +95,7 @@ describe('a proxy', () => {
   });
 });
 
-describe('a reader', () => {
+describe('a reader of the catalogue', () => {
   const read = async (proxies: readonly CatalogueProxy[], quorum = proxies.length, documents = new MemoryDocuments()) => [
     ...(await readEntries({ proxies, quorum, place: network, documents })).values(),
   ];
@@ -122,7 +123,7 @@ describe('a reader', () => {
     expect(await read([liar([entry(1)])], 1, home)).toEqual([entry(2, '')]);
   });
 
-  test('ignores forged entries, endless pages, and withdrawals by another member', async () => {
+  test('ignores forged entries, a proxy that sends pages without end, and withdrawals that the owner did not sign', async () => {
     const { own, others } = await start();
     await own.putEntry(entry(1));
     const foreign = signEntry(other.account, network, { datasetId: id(1), serial: 9, words: '' });
@@ -143,7 +144,7 @@ test('a listing of a wide table says how many columns it leaves out', () => {
   expect(columns.length + moreColumns).toBe(1024);
 });
 
-test('an invalid row count does not hide the terms of an offer', () => {
+test("an offer's terms of use can be read even if its row count is invalid", () => {
   expect(statedIn(JSON.stringify({ terms: id(1), extent: { rows: -1 } }))).toEqual({ terms: id(1), extent: null });
   for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null });
 });

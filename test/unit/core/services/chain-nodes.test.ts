@@ -43,7 +43,7 @@ test.each([
   ['a line break', [`${c}/\n`], [], 'must begin with'],
   ['a name without a scheme', [], ['a.example'], 'must begin with'],
   ['a local node in a public network', ['http://127.0.0.1:1'], [], 'cannot reach'],
-  ['a node that is added and removed', [a], [a], 'both added and removed'],
+  ['a change that adds and removes the same node', [a], [a], 'both added and removed'],
 ])('refuses %s', (_, add, remove, reason) => {
   expect(() => nextNodes(listing, { add, remove })).toThrow(reason);
 });
@@ -62,10 +62,10 @@ test('refuses a node of another chain, both as an added node and as the last rem
 });
 
 test.each([
-  ['asks the node that two of three authorities list', [true, true, false], operatorKey, true],
-  ['ignores the node that two of four authorities list', [true, true, false, false], operatorKey, false],
-  ['asks the node that the sole operator signed', [true], operatorKey, true],
-  ['ignores the node that a stranger signed', [true], new Uint8Array(32).fill(99), false],
+  ['contacts a new node that two of three authorities list', [true, true, false], operatorKey, true],
+  ['ignores a new node that only two of four authorities list', [true, true, false, false], operatorKey, false],
+  ['contacts a new node from a file that the sole operator signed', [true], operatorKey, true],
+  ['ignores a new node from a file that a stranger signed', [true], new Uint8Array(32).fill(99), false],
 ])('a member without a working node %s', async (_, serving, key, expected) => {
   let isAsked = false;
   const lost = await serve((request) => request.socket.destroy());

@@ -1,4 +1,4 @@
-/** Tests HTTPS with TLS 1.3 on Electron's Node, which the app ships with. */
+/** Tests HTTPS with TLS 1.3 on the Node runtime inside Electron, because the app ships with that runtime. */
 import { get } from 'node:https';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { certificate, writeCertificate } from '../../../kit/certificate.ts';

@@ -1,4 +1,4 @@
-/** The judge needs only one honest proxy, even if the others lie, hang or send slowly. */
+/** The judge can download a dataset if one proxy is honest, even if the other proxies lie, hang or send slowly. */
 
 import { readFileSync } from 'node:fs';
 import { createServer, type RequestListener, type Server } from 'node:http';
@@ -50,7 +50,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
       }),
   ],
   ['sends invalid JSON', () => (_, response) => response.end('<html>')],
-])('the judge gets header and file although the first proxy %s', async (manner, liar) => {
+])('the judge gets the header and the file although the first proxy %s', async (manner, liar) => {
   const { engine, chain, masterSecret, publicParameters, clock } = world;
   const trade = new MemoryTrade();
   const dataset = recordDataset(world, publicParameters);
@@ -89,7 +89,8 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     log: () => undefined,
     ...(manner === 'sends slowly' ? { patienceMs: () => 5000 } : {}),
   } as unknown as JudgeOptions);
-  // The file is random and does not decrypt. The judge can reach that verdict only after it has downloaded both the header and the file.
+  // The file consists of random bytes, so the judge fails to decrypt it in step 2.
+  // The judge reaches step 2 only after it has downloaded both the header and the file.
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
   expect(await judge.judge(offerId)).toMatchObject({ ok: false, step: 2 });
   await judge.stop();

@@ -1,5 +1,6 @@
 /**
  * The judge checks datasets in a worker thread. It must reach a verdict even on datasets that are designed to stall or crash that thread.
+ * The number in each test case is the step at which the check must fail (docs/trade.md lists the steps).
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +32,7 @@ function frame(content: Uint8Array): Uint8Array {
   const compressed = zstdCompressSync(content);
   return concatBytes(new Encoder().uint(compressed.length, 4).finish(), compressed);
 }
-/** The frame of one cell with the number 0. */
+/** A frame (a compressed block of cells) that holds a single cell with the number 0. */
 const zero = frame(Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0));
 
 /** Returns the thread's verdict on a payload. */
@@ -74,16 +75,16 @@ describe('the judge reaches a verdict on', () => {
     ['an empty payload', 3, () => new Uint8Array()],
     ['an empty frame', 3, () => payload(manifestOf([number], 1), new Uint8Array(4))],
     ['a truncated frame', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
-    ['a unit too large for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
-    ['a unit too small for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
-    // Capital letters force the judge to fold the case of every character.
+    ['a unit with a factor too large for the field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
+    ['a unit with a factor too small for the field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
+    // The text consists of capital letters, so the judge must convert every character to lower case.
     [
       'the longest text that fits in a frame',
       4,
       () => payload(manifestOf([text], 1), frame(new Encoder().bytes(new Uint8Array(2 ** 26 - 4).fill(0x41)).finish())),
     ],
     [
-      // These 2 MB would take the judge a day to read.
+      // This payload has only 2 MB, but the judge would need a day to read all of its cells.
       'too many empty cells to read before the deadline',
       3,
       () => {

@@ -83,7 +83,7 @@ test('the person who was served least recently comes first', async () => {
   expect(judge.begun.slice(5)).toEqual([10n, 12n]);
 });
 
-test("the judge retries an undecidable sale at the next scan, and continues with the owner's other sales", async () => {
+test("if a check ends in an error, the judge continues with the owner's other sales and retries at the next scan", async () => {
   sale(1n, '0xb');
   sale(2n, '0xb');
   await judge.start();
@@ -97,7 +97,7 @@ test("the judge retries an undecidable sale at the next scan, and continues with
   expect(judge.begun).toEqual([1n, 2n, 1n]);
 });
 
-test('the judge removes the leftovers of a crash when it starts', async () => {
+test('the judge starts by removing the files that a crash left behind', async () => {
   const file = join(folder, 'table');
   mkdirSync(folder, { recursive: true });
   writeFileSync(file, 'readings');

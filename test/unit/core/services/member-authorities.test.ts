@@ -1,4 +1,4 @@
-/** Tests keys, enrolments and the judges' rights with five authorities. */
+/** Tests a network with five authorities: how a member gets keys and enrolments, and which key parts a judge may request. */
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { TypedDataEncoder } from 'ethers';
@@ -44,7 +44,7 @@ const clientOf = ({ card }: Company) => world.pkgClient(card.url, card.account);
 const partFrom = (company: Company, keys: AuthorityKeys, purpose: KeyPurpose = { offerId: null }, text = identity) =>
   clientOf(company).keyPart(pseudonymSigner(keys), { version: 3, identity: text, ...purpose });
 
-/** Returns a network in which the `faulty` companies always send `answer`. With null, they never answer. */
+/** Returns a network in which the `faulty` companies always send `answer`. If `answer` is null, these companies never respond. */
 async function answering(faulty: readonly Company[], answer: object | null, status = 200, headers = {}) {
   const server = createServer((_, response) => answer && response.writeHead(status, headers).end(JSON.stringify(answer)));
   servers.push(server);
@@ -53,7 +53,7 @@ async function answering(faulty: readonly Company[], answer: object | null, stat
   return scene.listing(scene.companies.map((company) => (faulty.includes(company) ? { ...company.card, url } : company.card)));
 }
 
-describe('a key', () => {
+describe("a member's identity key", () => {
   async function expectKey({ client }: ReturnType<PanelScene['member']>): Promise<void> {
     const key = await client.identityKey(dataset.owner, identity);
     expect(checkIdentityKey(world.engine, world.publicParameters, identity, key)).toBe(true);
@@ -111,7 +111,7 @@ describe('a key', () => {
     expect(member.warnings).toEqual([expect.stringMatching(/^A sent a false/), expect.stringMatching(/^B sent a false/)]);
   });
 
-  test('fails if three companies are down, with a temporary error that lists those companies', async () => {
+  test('does not arrive if three companies are down, and a temporary error lists those companies', async () => {
     const { client } = scene.member({ network: await answering([a, c, d], {}, 502) });
     const error = { code: 'SERVICE_UNREACHABLE', message: expect.stringContaining('from: A, C, D.') };
     await expect(client.identityKey(dataset.owner, identity)).rejects.toMatchObject(error);
@@ -124,7 +124,7 @@ describe('a key', () => {
     expect(warnings).toEqual([]);
   });
 
-  test('arrives if the list of authorities changes during the request', async () => {
+  test('arrives even if the list of authorities changes during the request', async () => {
     const states = [{ ...scene.state, changes: 0 }];
     await expectKey(scene.member({ readerAt: () => ({ state: async () => states.pop() ?? scene.state, isMade: async () => false }) }));
   });
@@ -135,7 +135,7 @@ describe('a key', () => {
       await expectKey(scene.member({ network: known, newerNetwork: async () => scene.network }));
   });
 
-  test('is issued only if its identity contains the address of the contract that holds the data record', async () => {
+  test("is issued only if its identity contains the address of the contract that stores the dataset's record", async () => {
     const { owner, record, context } = recordDataset(world, world.publicParameters);
     const earlier = context.ownerIdentity.replace(network.dataRecords, scene.earlier.dataRecords);
     const outcomes = () => Promise.all([context.ownerIdentity, earlier].map((text) => codeOf(partFrom(a, owner, { offerId: null }, text))));
@@ -146,7 +146,7 @@ describe('a key', () => {
 });
 
 describe('an authority', () => {
-  test('gives key parts to three judges after 3 days, to one more judge every 6 hours, and to none once the sale has ended', async () => {
+  test('gives key parts to three judges 3 days after a sale, then to one more every 6 hours, and to none after the sale ends', async () => {
     const asked = askOnChain(world, scene.trade);
     const judgesAfter = async (seconds: bigint, state: 'sold' | 'paid' = 'sold') => {
       const offerId = String(setOffer(scene.trade, dataset, asked, state, scene.trade.now + 7n * DAY - seconds));
@@ -161,7 +161,7 @@ describe('an authority', () => {
     expect(await codeOf(partFrom(a, b.keys))).toBe('PKG_IDENTITY_NOT_YOURS');
   });
 
-  test('signs only its stored verdict', async () => {
+  test('signs a verdict only if it equals the verdict that the authority itself has stored', async () => {
     const offerId = setOffer(scene.trade, dataset, askOnChain(world, scene.trade), 'sold', scene.trade.now + DAY);
     const offer = scene.trade.offers.get(offerId) as TradeOffer;
     const request = { method: 'POST', path: '/v3/signatures', signer: keySigner(b.keys.requestKey) };
@@ -215,7 +215,7 @@ describe('an enrolment', () => {
     expect(expectMajority(await client.enrol(applicationId, [freshPseudonym()])).roles).toBe(1);
   });
 
-  test('reaches the authorities that were offline or approved later', async () => {
+  test('reaches the authorities that were offline at the time, and those that approved the application later', async () => {
     const [home, keys] = [{ applicant: freshKeySigner(), documents: new MemoryDocuments() }, freshPseudonym()];
     const { client } = scene.member(home);
     const { applicationId } = await client.apply(person);
@@ -252,7 +252,7 @@ describe('an enrolment', () => {
     expect(await codeOf(clientOf(e).applicant(freshKeySigner()))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  test('gets one expiry even if the authorities sign in different calendar quarters, and the applicant cannot choose it', async () => {
+  test('gets one expiry date even if the authorities sign in different quarters, and the applicant cannot choose the date', async () => {
     vi.useFakeTimers({ toFake: ['Date'], now: new Date('2101-03-31T23:59Z') });
     const [applicant, keys] = [freshKeySigner(), freshPseudonym()];
     const { client } = scene.member({ applicant });

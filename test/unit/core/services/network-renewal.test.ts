@@ -20,7 +20,7 @@ const { chain, contracts, pkg } = known.network;
 const other = repeated('ee', 20);
 
 describe('a network file', () => {
-  test('is replaced by a newer file that lists other services', () => {
+  test('is replaced by a newer file, even if that file lists different services', () => {
     expect(mayReplace(known, next({ name: 'Another name', pkg: { ...pkg, url: 'https://other.example' }, proxies: [] }))).toBe(true);
   });
 
@@ -32,7 +32,7 @@ describe('a network file', () => {
     ['another genesis block', next({ chain: { ...chain, genesisHash: repeated('ee', 32) } })],
     ['another registry', next({ contracts: { ...contracts, entityRegistry: other } })],
     ['other data records', next({ contracts: { ...contracts, dataRecords: other } })],
-    ['another market of version 1', next({ contracts: { ...contracts, sharingMarket: other } })],
+    ['another address for the market of version 1', next({ contracts: { ...contracts, sharingMarket: other } })],
     ['other public parameters', next({ pkg: { ...pkg, parameters: '0x01' } })],
     ['another enrolment account', next({ pkg: { ...pkg, enrolmentAddress: other } })],
     ['a different development flag', next({ development: false })],
@@ -59,23 +59,23 @@ describe('the network file after the PKG was split among authorities', () => {
     return { ...network, earlier: { ...network.earlier, signature: signSplit(network, key) } };
   };
 
-  test("replaces the PKG's file if the operator signed the new contract addresses", () => {
+  test('replaces the file from before the split if the operator signed the new contract addresses', () => {
     expect(keepsContracts(known, signed())).toBe(true);
   });
 
   test.each<[string, Network]>([
     ['no signature', unsigned],
     ["a stranger's signature", signed({}, new Uint8Array(32).fill(99))],
-    ['another earlier registry', signed({ entityRegistry: other })],
-    ['other earlier records', signed({ dataRecords: other })],
-    ['another earlier enrolment account', signed({ enrolmentAddress: other })],
-    ['other authorities than the signed ones', { ...signed(), authorities: { contract: other, members: [] } }],
-    ['another registry than the signed one', { ...signed(), contracts: { ...unsigned.contracts, entityRegistry: other } }],
+    ['a wrong address for the old registry', signed({ entityRegistry: other })],
+    ['a wrong address for the old data records', signed({ dataRecords: other })],
+    ['a wrong address for the old enrolment account', signed({ enrolmentAddress: other })],
+    ['an authorities contract that the operator did not sign', { ...signed(), authorities: { contract: other, members: [] } }],
+    ['a registry that the operator did not sign', { ...signed(), contracts: { ...unsigned.contracts, entityRegistry: other } }],
   ])('is refused with %s', (_, file) => {
     expect(keepsContracts(known, file)).toBe(false);
   });
 
-  test.each([undefined, { contract: other, members: [] }])('is never replaced by a file with the authorities %j', (authorities) => {
+  test.each([undefined, { contract: other, members: [] }])('is never replaced by a file whose authorities are %j', (authorities) => {
     expect(keepsContracts({ network: signed(), signer }, { ...signed(), authorities })).toBe(false);
   });
 });
@@ -85,7 +85,7 @@ const server = createServer((_, response) => {
 });
 afterEach(() => server.close());
 
-test('a service that returns an unsigned file is skipped', async () => {
+test('the search for a newer network file skips a service that returns an unsigned file', async () => {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const asked = { ...known, text, network: { ...known.network, pkg: { ...pkg, url }, proxies: [] } };

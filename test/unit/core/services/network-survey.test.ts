@@ -45,13 +45,13 @@ describe('a survey', () => {
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 1, membersToSpare: 3 });
   });
 
-  test('with one group down shows that blocks are still produced, and why each member of that group is unreachable', () => {
+  test('shows that blocks are still produced when one group is down, and why each member of that group is unreachable', () => {
     const { of, resilience } = survey({ [keyOf(1, 0)]: null, [keyOf(1, 1)]: null, [keyOf(1, 2)]: null });
     expect(of(1, 0)).toMatchObject({ state: 'unreachable', role: null, height: null, url: `http://${keyOf(1, 0)}`, fault: gone });
     expect(resilience).toMatchObject({ makesBlocks: true, groupsToSpare: 0, membersToSpare: 1 });
   });
 
-  test('does not count members that lag, are isolated or cannot sign', () => {
+  test('does not count a member towards the fault tolerance if it lags, is isolated or cannot sign', () => {
     const cut = statusOf(keyOf(2, 0)).peers.map((peer) => ({ ...peer, state: 'waiting' as const }));
     const { of, resilience } = survey({
       [keyOf(0, 0)]: { height: 100 - lagMax - 1 },
@@ -89,7 +89,7 @@ describe('a survey', () => {
     expect(of(3, 2)).toMatchObject({ key: keyOf(4, 0), state: 'unreachable', url: null, fault: null });
   });
 
-  test('counts a new member as running if most members are connected to it', () => {
+  test('counts a new member with no known address as running if a majority of the members are connected to it', () => {
     const newcomer = keyOf(4, 0);
     const present = [...groups.slice(0, 3), [keyOf(3, 0), keyOf(3, 1), newcomer]];
     const seenBy = (count: number) => {
@@ -131,7 +131,7 @@ describe('a survey', () => {
   });
 });
 
-test('identifies a silent validator by its position in the list of nodes, but only if that list is the original one', () => {
+test('identifies an unreachable validator by its position in the list of nodes, but only if that list has never changed', () => {
   const keyOfSilent = (answering: Hex, url: string) => {
     const first = { key: null, url: 'https://alder.example:1', answer: { status: statusOf(answering) } };
     return withGenesisKeys([first, { key: null, url, answer: { fault: gone } }], [keyOf(0, 0), keyOf(0, 1)])[1]?.key;

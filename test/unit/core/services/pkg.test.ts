@@ -83,7 +83,7 @@ describe('the PKG', () => {
     return formatIdentity({ kind: 'dataset', chainId: network.chainId, contract: network.dataRecords, pseudonym, datasetId });
   }
 
-  it('issues no key for an identity that the signer does not own on chain', async () => {
+  it('issues a key only if the chain shows that the requester owns the identity', async () => {
     const { client, info } = await approved();
     const keys = freshPseudonym();
     world.enrolOnChain(keys, entityRoles.owner);
@@ -107,7 +107,7 @@ describe('the PKG', () => {
     expect(await ask(receiving)).toBe('no error');
   });
 
-  it('issues keys to an expired pseudonym, but not to a revoked one', async () => {
+  it('issues keys to a pseudonym whose enrolment has expired, but not to a revoked pseudonym', async () => {
     const { client, info } = await approved();
     const keys = freshPseudonym();
     const datasetId = toHex(systemRandom.bytes(32));
@@ -146,7 +146,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('PKG_PSEUDONYM_REVOKED');
   });
 
-  it('shows applications and names only to their applicant and the operator', async () => {
+  it("shows an application and the applicant's name only to that applicant and to the operator", async () => {
     const { client, applicationId } = await approved();
     const stranger = freshKeySigner();
     expect(await codeOf(client.application(stranger, applicationId))).toBe('PKG_APPLICATION_UNKNOWN');
@@ -185,16 +185,16 @@ describe('the PKG', () => {
     expect(await expiryAt('2101-04-01T00:00Z')).toBe('2102-06-30T23:59:59.000Z');
   });
 
-  it('refuses a pseudonym whose chain key the applicant does not hold', async () => {
+  it("refuses to enrol a pseudonym if the applicant does not have the private key of the pseudonym's account", async () => {
     const { client, applicant, applicationId } = await approved();
     const [victim, own] = [freshPseudonym(), freshPseudonym()];
     const stolen = { ...own, account: { ...own.account, address: victim.account.address } };
     expect(await codeOf(client.enrol(applicant, applicationId, [{ keys: stolen, roles: 1 }]))).toBe('PKG_POSSESSION_UNPROVEN');
-    // The PKG refuses a stranger before the expensive check of the proofs.
+    // The PKG refuses a stranger before it checks the proofs of key possession, because that check is expensive.
     expect(await codeOf(client.enrol(freshKeySigner(), applicationId, [{ keys: stolen, roles: 1 }]))).toBe('PKG_APPLICATION_UNKNOWN');
   });
 
-  it('remembers the roles of a refused application, so the operator can approve it later', async () => {
+  it('remembers which roles a refused application asked for, so the operator can approve the application later', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg();
     const client = world.pkgClient(url, (await world.pkgClient(url, '0x').info()).enrolmentAddress);
@@ -207,7 +207,7 @@ describe('the PKG', () => {
     await client.decide(world.operator, applicationId, { outcome: 'approve', roles: asked?.roles ?? 0, reason: '' });
     expect(await client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 3 }])).toHaveLength(1);
   });
-  it('limits the pending applications, and the pseudonyms per person', async () => {
+  it('limits the number of pending applications, and the number of pseudonyms per person', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg({ limits: { applicationsMax: 2, pseudonymsMax: 2 } });
     const client = world.pkgClient(url, (await world.pkgClient(url, '0x').info()).enrolmentAddress);
@@ -239,7 +239,7 @@ describe('the PKG', () => {
     expect(await codeOf(client.apply(freshKeySigner(), person))).toBe('REQUEST_RATE_LIMITED');
   });
 
-  it('the client refuses an enrolment with the wrong signer, and a key that does not match the parameters', async () => {
+  it('its client refuses an enrolment from the wrong signer, and a key that does not match the public parameters', async () => {
     const { service, client, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const suspicious = world.pkgClient(service.url, freshPseudonym().account.address);
@@ -254,7 +254,7 @@ describe('the PKG', () => {
     expect(info.parametersHash).not.toBe(toHex(publicParametersHash(engine, publicParameters)));
   });
 
-  it('keeps its data across a restart, and refuses a home or a chain with other parameters', async () => {
+  it('keeps its data across a restart, and refuses to start if its home or the chain has different public parameters', async () => {
     const { client, service, info, applicant, applicationId } = await approved();
     const keys = freshPseudonym();
     const enrolled = await client.enrol(applicant, applicationId, [{ keys, roles: 1 }]);

@@ -1,4 +1,7 @@
-/** Tests which proxies the next market gets, and which changes are refused before deployment. */
+/**
+ * Changing the proxies of a network requires a new market contract. These tests check which proxies the new market gets.
+ * They also check which changes are refused before the new market is deployed.
+ */
 import { expect, test } from 'vitest';
 import { nextProxies, type ProxyChange } from '../../../../core/services/proxy-change.ts';
 import type { SignedNetwork } from '../../../../core/sharing/network-file.ts';
@@ -34,7 +37,7 @@ const known: SignedNetwork = {
 const next = (change: Partial<ProxyChange>) => nextProxies(known, { join: [], retire: [], ...change });
 
 test.each<[string, Partial<ProxyChange>, number[]]>([
-  ['adds a proxy once', { join: [file(5), file(5)] }, [2, 3, 4, 5]],
+  ['adds a proxy only once, even if the change lists it twice', { join: [file(5), file(5)] }, [2, 3, 4, 5]],
   ['replaces a proxy', { join: [file(5)], retire: [url(2)] }, [3, 4, 5]],
   ['adds a retired proxy again', { join: [file(1)] }, [2, 3, 4, 1]],
   ['raises the threshold', { join: [file(5), file(6)], threshold: 3 }, [2, 3, 4, 5, 6]],
@@ -59,7 +62,7 @@ test.each<[Partial<ProxyChange>, string]>([
   [{ join: [file(5, { url: url(2) })] }, 'of another storage node'],
   [{ join: [file(5, { account: proxy(2).account })] }, 'of another storage node'],
   [{ join: [file(5, { signingKey: proxy(1).signingKey })] }, 'of another storage node'],
-])('refuses change %#', (change, reason) => {
+])('refuses an invalid change (case %#)', (change, reason) => {
   expect(() => next(change)).toThrow(reason);
 });
 

@@ -58,7 +58,7 @@ describe('a proxy', () => {
     world.chain.grants.set(trade.offerId, { ...grant, ...change });
   }
 
-  it('serves the buyer a fragment that opens the header', async () => {
+  it('sends the buyer a fragment with which the buyer can decrypt the header', async () => {
     const { consumer, trade } = await delivered();
     const stored = await consumer.getHeader(trade.headerHash);
     const grant = await consumer.getGrant(trade.offerId);
@@ -159,7 +159,7 @@ describe('a proxy', () => {
     expect(isReceiptSignedBy(info.signingKey, receipt)).toBe(true);
     expect(isReceiptSignedBy(info.signingKey, { ...receipt, deletedAt: receipt.deletedAt + 1 })).toBe(false);
     expect(await owner.deleteGrant(trade.offerId, trade.grantHash)).toEqual(receipt);
-    // A valid receipt for the deletion of another grant does not count for this grant.
+    // The client refuses a correctly signed receipt if the receipt has a different grant hash than the client expects.
     expect(await codeOf(owner.deleteGrant(trade.offerId, trade.headerHash))).toBe('PROXY_SIGNATURE_INVALID');
     expect(await codeOf(consumer.fragment(trade.offerId))).toBe('PROXY_GRANT_NOT_LIVE');
   });
@@ -202,7 +202,7 @@ describe('a proxy', () => {
     expect(await codeOf(owner.putHeader(second.headerHash, foreign.header, foreign.context))).toBe('PROXY_HEADER_NOT_YOURS');
   });
 
-  it('refuses a share that does not match its commitment, or is sealed for another key or offer', async () => {
+  it('refuses a share that does not match its commitment, is malformed, or is encrypted for another key', async () => {
     const { owner, trade, message, info } = await begin({ otherProxies: 2, threshold: 2 });
     const put = (shareBox: Uint8Array) => codeOf(owner.putGrant(trade.offerId, message.grant, message.context, shareBox));
     const messageKey = fromHex(info.messageKey);
@@ -229,7 +229,7 @@ describe('a proxy', () => {
       codeOf(client.putGrant(offerId, message.grant, message.context, message.shareBox));
     expect(await put(owner, trade.offerId + 1n)).toBe('PROXY_GRANT_REFUSED');
     expect(await put(consumer)).toBe('PROXY_GRANT_REFUSED');
-    // The proxy refuses a non-owner before the expensive decoding of the grant.
+    // The proxy checks that the sender is the owner before it decodes the grant, because decoding is expensive.
     const unread = consumer.putGrant(trade.offerId, message.grant.slice(1), message.context, message.shareBox);
     expect(await codeOf(unread)).toBe('PROXY_GRANT_REFUSED');
     const recorded = world.chain.grants.get(trade.offerId);
@@ -266,7 +266,7 @@ describe('a proxy', () => {
     expect(await codeOf(put)).toBe('PROXY_GRANT_NOT_FOR_ME');
   });
 
-  it('keeps shares and receipts across a restart', async () => {
+  it('keeps its shares across a restart', async () => {
     const { service, trade } = await delivered();
     await service.stop();
     const again = await world.startProxy();
@@ -274,7 +274,7 @@ describe('a proxy', () => {
     expect((await consumer.fragment(trade.offerId)).headerHash).toBe(trade.headerHash);
   });
 
-  it("the proxy's client refuses a fragment signed by another key", async () => {
+  it("the proxy's client refuses a fragment that is not signed with the expected key of the proxy", async () => {
     const { service, trade } = await delivered();
     const { ProxyClient } = await import('../../../../core/adapters/http/proxy-client.ts');
     const client = new ProxyClient({

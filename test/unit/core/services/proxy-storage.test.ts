@@ -1,4 +1,7 @@
-/** Tests a proxy's disk storage and unusable buckets. test/integration/buckets.long.test.ts covers real buckets. */
+/**
+ * Tests how a proxy stores files on disk, and how it handles an S3 bucket that it cannot use.
+ * The tests with real buckets are in test/integration/buckets.long.test.ts.
+ */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
@@ -28,11 +31,11 @@ test.each([
   { region: '' },
   { name: 'a/b' },
   { secretAccessKey: '' },
-])('refuses malformed settings %#', async (change) => {
+])('refuses malformed bucket settings (case %#)', async (change) => {
   await expect(storageScene({ ...bucket, ...change })).rejects.toMatchObject({ code: 'PROXY_STORAGE_UNUSABLE' });
 });
 
-test('loads the AWS SDK only for a bucket, ignores AWS environment variables, and keeps the files if access is denied', async () => {
+test('loads the AWS SDK only to use a bucket, ignores AWS environment variables, and keeps files on disk if access is denied', async () => {
   const environment = { AWS_EC2_METADATA_SERVICE_ENDPOINT: endpoint, AWS_DEFAULTS_MODE: 'auto', AWS_ENDPOINT_URL: `${endpoint}/other` };
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
   onTestFinished(() => void vi.unstubAllEnvs());

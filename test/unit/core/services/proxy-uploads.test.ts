@@ -122,7 +122,7 @@ describe('ciphertext transfers', () => {
     expect(readdirSync(world.folder).filter((name) => name.startsWith('again'))).toEqual([]);
   });
 
-  it('the client restarts a download if its partial file was corrupt, and does not blame the proxy', async () => {
+  it('the client restarts a download if the partial file on its own disk was corrupt, and does not blame the proxy', async () => {
     const { url } = await world.startProxy();
     const client = await world.proxyClient(url, owner);
     const file = sourceFile(100_000);
@@ -264,7 +264,7 @@ describe('ciphertext transfers', () => {
     expect(await second.hasCiphertext(file.sha256)).toBe(false);
   });
 
-  it('the proxy refuses an unauthorized signer before reading the body', async () => {
+  it('the proxy refuses an unsigned request before reading the body', async () => {
     const { url } = await world.startProxy();
     const file = sourceFile(100);
     await create(url, file);
@@ -329,7 +329,7 @@ describe('ciphertext transfers', () => {
     expect((await patch(url, file, 0, file.content)).code).toBe('PROXY_UPLOAD_UNKNOWN');
   });
 
-  it('a client needs a pseudonym to download a ciphertext, but not to download an artifact', async () => {
+  it('a client needs a pseudonym to download a ciphertext, but not to download an artifact such as a proving key', async () => {
     const artifacts = join(world.folder, 'artifacts');
     mkdirSync(artifacts);
     const file = sourceFile(5_000_000);

@@ -1,4 +1,4 @@
-/** Tests the restart of a service inside its process. */
+/** Tests how a service restarts while its process keeps running. */
 import { expect, test } from 'vitest';
 import { startRestartable } from '../../../../core/services/restartable.ts';
 
@@ -17,14 +17,14 @@ async function startCounting(failingStart = 0) {
   return { service, steps, restart: await restart.promise, failure: failure.promise };
 }
 
-test('stops the new service if a stop arrives during a restart', async () => {
+test('stops the new service if stop() is called during a restart', async () => {
   const { service, steps, restart } = await startCounting();
   restart();
   await service.stop();
   expect(steps).toEqual(['start 1', 'stop 1', 'start 2', 'stop 2']);
 });
 
-test('ignores a restart after the stop', async () => {
+test('ignores a request to restart after the service has been stopped', async () => {
   const { service, steps, restart } = await startCounting();
   await service.stop();
   restart();

@@ -1,6 +1,7 @@
 /**
- * Tests what the proxies and the PKG do in a sale: receipts, fragments, keys and retention. A receipt is a proxy's signed statement that it
- * stores the file and its share for an offer. HTTP and cryptography are real.
+ * Tests what the proxies and the PKG do in a sale, with real HTTP and real cryptography.
+ * The proxies sign receipts, serve fragments and keep files for a required time. The PKG issues keys.
+ * With a receipt, a proxy confirms that it stores the dataset's file and the proxy's share for an offer.
  */
 
 import { rmSync } from 'node:fs';
@@ -98,7 +99,7 @@ describe('a proxy', () => {
     return (await world.proxyClient(service.url, asked.buyer)).saleFragment(offerIdOf());
   }
 
-  test('signs a receipt for a lost file only after a new upload', async () => {
+  test('signs no receipt after it has lost the file, until the owner uploads the file again', async () => {
     await uploadFiles();
     await sign();
     rmSync(join(world.folder, 'proxy', 'ciphertexts', dataset.file.sha256.slice(2)));
@@ -146,7 +147,7 @@ describe('a proxy', () => {
     expect(await codeOf(client.keepGrant(offerIdOf(), made))).toBe('PROXY_GRANT_REFUSED');
   });
 
-  test('accepts a header only from its owner, and does not sign without the header', async () => {
+  test("accepts a header only from the header's owner, and signs no receipt without the header", async () => {
     const { record, encoded } = recordDataset(world, world.publicParameters);
     dataset = { ...dataset, record: { ...dataset.record, headerHash: record.headerHash } };
     world.chain.records.set(dataset.record.datasetId, dataset.record);
@@ -222,7 +223,7 @@ describe('a proxy', () => {
     }
   });
 
-  test('limits the computation that one signer can cause', async () => {
+  test('limits how many expensive requests one client can make', async () => {
     await service.stop();
     service = await start({ heavyRate: { burst: 2, perSecond: 0.001 } });
     client = await world.proxyClient(service.url, dataset.owner);
@@ -334,7 +335,7 @@ describe('the PKG', () => {
     expect(await opened(dataset, 2n ** 256n)).toBe('REQUEST_MALFORMED');
   });
 
-  test("does not issue the key of a dataset just because another owner sold a copy of that dataset's header", async () => {
+  test("does not issue a dataset's key to the buyer of another owner's dataset that has the same header", async () => {
     const copy = recordDataset(world, parameters, { header: dataset.header });
     world.chain.records.set(copy.record.datasetId, { ...copy.record, headerHash: dataset.record.headerHash });
     const offerId = setOffer(trade, copy, asked, 'sold', trade.now + DAY);

@@ -1,4 +1,4 @@
-/** Recomputes the service formats of docs/formats-http.md without using the product's implementation or its libraries. */
+/** Checks the formats of docs/formats-http.md. The tests build the expected bytes without the product's code or its libraries. */
 import { createHash, createPrivateKey, sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { keySigner, signRequest } from '../../../../core/adapters/http/request-signature.ts';
@@ -25,7 +25,7 @@ const random = { bytes: (length: number) => new Uint8Array(length).fill(0xab) };
 const clock = { nowMs: () => 1_790_000_000_500 };
 
 describe('service formats', () => {
-  it('a request signature covers exactly the signature base of RFC 9421', async () => {
+  it('a request is signed over exactly the text that RFC 9421 calls the signature base', async () => {
     const body = utf8('{"version":1}');
     const headers = await signRequest(
       { method: 'PATCH', url: 'https://proxy.example/v1/uploads/x', headers: { 'upload-offset': '7' }, body },
@@ -53,7 +53,7 @@ describe('service formats', () => {
 
   const word = (byte: string): Hex => `0x${byte.repeat(32)}`;
 
-  it('a fragment signature covers the tag, hashes and length', () => {
+  it('the signed bytes of a fragment are the tag, the grant hash, the header hash, and the fragment with its length', () => {
     const statement = fragmentStatement(word('11'), word('22'), fromHex('0xaabbcc'));
     const text = Buffer.from('vouchsafe:fragment:1').toString('hex');
     expect(toHex(statement)).toBe(`0x00000014${text}${'11'.repeat(32)}${'22'.repeat(32)}00000003aabbcc`);
@@ -76,7 +76,7 @@ describe('service formats', () => {
       expect(isFragmentSignedBy(keyId, { ...fragment, ...change })).toBe(false);
   });
 
-  it('a receipt signature covers the tag, hash and time', () => {
+  it('the signed bytes of a deletion receipt are the tag, the grant hash and the time of deletion', () => {
     const statement = deletionStatement(word('11'), 258);
     const text = Buffer.from('vouchsafe:share-deleted:1').toString('hex');
     expect(toHex(statement)).toBe(`0x00000019${text}${'11'.repeat(32)}0000000000000102`);
@@ -86,7 +86,7 @@ describe('service formats', () => {
     expect(isReceiptSignedBy(keyId, { ...receipt, grantHash: word('12') })).toBe(false);
   });
 
-  it('an upload id consists of the hash and the owner', () => {
+  it("an upload id consists of the file's hash and the owner's address", () => {
     expect(uploadIdOf(`0x${'cd'.repeat(20)}`, word('ab'))).toBe(`${'ab'.repeat(32)}-${'cd'.repeat(20)}`);
   });
 });

@@ -1,4 +1,7 @@
-/** Tests the monthly statements, and how the operator marks a line as paid after a payment outside the network. */
+/**
+ * Tests the monthly statements. A statement has one line per member, which shows how much the member owes or is owed.
+ * The operator marks a line as paid after a payment outside the network.
+ */
 import { expect, it } from 'vitest';
 import type { Hex } from '../../../../core/base/bytes.ts';
 import { Settlement } from '../../../../core/services/settlement.ts';
@@ -68,6 +71,6 @@ it('refuses to mark a month as paid if the member had no trades in it', async ()
   await expect(booksOf([]).mark('2026-03', ada.applicationId, null)).rejects.toMatchObject({ code: 'SETTLEMENT_LINE_UNKNOWN' });
 });
 
-it('has no statement on an external chain', async () => {
+it('creates no statements if the network uses an external chain', async () => {
   await expect(booksOf([], false).statements()).rejects.toMatchObject({ code: 'SETTLEMENT_NOT_NEEDED' });
 });

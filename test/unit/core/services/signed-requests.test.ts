@@ -70,7 +70,7 @@ describe('signed requests', () => {
     expect(await send(request)).toMatchObject({ code: 'REQUEST_REPLAYED' });
   });
 
-  it('are accepted once if two copies arrive together', async () => {
+  it('are accepted only once if several copies arrive together', async () => {
     const request = await signed();
     const codes = (await Promise.all([send(request), send(request), send(request)])).map(({ code }) => code);
     expect(codes.sort()).toEqual(['PROXY_GRANT_UNKNOWN', 'REQUEST_REPLAYED', 'REQUEST_REPLAYED']);
@@ -86,7 +86,7 @@ describe('signed requests', () => {
     expect(await send(request)).toMatchObject(authenticated);
   });
 
-  it('are refused if body, path, method or service differs from the signed one', async () => {
+  it('are refused if the body, the path, the method or the service was changed after signing', async () => {
     expect(await send({ ...(await signed()), body: body.replace('5', '6') })).toMatchObject({ code: 'REQUEST_DIGEST_MISMATCH' });
     expect(await send({ ...(await signed()), body: '' })).toMatchObject({ code: 'REQUEST_DIGEST_MISMATCH' });
     const header = await signed({ method: 'GET', path: `/v1/headers/0x${'00'.repeat(32)}`, headers: {}, body: '' });
@@ -102,7 +102,7 @@ describe('signed requests', () => {
     expect(await send(await signed(), second.url)).toMatchObject({ code: 'REQUEST_SIGNATURE_INVALID' });
   });
 
-  it('are refused if the upload offset or range differs from the signed one', async () => {
+  it('are refused if the upload offset or the byte range was changed after signing', async () => {
     const fields = { 'upload-offset': '5', 'content-type': 'application/offset+octet-stream', 'tus-resumable': '1.0.0' };
     const request = await signed({ method: 'PATCH', path: '/v1/uploads/x', headers: fields });
     expect(await send({ ...request, headers: { ...request.headers, 'upload-offset': '6' } })).toMatchObject({
@@ -194,7 +194,7 @@ describe('the HTTP service', () => {
     await world.end();
   });
 
-  it('refuses web pages, other host names and query strings, and allows no CORS', async () => {
+  it('refuses requests that come from a web page, use another host name or have a query string, and allows no CORS', async () => {
     const { url } = await world.startProxy();
     const code = async (headers: Record<string, string>, path = '/v1/info') => {
       const answer = await fetch(`${url}${path}`, { headers });
@@ -221,7 +221,7 @@ describe('the HTTP service', () => {
     return Number(/^HTTP\/1\.1 (\d{3})/.exec(answer)?.[1]);
   }
 
-  it('drops a client that does not finish its header', async () => {
+  it('disconnects a client that does not finish sending its HTTP headers', async () => {
     const { url } = await world.startProxy({ httpLimits: { headersTimeoutMs: 50, requestTimeoutMs: 100 } });
     expect(await rawStatus(url, 'GET /v1/info HTTP/1.1\r\nHost: 127')).toBe(408);
   });
@@ -281,7 +281,7 @@ describe('the HTTP service', () => {
     ['1:2:3:4:5::8', '1:2:3:4'],
     ['fe80::1%eth0', 'fe80:0:0:0'],
     ['::1', '0:0:0:0'],
-  ])('counts the address %s towards the limits of the network %s', (address, network) => {
+  ])('counts the IP address %s towards the limits of the subnet %s', (address, network) => {
     expect(networkOf(address)).toBe(network);
   });
 

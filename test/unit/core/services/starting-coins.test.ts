@@ -41,7 +41,7 @@ it('waits for the enrolment, then pays once', async () => {
   expect(sign.mock.calls).toEqual([[hex(20), 40n]]);
 });
 
-it('resends an interrupted transfer, and signs again only if the nonce was used elsewhere', async () => {
+it('resends an interrupted transfer, and signs a new transfer only if another transaction has used the nonce', async () => {
   const { coins, deliver, nonces } = await memberOwed(40n);
   deliver.mockRejectedValueOnce(new Error('gone')).mockResolvedValueOnce({ kind: 'replaced' });
   await expect(coins.send(signal)).rejects.toThrow('gone');

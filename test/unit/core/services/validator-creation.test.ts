@@ -1,4 +1,4 @@
-/** Tests creating the home of a joining validator, including interruptions and folders that are not empty. */
+/** Tests how the home of a new validator is created, also after an interruption or in a folder that is not empty. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-test('resumes with the same keys after an interruption at any step, and creates the home once', async () => {
+test('resumes with the same keys after an interruption at any step, and refuses to create a finished home again', async () => {
   await (await HomeStore.create(home, lock)).close();
   const made = await create();
   for (const last of ['service.json', 'validator.json', 'genesis.json']) {
@@ -28,7 +28,7 @@ test('resumes with the same keys after an interruption at any step, and creates 
   await expect(create()).rejects.toMatchObject({ code: 'HOME_EXISTS' });
 });
 
-test('leaves a folder with other files as it is', async () => {
+test('refuses a folder that contains other files, and leaves them unchanged', async () => {
   writeFileSync(join(home, 'genesis.json'), 'of a network');
   await expect(create()).rejects.toMatchObject({ code: 'HOME_FOLDER_OCCUPIED' });
   expect(readFileSync(join(home, 'genesis.json'), 'utf8')).toBe('of a network');

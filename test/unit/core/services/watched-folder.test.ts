@@ -1,4 +1,4 @@
-/** Tests when a watched folder imports files, with real files and a simulated clock. */
+/** Tests at what point the files in a watched folder are imported. The tests use real files and a simulated clock. */
 import { appendFile, mkdtemp, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -57,7 +57,7 @@ async function later(watched: WatchedFolder, seconds = 61): Promise<readonly str
 
 const write = (name: string, text = 'time,level\n1,2\n') => writeFile(join(folder, name), text);
 
-test('imports new files once and ignores existing files', async () => {
+test('imports new files once, and ignores files that existed before the folder was watched', async () => {
   await write('old.csv');
   const watched = await open();
   expect(watched.folder).toBeNull();
@@ -86,7 +86,7 @@ test('waits until a file has stopped growing', async () => {
   await watched.close();
 });
 
-test('imports a file only after a preset (saved import options) matches it, and skips a file that is already imported', async () => {
+test('imports a file only once a preset (saved import options) matches its header, and skips a file that is already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');

@@ -17,7 +17,7 @@ function reading(text: string): Promise<Reading> {
 
 const steady = (count: number) => Array.from({ length: count }, (_, row) => `2026-01-01 ${String(row % 24).padStart(2, '0')}:00,${row},ok`);
 
-test('shows the kind of each cell and the line of each row', async () => {
+test('shows the kind of each cell and the line number of each row', async () => {
   const { columns, first, troubles } = await previewOf(
     await reading(['Pump 7', 'time,flow,state', '2026-01-01 00:00,1.5,on', '2026-01-01 01:00,NaN,', ...steady(20), ''].join('\n')),
   );
@@ -27,7 +27,7 @@ test('shows the kind of each cell and the line of each row', async () => {
   expect(troubles).toEqual([]);
 });
 
-test('shows problem rows from anywhere in the file', async () => {
+test('shows rows with unexpected cells, wherever they are in the file', async () => {
   const lines = ['time,flow,state', ...steady(200)];
   lines[120] = '2026-01-06 00:00,see note 4,ok';
   lines[150] = 'power cut,3,ok';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { RowSorter } from '../../../../../core/dataset/import/row-sorter.ts';
 import { memoryScratch } from '../../../../../core/dataset/import/scratch.ts';
 
-test.each([100, 50_000, 1e9])('sorts stably with runs of length %i', async (runLength) => {
+test.each([100, 50_000, 1e9])('sorts stably if each batch in memory is limited to %i characters', async (runLength) => {
   const rows = Array.from({ length: 3000 }, (_, row) => ({ id: String(row), seconds: (row * 7919) % 101 }));
   const sorter = new RowSorter(memoryScratch(), runLength);
   sorter.add(['no time'], null);

@@ -1,4 +1,4 @@
-/** Tests the data for a column's sparkline. Rows are grouped into buckets, each with a minimum and a maximum. */
+/** Tests the data for a column's sparkline (a tiny chart). Rows are grouped into buckets. Each bucket stores a minimum and a maximum. */
 import { expect, test } from 'vitest';
 import { Sketch } from '../../../../../core/dataset/import/sketch.ts';
 

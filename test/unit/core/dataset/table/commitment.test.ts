@@ -1,6 +1,7 @@
 /**
- * Tests the commitment to a table, which is a hash tree with one leaf per column. Compares the facts (column statistics), summaries, leaves
- * and root with known answers from an independent program.
+ * Tests the commitment to a table, which is a hash tree with one leaf per column.
+ * Compares the root and each column's values with known answers from an independent program.
+ * A column's facts are its statistics. A column's summary is a hash of its cells and a few totals (docs/data-and-proofs.md).
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
@@ -74,7 +75,7 @@ describe('the commitment to a table', () => {
     expect(String(committed.root)).toBe(answers.root);
   });
 
-  test('has the known state hashes between the segments of a long column', async () => {
+  test('has the known intermediate hashes at the boundaries between the segments of a long column', async () => {
     const table = tableOf([long]);
     const { columns: committed } = await commitTable(table, { seed, original: null, datasetId: 1n }, hash);
     const { summary, segments } = committed[0] as Commitment['columns'][number];
@@ -94,7 +95,7 @@ describe('a table is refused', () => {
   const number = (cells: FilledColumn['cells'], more: Partial<FilledColumn> = {}): FilledColumn => ({ ...long, cells, ...more });
   const time = (cells: FilledColumn['cells']): FilledColumn => ({ ...long, kind: 'time', unit: 's', cells });
   const cases: Record<string, readonly FilledColumn[]> = {
-    'with a number column without values': [number([null, null])],
+    'with a number column whose cells are all empty': [number([null, null])],
     'with numbers too far apart': [number([0n, 2n ** 32n - 2n])],
     'with two time columns': [time([1n]), time([1n])],
     'with times that decrease': [time([2n, 1n])],
@@ -102,7 +103,7 @@ describe('a table is refused', () => {
     'with times too far apart': [time([0n, 2n ** 32n - 2n])],
     'with times in a unit other than seconds': [{ ...time([1n]), unit: 'ms' }],
     'with too many decimals': [number([1n], { decimals: 28 })],
-    'with a title of 301 bytes': [number([1n], { title: 'x'.repeat(299) })],
+    'with a title that takes 301 bytes as JSON': [number([1n], { title: 'x'.repeat(299) })],
   };
   test.each(Object.entries(cases))('%s', async (_, refused) => {
     await expect(commitTable(tableOf(refused), { seed, original: null, datasetId: 1n }, hash)).rejects.toThrow(

@@ -1,6 +1,6 @@
 /**
- * Tests the comparison of two tables. A copy must be detected despite renamed columns, omitted rows and changed digits. Unrelated data must
- * not match.
+ * Tests the comparison of two tables. The comparison must detect a copy, even if columns were renamed, rows omitted or digits changed.
+ * It must find no match in unrelated data.
  */
 import { expect, test } from 'vitest';
 import { compareTables } from '../../../../../core/dataset/table/compare.ts';
@@ -31,7 +31,7 @@ const original = table([
   [column('text', 'state'), rows.map((row) => (row % 3n === 0n ? 'on' : 'off'))],
 ]);
 
-test('finds a copy with other names, decimals and gaps', async () => {
+test('finds a copy that has other column titles, more decimals and missing values', async () => {
   const kept = rows.filter((row) => row % 5n !== 0n);
   const copy = table([
     [column('number', 'p', 2), kept.map((row) => (row % 100n === 1n ? EMPTY : reading(row) * 10n + (row % 10n === 2n ? 1n : 0n)))],

@@ -7,7 +7,7 @@ const of = (...batches: Readings[]) =>
     yield* batches;
   });
 
-test('counts empty cells and pauses between batches as gaps, but not late or repeated readings', async () => {
+test('finds gaps at empty cells and at pauses between batches, but not at slightly late or repeated readings', async () => {
   expect(
     await of({ values: [1, 2, 3, 3, null, 4], times: [0, 10, 20, 20, 30, 40] }, { values: [-5, 6, 7, 6], times: [100, 110, 124, 134] }),
   ).toEqual({

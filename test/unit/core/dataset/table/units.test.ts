@@ -46,11 +46,11 @@ describe('the conversion', () => {
     ['[degF]', 1, 5n * 10n ** 17n, 9n, 229835n * 10n ** 16n],
     ['[psi]', 2, 1112055403815125n * 10n ** 9n, 16129n, 0n],
     ['kW.h', 0, 36n * 10n ** 23n, 1n, 0n],
-  ])('of %s with %i decimals', (unit, decimals, numerator, denominator, shift) => {
+  ])('of %s with %i decimals has the known numerator, denominator and shift', (unit, decimals, numerator, denominator, shift) => {
     expect(conversionOf({ kind: 'number', unit, decimals })).toMatchObject({ numerator, denominator, shift });
   });
 
-  test('is skipped if the converted values or their resolution would be out of range', () => {
+  test('is skipped (unit in braces) if the values or their smallest step would be too large in SI units', () => {
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 13n)).toBe('cm-3');
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 14n)).toBe('{cm-3}');
     expect(recordedUnit({ unit: 'a', decimals: -11 }, 0n, 10n ** 3n)).toBe('{a}');

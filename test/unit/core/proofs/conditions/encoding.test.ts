@@ -1,6 +1,7 @@
 /**
- * Compares the encodings and hashes of requirements and of answers with known values from an independent program. An answer is the list of
- * columns with which an offer meets a requirement.
+ * Tests how requirements and answers are encoded and hashed. The expected values come from an independent program.
+ * An answer lists the columns that an offer uses to meet a requirement.
+ * A requirement has one slot for each column that it asks for. A slot holds claims, and each claim sets one bound on a column statistic.
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test, vi } from 'vitest';
@@ -48,7 +49,7 @@ describe('the JSON description of a requirement', () => {
     ['100', '[degF]', 'atLeast', '310927777777777777777'],
     ['-3.50', 'bar', 'atLeast', '-350000000000000000000000'],
     ['-3.50', 'knots of a kind', 'atMost', '-3500000000000000000'],
-  ])('rounds the bound %s %s for %s in the direction that widens the range', (value, unit, side, bound) => {
+  ])('rounds the bound %s %s (%s) in the direction that widens the allowed range', (value, unit, side, bound) => {
     const slot = { asks: '', kind: 'number', unit, claims: [{ fact: 'least', [side]: value }] } as unknown as RequirementSlot;
     expect(String(encodeSlots({ ...words, slots: [slot] })[0]?.claims[0]?.bound)).toBe(bound);
   });
@@ -58,7 +59,7 @@ describe('the JSON description of a requirement', () => {
   test.each([
     ['atLeast', '3'],
     ['atMost', '2'],
-  ])('rounds a bound of 2.5 rows for %s to %s', (side, bound) => {
+  ])('rounds the bound "%s 2.5 rows" to %s rows', (side, bound) => {
     expect(boundOf({ asks: '', kind: 'number', unit: '', claims: [{ fact: 'values', [side]: '2.5' }] })).toBe(bound);
   });
 
@@ -84,7 +85,7 @@ describe('the JSON description of a requirement', () => {
     ['a lower bound on a text', text({ fact: 'mostFrequent', atLeast: 'running' })],
     ['a range of texts', text({ fact: 'mostFrequent', atLeast: 'idle' }, { fact: 'mostFrequent', atMost: 'running' })],
     ['a claim with two bounds', text({ fact: 'share', atLeast: '5', atMost: '9' })],
-    ['a fact that times do not have', { slots: [{ asks: 'x', kind: 'time', claims: [{ fact: 'least', atMost: '1' }] }] }],
+    ['a statistic that time columns do not have', { slots: [{ asks: 'x', kind: 'time', claims: [{ fact: 'least', atMost: '1' }] }] }],
     ['nine slots', { slots: Array(9).fill(words.slots[0]) }],
     ['a claim without a bound', { slots: [{ asks: 'x', kind: 'text', claims: [{ fact: 'share' }] }] }],
     ['another version', { version: 3 }],
@@ -110,7 +111,7 @@ describe("an offer's answer (its list of columns)", () => {
   });
 });
 
-test('refuses an answer whose unit factor overflows the finite field', () => {
+test('refuses an answer if the conversion factor of a unit is too large for the finite field', () => {
   const asked: Requirement = { version: 2, slots: [{ asks: 'a', kind: 'number', unit: '', claims: [] }], keywords: [] };
   const answer = answerOf([{ kind: 'number', title: 'a', unit: 'km9.km9.km9', decimals: 0, rounded: false }], [0]);
   expect(readPublishedAnswer(JSON.stringify(answer), asked, 1n, hash)).toBeNull();

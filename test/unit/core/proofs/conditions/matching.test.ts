@@ -19,10 +19,15 @@ const table = tableOf([column('inside', 'Cel', 20n), column('oven', '[degF]', 21
 test.each([
   ['chooses the column with the requested title, even in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
   ['keeps the column with the requested title, even if it fails the condition', [slot('oven', 'Cel', '99')], 'fails', [1]],
-  ['proposes a column with another name', [slot('room', 'Cel', '25')], 'other-names', [0]],
-  ['gives a column to the condition that only this column meets', [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')], 'other-names', [1, 0]],
+  ['proposes a suitable column whose title differs from the requested title', [slot('room', 'Cel', '25')], 'other-names', [0]],
+  [
+    'reserves a column for a condition if no other column meets that condition',
+    [slot('a', 'Cel', '100'), slot('b', 'Cel', '25')],
+    'other-names',
+    [1, 0],
+  ],
   ['uses no column twice', [slot('inside', 'Cel', '25'), slot('b', 'Cel', '25')], 'fails', [0, 1]],
-  ['notices that only the unit is missing', [slot('level', 'm', '3')], 'no-unit', [2]],
+  ['reports a column that meets the condition but has no unit', [slot('level', 'm', '3')], 'no-unit', [2]],
   ['checks the values of a column without a unit', [slot('level', 'm', '2')], 'fails', [2]],
   ['finds no column if none measures the requested physical quantity', [slot('pressure', 'bar', '50')], 'no-column', [null]],
 ])('%s', async (_, slots, verdict, columns) => {
@@ -31,9 +36,13 @@ test.each([
 });
 
 test.each([
-  ['adds the missing unit and keeps the others', [slot('oven', 'Cel', '100'), slot('level', 'm', '3')], ['Cel', '[degF]', 'm']],
-  ['adds no unit if a condition fails anyway', [slot('level', 'm', '2')], undefined],
-  ['adds no unit that is too long for a table', [slot('level', 'ü'.repeat(90), '3')], undefined],
+  [
+    'gives the requested unit to a column without a unit, and keeps other units',
+    [slot('oven', 'Cel', '100'), slot('level', 'm', '3')],
+    ['Cel', '[degF]', 'm'],
+  ],
+  ['adds no unit if a condition would fail even with that unit', [slot('level', 'm', '2')], undefined],
+  ['adds no unit whose name is too long to store in a table', [slot('level', 'ü'.repeat(90), '3')], undefined],
 ])('%s', async (_, slots, units) => {
   expect(withAskedUnits({ version: 2, slots, keywords: [] }, await sampleColumns(table))?.map(({ unit }) => unit)).toEqual(units);
 });

@@ -5,9 +5,10 @@ import { tableOf } from '../../../../kit/small-table.ts';
 
 test.each([
   ['different letter case is not a fault', 'RUNNING', 'Running', false],
-  ['a request in another Unicode normal form is not a fault', 'läuft', ' la\u0308uft ', false],
-  ['a request with a lone surrogate is not a fault', 'l\ufffduft', 'l\ud800uft', false],
-  // Simulates a 63-bit hash collision with a cell that is not in NFC.
+  ['a requested text in another Unicode normal form is not a fault', 'läuft', ' la\u0308uft ', false],
+  ['a requested text with a lone surrogate is not a fault', 'l\ufffduft', 'l\ud800uft', false],
+  // This case simulates a collision of the 63-bit hash. The cell has the same hash as the requested text.
+  // But the cell is not in Unicode's normal form NFC, and normalizing it produces a different text.
   ['a different text with the same hash is a fault', 'j\u030c', 'J\u030c', true],
 ])('%s', async (_, cell, asked, isFault) => {
   const table = tableOf([{ kind: 'text', title: 'state', unit: '', decimals: 0, rounded: false, cells: ['idle', null, cell] }]);

@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { BackgroundStep } from '../../../../../core/services/ceremony/background-step.ts';
 
-test('runs a polled step once, and refuses other steps meanwhile', async () => {
+test('runs a step only once even if it is polled several times, and refuses other steps meanwhile', async () => {
   const [step, ended] = [new BackgroundStep(), Promise.withResolvers<void>()];
   const work = vi.fn(() => ended.promise);
   step.poll('first', work);

@@ -1,6 +1,6 @@
 /**
- * Tests a ceremony's host that lists false codes, names and files to mislead a member or an operator. A code is the short fingerprint that
- * identifies one contribution.
+ * In these tests, the host of a ceremony lists false codes, names and files to mislead a member or an operator.
+ * A code is the short fingerprint that identifies one contribution.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -56,7 +56,7 @@ test('refuses a turn for phase 1 if the host announced phase 2', async () => {
   expect(client.complete).toHaveBeenCalledExactlyOnceWith('release');
 });
 
-test('warns if the host reports a failure, lists the contribution, and then drops it', async () => {
+test('warns if the host first lists a contribution and then drops it, even if the host had reported the upload as failed', async () => {
   const member = memberWith({ isAccepted: false });
   hostLists(ada);
   expect(await ceremonyState(member)).toMatchObject({ mine: [ada.code], dropped: false });
@@ -69,7 +69,7 @@ test("a contributor's name cannot contain the code of another contribution", () 
   expect(contributorName.safeParse("O'Neill at 3M (2026)").success).toBe(true);
 });
 
-test('refuses a false size for a file that is already on disk', async () => {
+test('refuses a file for which the host states a false size, even if the file is already on disk', async () => {
   const member = memberWith({});
   const space = new Workspace(member.home, member.documents, member);
   const draft = await space.draft('key');

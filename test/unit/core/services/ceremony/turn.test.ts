@@ -1,4 +1,4 @@
-/** Tests the turn, the right to contribute to a ceremony. The ceremony's host gives the turn to one member at a time. */
+/** Tests the turn, which is the right to contribute to a ceremony. The ceremony's host gives the turn to one member at a time. */
 import { beforeEach, expect, test } from 'vitest';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { Turn } from '../../../../../core/services/ceremony/turn.ts';
@@ -13,7 +13,7 @@ beforeEach(() => {
   token = turn.take('ada');
 });
 
-test('passes to the next member after 30 minutes', () => {
+test('a turn ends after 30 minutes, and the next member can then take it', () => {
   nowMs = TURN_MS - 1;
   expect(() => turn.take('carl')).toThrow('Another member is contributing');
   turn.requireToken(token);
@@ -23,14 +23,14 @@ test('passes to the next member after 30 minutes', () => {
   expect(() => turn.requireHolder('ada')).toThrow('has ended');
 });
 
-test('keeps its deadline and changes its token when the same member takes the turn again', () => {
+test('a turn keeps its deadline and gets a new token when the same member takes it again', () => {
   nowMs = 1000;
   turn.requireToken(turn.take('ada'));
   expect(turn.untilMs).toBe(TURN_MS);
   for (const wrong of [token, '']) expect(() => turn.requireToken(wrong)).toThrow('has ended');
 });
 
-test('cannot be ended by another member', () => {
+test("a member cannot end another member's turn", () => {
   turn.end('carl');
   expect(turn.untilMs).toBe(TURN_MS);
   turn.end('ada');

@@ -20,7 +20,7 @@ const proposalOf = (next: AuthorityCard[]) => ({
   file: signNetworkFile(contentWithList(known, next), operatorKey),
 });
 
-test('a repeated replacement does not remove the new authority, although it has the same name as the old one', () => {
+test('applying a replacement twice keeps the new authority, even if the new and the old authority have the same name', () => {
   const replacement = { ...c, name: b.name, url: b.url };
   expect(nextList([a, b], [replacement], [b.name])).toEqual([a, replacement]);
   expect(nextList([a, replacement], [replacement], [b.name])).toEqual([a, replacement]);
@@ -30,7 +30,7 @@ test.each(['name', 'url', 'account', 'requestKey', 'messageKey'] as const)('refu
   expect(() => nextList([a, b], [{ ...c, [field]: a[field] }], [])).toThrow('of another authority');
 });
 
-test('refuses an empty list and a list of 16', () => {
+test('refuses an empty list and a list of 16 authorities', () => {
   expect(() => nextList([a], [], [a.name])).toThrow('1 to 15');
   expect(() => nextList([a], Array(15).fill(b), [])).toThrow('1 to 15');
 });
@@ -61,7 +61,7 @@ test('reports a file with an infinite number as malformed', () => {
   expect(() => readNetworkFile(file)).toThrow(expect.objectContaining({ code: 'NETWORK_FILE_MALFORMED' }));
 });
 
-test.each(['requestKey', 'messageKey'] as const)("refuses a list that gives a current authority another company's %s", (field) => {
+test.each(['requestKey', 'messageKey'] as const)("refuses a list in which a current authority has another company's %s", (field) => {
   const next = [a, { ...b, name: 'Company 2 Ltd', [field]: c[field] }];
   expect(() => requireOnlyListChanged(known, proposalOf(next).file, next)).toThrow('wrong details for Company 2');
 });
@@ -70,7 +70,7 @@ test('refuses a reordered list, because the operator would mistake it for a rene
   expect(() => requireOnlyListChanged(known, proposalOf([b, a]).file, [b, a])).toThrow('order');
 });
 
-test('asks the operator to compare a 160-bit fingerprint with the proposer and every new or changed authority', () => {
+test('asks the operator to check that the proposer and every new or changed authority see the same 160-bit fingerprint', () => {
   const proposal = proposalOf([a, b, c]);
   const words = (present: AuthorityCard[] | null) => english(changeWords({ proposal, proposer: a }, present));
   expect(words([a, b])).toMatch(/same code .*: Company 1, Company 3\.$/);

@@ -1,6 +1,7 @@
 /**
- * Founding a network and changing its authorities both take several rounds. In a round, each authority that is asked sends a signed answer,
- * called a piece. These tests check that every round refuses invalid pieces. docs/authorities.md describes the rounds.
+ * Founding a network and changing its authorities both take several rounds, which docs/authorities.md describes.
+ * In each round, the proposer asks authorities for a signed answer, called a piece. A document collects the pieces of all rounds.
+ * These tests check that every round refuses invalid pieces.
  */
 
 import { bls12_381 } from '@noble/curves/bls12-381.js';
@@ -29,7 +30,10 @@ const founding = await scene.found([a, b]);
 const change = scene.begin([a, b, c]);
 await driveAttempt(change, scene.ask);
 
-/** The encodings of the point at infinity, of a point outside the group of order p, and of the generator. The point (0, 2) has order 3. */
+/**
+ * Wrong points for G1 (48 bytes) and G2 (96 bytes). Each list holds the point at infinity, a point outside the group of order p, and the
+ * generator. For G1, the point outside the group is (0, 2), which has order 3.
+ */
 const wrongPoints = {
   48: [`0xc0${'00'.repeat(47)}`, `0x80${'00'.repeat(47)}`, toHex(bls12_381.G1.Point.BASE.toBytes())],
   96: [`0xc0${'00'.repeat(95)}`, `0x80${'00'.repeat(94)}02`, toHex(bls12_381.G2.Point.BASE.toBytes())],
@@ -78,7 +82,7 @@ describe.each([
   });
 });
 
-test('refuses consents for another chain, contract, list, proposer or deadline', () => {
+test('refuses consents that were signed for another chain, contract, list of authorities, proposer or deadline', () => {
   const { attempt, state, terms, document } = founding;
   const { network, contract } = terms;
   const proposal = { kind: 'founding' as const, network, contract, next: [a.card, b.card] };
@@ -108,7 +112,7 @@ test('refuses a wrong change number, a proposer that is not an authority, and fo
   expect(() => new ChangeRounds(engine, { ...founding.state, accounts: [a.card.account] }, founding.document)).toThrow('does not match');
 });
 
-test("refuses a proposer that claims a founder's account with another request key", () => {
+test("refuses a proposer that has a founder's account but not that founder's request key", () => {
   const attempt = { ...founding.attempt, proposer: { ...a.card, requestKey: stranger.card.requestKey } };
   expect(() => new ChangeRounds(engine, founding.state, { attempt, pieces: [] })).toThrow('does not match');
 });
@@ -129,7 +133,7 @@ test.each([1n, -1n])("blames an authority whose sealing key is another authority
   expect(outcome).toMatchObject({ kind: 'stopped', obstacles: [{ account: c.card.account }] });
 });
 
-test("refuses a founder's deal and contribution that cancel those of another founder", () => {
+test("refuses a founder's deal and contribution if they are the inverses of another founder's, and would cancel them out", () => {
   const { attempt, pieces } = founding.document;
   const open = new ChangeRounds(engine, founding.state, { attempt, pieces: pieces.slice(0, 2) });
   const [honest, own] = pieces[2] as [Piece, Piece];
