@@ -106,7 +106,7 @@ export const canaries: readonly Canary[] = [
   },
   {
     name: 'a member that votes COMMIT does not lock on the block',
-    edits: [{ file: replica, find: '    this.#lock = certificate;\n    // The lock first', replace: '    // The lock first' }],
+    edits: [{ file: replica, find: '    this.#lock = certificate;\n', replace: '' }],
     caughtAs: /^S(1|7|10)/,
     seedsMax: 50,
   },
