@@ -1,6 +1,7 @@
 /**
  * A validator's disk that a test can fill and free. If mounting is allowed, the disk is a tmpfs, and `fill` shrinks the tmpfs to the size
- * of its contents. Otherwise `fill` sets a file size limit on the process, and writes fail with EFBIG instead of ENOSPC.
+ * of its contents. Otherwise `fill` sets a file size limit on the validator's process.
+ * The validator's writes then fail with EFBIG instead of ENOSPC.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, statfs } from 'node:fs/promises';
@@ -17,7 +18,7 @@ export interface SmallDisk {
   remove(): Promise<void>;
 }
 
-/** Creates a home folder, on its own disk if possible. Returns null on systems other than Linux. */
+/** Creates a validator's home folder. If mounting is allowed, the folder gets its own disk. Returns null on systems other than Linux. */
 export async function smallDisk(home: string): Promise<SmallDisk | null> {
   if (process.platform !== 'linux') return null;
   await mkdir(home, { recursive: true, mode: 0o700 });

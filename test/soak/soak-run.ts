@@ -1,6 +1,6 @@
 /**
- * Runs twelve validator processes under steady load. Kills, pauses and disconnects them and fills their disks, then checks their
- * chains.
+ * Runs twelve validator processes under steady load. The run kills, pauses and disconnects validators, and fills their disks.
+ * At the end, it checks the chain of each validator.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -29,11 +29,11 @@ const accounts = 60;
 /** Transactions per second. The rate is low because twelve validators compete for the machine's CPU cores. */
 const perSecond = 20;
 const followMs = 250;
-/** The pause between recovery and the next disturbance. */
+/** The pause before the next disturbance. The pause starts when all validators have recovered. */
 const restMs = { min: 1_000, max: 4_000 };
 /** A validator that has not recovered after this long counts as failed. */
 const recoveryMsMax = 300_000;
-/** Memory is measured only after this uptime. Until then, V8 is still growing its heap. */
+/** The warm-up time of a process. The test measures memory only after this time, because V8 is still growing its heap until then. */
 const warmMs = 45_000;
 /** The largest allowed value of (memory use at the end of the run) / (memory use after warm-up). */
 const growthMax = 2;
@@ -63,17 +63,17 @@ interface SoakReport {
   readonly fullDisks: number;
   /** The method used to simulate a full disk: a full tmpfs, or a file size limit. */
   readonly diskKind: SmallDisk['kind'] | 'none';
-  /** The messages of validators that stopped because of a full disk. */
+  /** The error messages that validators printed when a full disk stopped them. */
   readonly diskErrors: readonly string[];
   readonly viewChanges: number;
   readonly leaderChanges: number;
-  /** How many members had a truncated log and asked their peers for the lost votes. */
+  /** How often a validator restarted with a truncated vote log after a full disk, and had to ask its peers for the lost votes. */
   readonly cutLogs: number;
   readonly acknowledged: number;
   /** The number of transactions that were trade steps. */
   readonly tradeSteps: number;
   readonly retries: number;
-  /** Time from sending to finality: median, 99th percentile and maximum. */
+  /** The time from sending a transaction until it is final: median, 99th percentile and maximum. */
   readonly latencyMs: readonly [number, number, number];
   /** The median memory use of the processes after warm-up, and the largest memory use at the end. Null if `minutes` is unset. */
   readonly memoryMiB: readonly [number, number] | null;
@@ -294,7 +294,7 @@ class SoakRun {
     };
   }
 
-  /** Waits until all validators answer. Then waits until each has reached the greatest height that any of them reported. */
+  /** Waits until all validators answer, and notes the greatest height in those answers. Then waits until all have reached that height. */
   async #untilRecovered(processes: ValidatorProcesses, when: string): Promise<Map<Member, OrderingStatus>> {
     const begunMs = performance.now();
     await processes.untilReady();
@@ -326,14 +326,15 @@ class SoakRun {
       await delay(followMs);
     }
     await this.#untilRecovered(processes, 'when all was final');
-    // A lagging validator learns that blocks are final before it executes them, so also wait until all have executed the same blocks.
+    // A lagging validator can know that a block is final before it has executed the block.
+    // This loop therefore waits until all validators have executed the same blocks.
     // `examineChain` reports any validator that stays behind.
     const heightOf = ({ rpcUrl }: Member) => ask<Hex>(rpcUrl, 'eth_blockNumber', []).catch(() => null); // retried below
     while (new Set(await Promise.all(processes.members.map(heightOf))).size > 1 && performance.now() - begunMs < recoveryMsMax)
       await delay(followMs);
   }
 
-  /** Reports final blocks to the load generator. */
+  /** Tells `load` which transactions have become final, until the run ends. */
   async #follow(network: ValidatorNetwork, load: TransferLoad): Promise<void> {
     const provider = new ChainProvider(network.rpcUrls, chainId);
     let height = 0;
@@ -354,8 +355,8 @@ class SoakRun {
   }
 
   /**
-   * Reports processes whose memory grew too much. Returns two sizes in MiB: the median after warm-up, and the current size of the largest
-   * process.
+   * Reports a violation for each process whose memory use grew too much.
+   * Returns two values in MiB: the median memory use after warm-up, and the largest memory use now.
    */
   async #compareMemory(processes: ValidatorProcesses): Promise<[number, number]> {
     // Waits until recently restarted processes have warmed up.
@@ -368,14 +369,14 @@ class SoakRun {
     return [mebi(warm), mebi(Math.max(...memory.values()))];
   }
 
-  /** Returns the memory of the processes that have warmed up. */
+  /** Returns the memory use, in bytes, of each process that has warmed up. */
   #warmMemory(processes: ValidatorProcesses): Map<string, number> {
     const memory = processes.memory();
     for (const { fire, startedMs } of processes.processes) if (performance.now() - startedMs < warmMs) memory.delete(fire.name);
     return memory;
   }
 
-  /** All validators are honest, so none may log an accusation, an invalid block or a lost transaction. */
+  /** Checks a log line. All validators are honest, so a line about misbehaviour, an invalid block or a lost transaction is a violation. */
   #hear(process: string, line: string): void {
     if (/misbehaviour|invalid-block|votes-lost|refused-message|was given up|copy-given-up|request-failed/.test(line))
       this.#violation(`${process} says: ${line}`);

@@ -1,7 +1,7 @@
 /**
  * Sends a steady load from many accounts to random validators. Every fifth transaction calls a counter contract, and the rest are
  * transfers. The first account is an exception: it trades on the market.
- * A transaction is acknowledged once a validator accepts it. Until then, the same transaction is sent to one validator after another.
+ * The sender tries one validator after another until one of them accepts the transaction. The transaction then counts as acknowledged.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type BaseWallet, Interface, Transaction } from 'ethers';
@@ -14,18 +14,18 @@ interface LoadOptions {
   readonly wallets: readonly BaseWallet[];
   readonly rpcUrls: readonly string[];
   readonly chainId: number;
-  /** The contract that counts its calls. */
+  /** The address of the counter contract, which counts how often it is called. */
   readonly counter: string;
-  /** Transactions per second, over all accounts. */
+  /** The number of transactions per second that all accounts send together. */
   readonly perSecond: number;
   readonly seed: number;
-  /** The transactions of the first account. */
+  /** The trade steps that the first account sends. */
   readonly market: MarketLoad;
   /** Called when a validator answers with an error. */
   readonly onError: (what: string) => void;
 }
 
-/** Limits the pending transactions per account, so a slow machine is not overloaded. */
+/** The largest number of pending transactions per account. This limit protects a slow machine from overload. */
 const waitingMax = 4;
 const retryMs = 200;
 const everyFifth = 5;
@@ -41,7 +41,7 @@ export interface Acknowledged {
 export class TransferLoad {
   /** The acknowledged transactions, and those that are still being sent. All are acknowledged once {@link stop} has resolved. */
   readonly acknowledged = new Map<Hex, Acknowledged>();
-  /** Counts the requests that got no answer or an error. */
+  /** The number of requests that failed, either with an error or without any answer. */
   retries = 0;
   readonly #options: LoadOptions;
   readonly #waiting: number[];
@@ -57,7 +57,7 @@ export class TransferLoad {
     this.#senders = Promise.all(this.#options.wallets.map((_, wallet) => this.#send(wallet)));
   }
 
-  /** Stops sending. Resolves when all transactions in flight are answered. */
+  /** Stops sending. Resolves when the validators have accepted every transaction that was still being sent. */
   async stop(): Promise<void> {
     this.#isOver = true;
     await this.#senders;

@@ -1,6 +1,6 @@
 /**
- * Runs validators as command-line processes, for soak tests and benchmarks. A process runs one validator or one group. Every unexpected
- * exit is reported with the process's last output.
+ * Runs validators as command-line processes, for soak tests and benchmarks. A process runs one validator or one group of validators.
+ * If a process exits unexpectedly, the `onEnd` callback receives a message with the last output of that process.
  */
 import { execFileSync } from 'node:child_process';
 import { basename } from 'node:path';
@@ -26,7 +26,7 @@ export interface Member {
 
 export interface ValidatorProcess {
   readonly fire: ProcessUnderFire;
-  /** Whether all validators in the process have reported that they are ready since the last start. */
+  /** Whether every validator in the process has printed its ready message. Each start of the process needs new ready messages. */
   isReady: boolean;
   isPaused: boolean;
   startedMs: number;
@@ -150,7 +150,7 @@ export class ValidatorProcesses {
   }
 }
 
-/** Sends a JSON-RPC request to one validator. Throws on an error or if there is no answer. */
+/** Sends a JSON-RPC request to one validator. Throws if the validator returns an error or does not answer. */
 export async function ask<Result>(rpcUrl: string, method: string, params: readonly unknown[], timeoutMs = answerMsMax): Promise<Result> {
   const response = await fetch(rpcUrl, {
     method: 'POST',
@@ -169,6 +169,6 @@ export async function statusOf(member: Member): Promise<OrderingStatus | null> {
   try {
     return await ask<OrderingStatus>(member.rpcUrl, 'vouchsafe_status', []);
   } catch {
-    return null; // The validator is down or busy. The caller retries or asks another.
+    return null; // The validator is down or busy. The caller retries or asks another validator.
   }
 }

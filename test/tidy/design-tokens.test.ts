@@ -1,4 +1,4 @@
-/** Colours and lengths are defined only in renderer/app/tokens.css. All other files use the token names. */
+/** Checks that only renderer/app/tokens.css defines colours and lengths. All other files must use its CSS variables (design tokens). */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -13,7 +13,7 @@ const namedInPages = new RegExp(
 );
 const rawLength = /(?<![\w-])-?\d*\.?\d+px\b/;
 
-/** Returns the lines of `text` that contain a raw value outside comments. */
+/** Returns the lines of `text` that contain a raw value: a literal colour or a length in pixels. Ignores comments. */
 function rawValues(text: string, isStyle: boolean): string[] {
   return text
     .replace(/\/\*[\s\S]*?\*\//g, (comment) => comment.replace(/[^\n]/g, ' '))
@@ -26,7 +26,7 @@ function rawValues(text: string, isStyle: boolean): string[] {
 describe('design tokens', () => {
   const files = projectFiles().filter((file) => /^renderer\/.*\.(?:css|tsx)$/.test(file));
 
-  test('raw colours and lengths appear only in the tokens', () => {
+  test('raw colours and lengths appear only in tokens.css', () => {
     const found = files
       .filter((file) => file !== tokens)
       .flatMap((file) => rawValues(readProjectFile(file), file.endsWith('.css')).map((line) => `${file}:${line}`));
@@ -34,7 +34,7 @@ describe('design tokens', () => {
   });
 
   test('every token that is used is defined', () => {
-    // Includes the variables that a component sets for its own style sheet.
+    // A variable also counts as defined if a component sets it for the component's own style sheet.
     const defined = new Set(files.flatMap((file) => [...readProjectFile(file).matchAll(/(--[\w-]+)'?\s*:/g)].map(([, name]) => name)));
     // React Aria sets this variable on a popover.
     const given = new Set(['--trigger-width']);

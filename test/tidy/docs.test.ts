@@ -8,7 +8,7 @@ const files = [...readdirSync(projectRoot), ...projectFiles()];
 const pages = files.filter((file) => /^(?:docs\/.*|[A-Z]+)\.md$/.test(file));
 const exists = (file: string) => existsSync(path.join(projectRoot, file));
 
-/** Returns the first capture group of each match, with the file that contains the match. A pattern without any match fails the test. */
+/** Returns the first capture group of each match, with the file that contains the match. The test fails if there is no match. */
 function mentions(pattern: RegExp, among = pages): { file: string; text: string }[] {
   const found = among.flatMap((file) => [...readProjectFile(file).matchAll(pattern)].map(([, text = '']) => ({ file, text })));
   expect(found).not.toEqual([]);
@@ -34,7 +34,7 @@ test('every link leads to an existing file and heading', () => {
   expect(links().filter(({ target, anchor }) => !exists(target) || (anchor && !anchorsOf(target).includes(anchor)))).toEqual([]);
 });
 
-test('the README or an entry page links to every page', () => {
+test('every page is linked from the README or from the start page for users, operators, developers or the protocol', () => {
   const entries = ['README.md', 'docs/user.md', 'docs/operator.md', 'docs/developer.md', 'docs/protocol.md'];
   const linked = new Set(links(entries).map(({ target }) => target));
   expect(pages.filter((page) => !linked.has(page))).toEqual([]);
@@ -47,7 +47,7 @@ test('every path in the documentation exists', () => {
   expect(inCheckout.filter(({ text }) => !exists(text) && !files.some((file) => path.posix.matchesGlob(file, text)))).toEqual([]);
 });
 
-test('every source file that the documentation mentions without a folder exists', () => {
+test('if the documentation gives only the name of a source file, a file with that name exists', () => {
   const names = new Set(files.map((file) => path.posix.basename(file)));
   expect(mentions(/`(\w[\w.-]*\.(?:tsx?|mjs|sol|circom|cpp))`/g).filter(({ text }) => !names.has(text))).toEqual([]);
 });

@@ -1,7 +1,8 @@
 /**
- * Checks that the lint rules enforce the layers of ARCHITECTURE.md. The test writes (plants) files that break the rules, and lints them
- * with the project's biome.json. It plants one file for each possible import between two folders of core/. It also plants one file for each
- * restriction on the pure layers (those without I/O), the renderer and Electron.
+ * Checks that the lint rules enforce the layers of ARCHITECTURE.md. The test writes small "planted" files into a temporary folder, and
+ * lints them with the project's biome.json. Some of these files break a rule, and the others must pass.
+ * There is one file for each possible import between two folders of core/.
+ * There is also one file for each restriction on the renderer, on Electron and on the pure layers (those without I/O).
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -127,7 +128,7 @@ const planted = [...layerPairs, ...waysToImport, ...plantedInPure, ...plantedInE
 
 describe('lint rules', () => {
   let folder: string;
-  /** Rules reported, by file. */
+  /** Maps each file to the rules that it broke, according to the linter. */
   const reported = new Map<string, string[]>();
 
   beforeAll(() => {

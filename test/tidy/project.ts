@@ -1,8 +1,8 @@
-/** The project's files and its layers (see ARCHITECTURE.md), for the tidy tests. */
+/** Lists the project's files and its layers (see ARCHITECTURE.md), for the tests in test/tidy. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** The folder of package.json. */
+/** The folder that contains package.json. */
 export const projectRoot = path.resolve(import.meta.dirname, '../..');
 
 /** The folders of core/ with their layers. A folder may import only from lower layers. */

@@ -2,7 +2,7 @@
 import { parseAst } from 'rolldown/parseAst';
 import { projectFiles, readProjectFile } from './project.ts';
 
-/** Excludes core/cli, because the command line is English only. */
+/** Matches the source files whose messages are translated. It excludes core/cli, because the command line is English only. */
 const spoken = /^(?:core\/(?!cli\/)|electron\/|renderer\/).*\.tsx?$/;
 const sentenceNames = ['what', 'consequence', 'remedy'];
 
@@ -15,7 +15,7 @@ interface Node {
 interface SaidInSource {
   /** Maps each template to the file that contains it. */
   readonly templates: ReadonlyMap<string, string>;
-  /** Locations of error messages that insert values without `say`. */
+  /** The file and line of each error message that inserts a value without the `say` tag. Such a message cannot be translated. */
   readonly loose: readonly string[];
 }
 
@@ -66,7 +66,10 @@ function templateOf({ quasis }: Node): string {
     .reduce((text, part, index) => `${text}{${index - 1}}${part}`);
 }
 
-/** Returns the message texts (such as `what` and `remedy`) in an AppError's argument, or in any object with a `consequence` property. */
+/**
+ * Returns the expressions for `what`, `consequence` and `remedy` if the node describes an error.
+ * Such a node is either a `new AppError(...)` expression, or an object with a `consequence` property.
+ */
 function sentencesOfError(node: Node): Node[] {
   const ofError = node.type === 'NewExpression' && (node.callee as Node).name === 'AppError' ? (node.arguments as Node[])[1] : undefined;
   const object = ofError ?? node;
@@ -77,7 +80,7 @@ function sentencesOfError(node: Node): Node[] {
   return isError ? named.map(({ value }) => value as Node) : [];
 }
 
-/** Resolves an expression to its possible values. Follows conditionals, constants and function arguments. */
+/** Returns the values that an expression can have. The search follows conditionals, constants and function arguments. */
 function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: readonly Node[], depth = 0): Node[] {
   const behind = (part: unknown) => expressionsBehind(part as Node, nodes, everywhere, depth + 1);
   if (depth > 8) return [];

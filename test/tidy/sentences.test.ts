@@ -16,7 +16,7 @@ describe('sentences', () => {
     expect(templates.size).toBeGreaterThan(900);
   });
 
-  test('use `say` to insert values into an error', () => {
+  test('use the `say` tag if they are error messages that contain values', () => {
     expect(loose).toEqual([]);
   });
 
@@ -37,7 +37,7 @@ describe('sentences', () => {
   });
 });
 
-describe('a language', () => {
+describe('inLanguage', () => {
   test('translates a sentence with its nested phrases and values', () => {
     const reason = say`it is longer than ${1_234_567} bytes`;
     const sentence = say`The ${say`storage node ${2}`} gave an answer that cannot be read: ${reason}.`;
@@ -47,7 +47,7 @@ describe('a language', () => {
     );
   });
 
-  test('translates plain text, but not unknown text or placeholders inside values', () => {
+  test('translates a known plain string, but leaves quoted text unchanged, even if that text contains a placeholder', () => {
     expect(inLanguage('Vouchsafe is locked.', 'de')).toBe('Vouchsafe ist gesperrt.');
     const quoted = say`The ${say`PKG`} says: ${verbatim('Come back on {0} Monday.')}`;
     expect(inLanguage(quoted, 'de')).toBe('PKG meldet: Come back on {0} Monday.');
@@ -56,7 +56,7 @@ describe('a language', () => {
     );
   });
 
-  test('formats times for its locale', () => {
+  test('formats times in the style of the chosen language', () => {
     const sentence = say`The other side still has time until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
     expect(inLanguage(sentence, 'de')).toMatch(/^Die andere Seite hat noch Zeit bis 17\.05\.2030, \d\d:00:00\.$/);
   });

@@ -1,4 +1,4 @@
-/** Checks style that no lint rule covers: file names, comments, unfinished work and skipped tests. */
+/** Checks the style rules that the linter does not check. They concern file names, comments, unfinished work and skipped tests. */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -48,7 +48,7 @@ describe('text', () => {
     expect(linesMatching(/(?:(?:^|[\s{(])\/[/*]|^\s*\*\s).*\b(?:whoever|whatever|anew|thereby)\b/i, code)).toEqual([]);
   });
 
-  test('no file marks unfinished work', () => {
+  test('no file contains a marker for unfinished work', () => {
     expect(
       linesMatching(
         /\b(?:TO_?DO|FIX_?ME|X{3}|HA_?CK)\b(?!_)/,

@@ -33,7 +33,7 @@ describe.each(['validator@', 'pkg', 'proxy@'])('the unit vouchsafe-%s', (name) =
   });
 });
 
-test('actionlint finds nothing in the workflows', () => {
+test('actionlint finds no problem in the workflows', () => {
   expect(printedBy('actionlint')).toBe('');
 });
 
@@ -43,7 +43,7 @@ test('fish completes commands and options', async () => {
   expect(printedBy('fish', '--no-config', '-c', output + asked)).toBe('remove\nreplace\n--network-home\n');
 });
 
-test('zsh completes a command on Tab', async () => {
+test('zsh completes a command when the user presses Tab', async () => {
   const { output } = await vouchsafe(['completion', 'zsh']);
   const typing = `zmodload zsh/zpty; export SCRIPT=$1; zpty user zsh -f
     zpty -w user 'autoload compinit; compinit -D -u; eval $SCRIPT; vouchsafe() { echo "ran: $*." }'

@@ -1,4 +1,7 @@
-/** Checks that the English and German catalogues of UI texts match, and that they contain every key that the screens use. */
+/**
+ * Checks that the English and German catalogues of UI texts match, and that they contain every key that the screens use.
+ * The texts are divided into areas. Each area has one JSON file per language.
+ */
 import { describe, expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 
@@ -14,14 +17,14 @@ describe('texts', () => {
     expect(german).toEqual(areas);
   });
 
-  test.each(areas)('%s has the same flat keys in both languages, and no empty text', (area) => {
+  test.each(areas)('the area %s has the same keys in both languages, and every value is a non-empty string', (area) => {
     const english = catalogue('en', area);
     const german = catalogue('de', area);
     expect(Object.keys(german).toSorted()).toEqual(Object.keys(english).toSorted());
     expect([english, german].flatMap(Object.entries).filter(([, text]) => typeof text !== 'string' || text === '')).toEqual([]);
   });
 
-  test.each(areas)('%s has the same placeholders in both languages', (area) => {
+  test.each(areas)('the area %s has the same placeholders in both languages', (area) => {
     const german = catalogue('de', area);
     const different = Object.entries(catalogue('en', area)).filter(
       ([key, text]) => placeholders(text).join() !== placeholders(german[key]).join(),
@@ -29,12 +32,12 @@ describe('texts', () => {
     expect(different.map(([key]) => key)).toEqual([]);
   });
 
-  test('no text hard-codes "coins" after an amount, to avoid "1 coins"', () => {
+  test('no text has the fixed word "coins" after an amount, because the result could be "1 coins"', () => {
     const texts = ['en', 'de'].flatMap((language) => areas.flatMap((area) => Object.values(catalogue(language, area))));
     expect(texts.filter((text) => /\}\} coins?\b/i.test(String(text)))).toEqual([]);
   });
 
-  test('every literal key in a screen is in the catalogue', () => {
+  test('the catalogue has every key that a screen uses as a string literal', () => {
     const missing = files
       .filter((file) => /^renderer\/.*\.tsx$/.test(file))
       .flatMap((file) => {

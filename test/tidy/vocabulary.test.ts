@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { projectFiles, readProjectFile } from './project.ts';
 import { saidInSource } from './said-in-source.ts';
 
-/** The term to use, and a pattern of the terms that it replaces. */
+/** Each key is a term to use. Its value is a regular expression for the terms to avoid. */
 const vocabulary = {
   en: {
     buyer: 'consumers?|CSPs?',
@@ -37,10 +37,10 @@ const vocabulary = {
   },
 };
 
-/** Placeholders, and phrases in which a term means something else. */
+/** The check ignores placeholders. It also ignores phrases in which a forbidden term has another meaning, such as "web proxy". */
 const exceptions = /\{\{.*?\}\}|user account|web[ -]proxy/gi;
 const operatorAreas = ['network', 'overview', 'members', 'storage', 'settlement'];
-/** Texts that are shown under "Details", as `area:key`. */
+/** Matches the names of the texts that are shown under "Details". A name has the form `area:key`. */
 const details = /^activity:field\./;
 /** Matches the source files that hold the texts of the menu, of notifications and of trade errors. */
 const saidToTraders =

@@ -1,4 +1,7 @@
-/** Checks the JavaScript bundle of the app's windows. It may contain rules from core/, but no modules for keys, ledgers or chains. */
+/**
+ * Checks the JavaScript bundle of the app's windows. The bundle may contain logic from core/, such as the code for decimal numbers.
+ * It must not contain modules for keys, ledgers or chains.
+ */
 import { beforeAll, expect, test } from 'vitest';
 import { readProjectFile } from './project.ts';
 
@@ -22,6 +25,6 @@ test('the bundle of the windows has no module for cryptography, the ledger or th
   expect(modules.filter((file) => forbidden.test(file))).toEqual([]);
 });
 
-test('the windows use the rules from core/', () => {
+test('the bundle of the windows includes the code for decimal numbers from core/', () => {
   expect(modules.some((file) => file.endsWith('/core/dataset/decimal.ts'))).toBe(true);
 });

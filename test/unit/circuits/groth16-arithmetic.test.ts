@@ -18,7 +18,7 @@ interface SumModule {
   sumG2(points: number, scalars: number, count: number, bits: number, memory: number, result: number): void;
 }
 
-/** A term of the sum. Its point is given as a multiple of the generator. */
+/** A term of the sum: a point times `scalar`. The point is `factor` times the generator. */
 interface Term {
   readonly factor: bigint;
   readonly scalar: bigint;
@@ -34,7 +34,7 @@ beforeAll(() => {
   expect(exports.usable()).toBe(1);
 });
 
-/** Caches the results, because a multiplication takes a millisecond and the tests use few points. */
+/** Caches the results of `multiply`, because a multiplication takes a millisecond and the tests reuse the same few points. */
 function memoized(multiply: (factor: bigint) => bigint[]): (factor: bigint) => bigint[] {
   const known = new Map<bigint, bigint[]>();
   return (factor) => {
@@ -109,7 +109,7 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
     for (const bits of [4, 9, 14]) expectRight(group, terms, bits);
   });
 
-  it('of random terms and edge cases is correct for every digit size', () => {
+  it('of random terms and edge cases is correct for every digit size from 4 to 14 bits', () => {
     const random = seededRandom('sums of multiples');
     const below = (limit: number): number => Buffer.from(random.bytes(4)).readUInt32LE() % limit;
     const large = (): bigint => BigInt(toHex(random.bytes(32))) % ORDER;

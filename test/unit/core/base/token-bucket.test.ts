@@ -1,4 +1,4 @@
-/** Tests the token bucket: bursts, refills and debt. */
+/** Tests the token bucket: bursts, refills, and debt (a negative number of tokens). */
 import { expect, test } from 'vitest';
 import { TokenBucket } from '../../../../core/base/token-bucket.ts';
 
@@ -11,7 +11,7 @@ test('allows a burst, then returns the time to wait', () => {
   expect([bucket.take(10, 100_000), bucket.take(1, 100_000)]).toEqual([0, 0.5]);
 });
 
-test('counts use beyond the burst as debt', () => {
+test('goes into debt if the caller spends more tokens than the bucket has', () => {
   const bucket = new TokenBucket(rate);
   bucket.spend(14, 0);
   expect([bucket.secondsUntil(0, 0), bucket.secondsUntil(0, 2_000), bucket.take(1, 2_000)]).toEqual([2, 0, 0.5]);

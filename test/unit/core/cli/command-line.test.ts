@@ -1,4 +1,4 @@
-/** Tests the help of all commands, and that simple commands load few modules. */
+/** Tests the help texts of all commands. Also checks that simple commands load few modules. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
@@ -9,7 +9,7 @@ const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.u
 const printLoaded = `import { registerHooks } from 'node:module';
 registerHooks({ load: (url, context, next) => { console.error(url); return next(url, context); } });`;
 
-it('keeps the help text of every command', async () => {
+it('the help text of every command matches help.txt', async () => {
   // After you change a command, run vitest with -u to update help.txt.
   await expect(helpOf(commandLine()).join('\n')).toMatchFileSnapshot('./help.txt');
 });

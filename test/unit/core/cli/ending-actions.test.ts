@@ -1,4 +1,4 @@
-/** Tests the commands that end an offer. Each succeeds only in certain states of the offer. */
+/** Tests the commands that end an offer. Each command reports success only if the offer is in certain states. */
 import { expect, test } from 'vitest';
 import { requireDone } from '../../../../core/cli/ending-actions.ts';
 import { saleStates } from '../../../../core/sharing/trade/market.ts';
@@ -8,7 +8,7 @@ test.each([
   ['expire', ['unsold'], 'open'],
   ['claim', ['paid'], 'sold'],
   ['refund', ['at-fault', 'no-verdict'], 'sold'],
-] as const)('%s succeeds only in the states %j', (step, done: readonly string[], early) => {
+] as const)('%s reports success only if the state of the offer is one of %j', (step, done: readonly string[], early) => {
   for (const state of saleStates) {
     const check = () => requireDone(step, { state, dueAt: 1_800_000_000n });
     if (done.includes(state)) expect(check, state).not.toThrow();

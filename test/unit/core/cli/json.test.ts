@@ -1,4 +1,4 @@
-/** Tests `--json` on commands that need no network. test/integration/cli-json.long.test.ts covers the trade commands. */
+/** Tests `--json` on commands that need no network. The tests for the trade commands are in test/integration/cli-json.long.test.ts. */
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
@@ -20,7 +20,7 @@ test('every command accepts --json, and the manual says what each command prints
   }
 });
 
-test.each(['--json completion bash', 'completion bash --json'])('prints one value and nothing else for: %s', async (line) => {
+test.each(['--json completion bash', 'completion bash --json'])('prints one JSON value and nothing else for: %s', async (line) => {
   const { code, output, errors } = await vouchsafe(line.split(' '));
   expect(JSON.parse(output)).toEqual({ shell: 'bash', script: expect.stringContaining('complete ') });
   expect([code, errors]).toEqual([0, '']);
@@ -30,7 +30,7 @@ test.each([
   ['dataset list', 'ARGUMENT_INVALID'],
   ['dataset mistyped', 'ARGUMENT_INVALID'],
   ['dataset list --home nowhere', 'PASSPHRASE_UNAVAILABLE'],
-])('prints the error as JSON too, with the usual message and exit status, for: %s', async (line, code) => {
+])('prints the error as JSON, and keeps the usual message and exit status, for: %s', async (line, code) => {
   const plain = await vouchsafe(line.split(' '));
   const json = await vouchsafe([...line.split(' '), '--json']);
   const sentence = expect.stringMatching(/^[A-Z].*\.$/);

@@ -37,7 +37,7 @@ test.each(['2026-01-01', '2026-01-01T00:00:00', '2026-01-01T01:00:00+01:00'])('r
 });
 
 test.each(['--scale 0', '--width 32', '--offers 1', '--bond 2', '--grant-hours 1', '--deliver-hours 1', '--confirm-hours 1'])(
-  'ignores %s, and says so on standard error',
+  'ignores %s, and prints a warning on standard error',
   async (option) => {
     const { requirement, warnings } = await asked(option);
     expect(warnings).toMatch(new RegExp(`^${option.split(' ')[0]} has no effect: .*\n$`));

@@ -1,4 +1,4 @@
-/** Tests waiting for services that print log lines while they start. */
+/** Tests how the command line waits for a service that prints many log lines while it starts. */
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
 import { ready, stopService } from '../../../../core/cli/service-processes.ts';

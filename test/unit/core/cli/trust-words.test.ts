@@ -1,4 +1,4 @@
-/** Tests how the command line describes a network's judges and the contributors to its ceremony. */
+/** Tests how the command line describes a network's judges and the contributors to the network's ceremony. */
 import { expect, test, vi } from 'vitest';
 import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trust-words.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';
@@ -17,7 +17,7 @@ test.each([
   ['ABC', '0x02', '2 of these companies check the data 3 days after the sale: A, B, C'],
   ['ABC', '0x01', 'A checks the data one day after the sale'],
   ['BCD', '0x01', 'the sale times out, because its judge has left the network'],
-] as const)('names the judges among %s for market %s', (names, market, clause) => {
+] as const)('with the authorities %s, says who judges a sale on market %s', (names, market, clause) => {
   expect(checkClause(networkOf(names), market)).toBe(clause);
 });
 
@@ -27,7 +27,7 @@ test('describes the proving keys, unless the network has a single authority and 
   expect(trustLines(networkOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');
 });
 
-test.each(['sale-1', 'bought-1'])('prints the judges until the home has the document %s', async (document) => {
+test.each(['sale-1', 'bought-1'])('prints the judges only before the first trade (the home has no document %s)', async (document) => {
   const home = { network: networkOf('ABC'), documents: new MemoryDocuments() };
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   await tellBeforeFirstTrade(home);

@@ -1,6 +1,6 @@
 /**
- * Attacks the view-change rules V1 to V4 (docs/consensus.md) on one honest validator. The test holds all other keys and tries to make
- * the validator sign a fork.
+ * Checks that one honest validator follows the view-change rules V1 to V4 (docs/consensus.md) while it is under attack.
+ * The test has the keys of all other validators, and tries to make the honest validator sign a fork.
  */
 import { describe, expect, test } from 'vitest';
 import { tickMs } from '../../../../core/consensus/limits.ts';
@@ -33,7 +33,7 @@ const epochStart = { height: 0, blockHash: genesisHash };
 const self = 11;
 const trust = { committee, verify, epochStart, isWellFormed: () => true };
 
-/** The member under attack. Its signatures are recorded, and its ledger accepts every block. */
+/** The member under attack. The test records everything that this member signs. The member's ledger accepts every block. */
 class Victim {
   machine: RbftMachine;
   readonly records: DurableRecord[] = [];
@@ -76,7 +76,7 @@ class Victim {
     return this.#pump();
   }
 
-  /** Restarts the member from its records. */
+  /** Restarts the member from the records in its vote log. */
   restart(): this {
     this.machine = this.#boot();
     return this.#pump();
@@ -143,7 +143,7 @@ describe('V1: NEW-VIEW', () => {
     ['the lock', newViewOf(1, honest)],
     ['VIEW-CHANGEs that carry the lock', newViewOf(1, honest.slice(2))],
     [
-      'the lock behind an unproven lock',
+      'the lock by reporting another lock without proof',
       newViewOf(1, [viewChange(committee, 0, 1, null, null, { lock: { view: 0, blockHash: b.hash } }), ...honest.slice(1)], {
         lockCertificate: lock,
       }),
@@ -159,13 +159,13 @@ describe('V1: NEW-VIEW', () => {
     expect(victim.machine.status.lock?.blockHash).toBe(a.hash);
   });
 
-  test('prepares only the locked block', () => {
+  test('prepares only the locked block if the NEW-VIEW reports a lock', () => {
     const victim = new Victim().hear(enter(1, lock)).prePrepare(b, 1);
     expect(victim.vote('prepare', 1, 1)).toBeUndefined();
     expect(new Victim().hear(enter(1, lock)).prePrepare(a, 1).vote('prepare', 1, 1)).toBe(a.hash);
   });
 
-  test('does not prepare a block that is backdated to evade the clock check', () => {
+  test('does not prepare a new block that claims an earlier view in order to avoid the timestamp check', () => {
     expect(new Victim().hear(enter(1)).prePrepare(a, 1).vote('prepare', 1, 1)).toBeUndefined();
     expect(new Victim().hear(enter(1)).prePrepare(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
   });
@@ -178,7 +178,7 @@ describe('V1: NEW-VIEW', () => {
 });
 
 describe('V2: votes and locks', () => {
-  test('signs nothing in a view lower than that of its VIEW-CHANGE, even after a restart', () => {
+  test('after sending a VIEW-CHANGE, signs nothing in a lower view, even after a restart', () => {
     const victim = new Victim().addPendingWork().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {
@@ -188,7 +188,7 @@ describe('V2: votes and locks', () => {
     }
   });
 
-  test('commits on a certificate from its own or a higher view, without a NEW-VIEW', () => {
+  test('votes COMMIT on a PREPARE certificate from its current view or a higher view, even without a NEW-VIEW', () => {
     const victim = new Victim().addPendingWork().wait(1_600).certify('prepare', b, 1);
     expect(victim.vote('commit', 1, 1)).toBe(b.hash);
     victim.certify('prepare', c, 4);
@@ -212,7 +212,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test("prepares in a view above 0 only after seeing that view's NEW-VIEW or a block finalized in that view", () => {
+  test('prepares in a view above 0 only after it has seen a NEW-VIEW for that view, or a block that became final in that view', () => {
     const next = blockOf(5, 2, 1, b.hash);
     expect(new Victim().prePrepare(b, 1).vote('prepare', 1, 1)).toBeUndefined();
     const victim = new Victim().hear({ kind: 'blocks', blocks: [{ block: b, certificate: prove('commit', b, 1) }] });
@@ -222,7 +222,7 @@ describe('V2: votes and locks', () => {
     expect(other.machine.status.view).toBe(2);
   });
 
-  test('commits a block that has a PREPARE certificate, even if it prepared a different block', () => {
+  test('votes COMMIT for a block that has a PREPARE certificate, even after voting PREPARE for a different block', () => {
     const victim = new Victim().prePrepare(a, 0).certify('prepare', blockOf(7, 1), 0);
     expect(victim.vote('prepare', 1, 0)).toBe(a.hash);
     expect(victim.vote('commit', 1, 0)).toBe(hashOf(7));
@@ -238,7 +238,7 @@ describe('V2: votes and locks', () => {
     expect(victim.viewChanges.at(-1)?.viewChange.lock).toEqual({ view: 0, blockHash: a.hash });
   });
 
-  test('finalizes a block with a certificate from any view, and clears only the lock at that height', () => {
+  test("accepts a COMMIT certificate from any view as final, and clears only a lock at that certificate's height", () => {
     const next = blockOf(5, 2, 0, a.hash);
     const victim = new Victim().prePrepare(a, 0).certify('commit', a, 0).prePrepare(next, 0).certify('prepare', next, 0);
     expect(victim.machine.status.final.height).toBe(1);
@@ -249,7 +249,7 @@ describe('V2: votes and locks', () => {
 });
 
 describe('a leader', () => {
-  /** Elects a group's first member with the second member's vote. The third member is Byzantine. */
+  /** Makes the first member of a group its leader, using the vote of the second member. The third member is Byzantine. */
   function elect(group: number) {
     const [self = 0, follower = 0, liar = 0] = committee.members(group);
     const machine = new RbftMachine({ committee, self, epochStart, sign: signerOf(self), random: () => 0, restored: [] });
@@ -309,7 +309,7 @@ describe('V3: joining a view change', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
-  test('joins if F + 1 groups ask for the view change, but not if only F groups do', () => {
+  test('joins a view change only once F + 1 groups have asked for it', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([3], 7));
@@ -333,7 +333,7 @@ describe('V3: joining a view change', () => {
     expect(victim.machine.status.view).toBe(2);
   });
 
-  test("keeps a member's highest VIEW-CHANGE when an older one arrives", () => {
+  test("keeps a member's VIEW-CHANGE for the highest view, even if one for a lower view arrives later", () => {
     const victim = new Victim().hear(...leave([0, 1], 5), ...leave([0, 1], 2), ...leave([3, 4], 5));
     expect(victim.machine.status.view).toBe(5);
   });

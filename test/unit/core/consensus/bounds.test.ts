@@ -81,7 +81,7 @@ describe('a leader', () => {
     expect(take()).toHaveLength(1);
   });
 
-  test('starts a new log for its own term, and ignores the log indexes of an earlier leader', () => {
+  test('starts a new log whenever it learns of a later term, and ignores the log indexes of earlier leaders', () => {
     const { raft } = leader();
     raft.append(1);
     const far = 2 ** 47;

@@ -13,7 +13,7 @@ type Said = RaftMessage<number>;
 const signature = new Uint8Array(64);
 const liar = 0;
 
-/** One group on a virtual network, without signature checks. If member 0 is not in `honest`, the test sends its messages. */
+/** One group on a virtual network, without signature checks. If member 0 is not in `honest`, the test plays it as a Byzantine member. */
 class Group {
   readonly size: number;
   readonly #hasLiar: boolean;
@@ -25,7 +25,7 @@ class Group {
   #sent: { readonly from: number; readonly to: number; readonly message: Said; readonly at: number }[] = [];
   #now = 0;
   delayTicks = 1;
-  /** A leader that misses its deadlines, as a crashed one does. */
+  /** The leader that currently misses its deadlines, if any. Its followers suspect it, as they would suspect a crashed leader. */
   lateLeader: number | undefined;
   /** The signatures that the Byzantine member collected, by term. */
   readonly preVotes = new Map<number, MemberSignature[]>();
@@ -107,9 +107,9 @@ class Group {
   }
 }
 
-/** The Byzantine member's strategies, run on each tick. Whenever that member is elected, it sends only heartbeats. */
+/** The Byzantine member's strategies. A test calls one strategy on every tick. If that member is elected, it sends only heartbeats. */
 const campaigns: Readonly<Record<string, (group: Group) => void>> = {
-  'saves pre-votes to depose the next leader': (group) => {
+  'saves pre-votes and uses them later to remove the next leader': (group) => {
     if (group.leader === undefined)
       for (let ahead = 1; ahead <= 20; ahead++) group.lie({ kind: 'pre-vote-request', term: group.term + ahead });
     const held = group.held(group.preVotes, group.term + 1);
@@ -153,7 +153,7 @@ describe.each(Object.entries(campaigns))('a member that %s', (_, campaign) => {
   });
 });
 
-test.each([3, 4, 5])('a member that exploits short leader delays cannot keep winning elections in a group of %i', (size) => {
+test.each([3, 4, 5])('in a group of %i, a member cannot keep winning elections by campaigning when the leader is briefly late', (size) => {
   for (let seed = 1; seed <= 3; seed++) {
     const group = new Group(
       size,
@@ -174,7 +174,7 @@ test.each([3, 4, 5])('a member that exploits short leader delays cannot keep win
   }
 });
 
-test("a member returns to the group's leader after a failed campaign", () => {
+test("a member follows the group's leader again after its own campaign has failed", () => {
   const group = new Group(3, 1, [0, 1, 2]);
   while (group.leader === undefined) group.turn();
   const { leader, term } = group;
@@ -194,9 +194,9 @@ test("a member returns to the group's leader after a failed campaign", () => {
 
 test.each([
   ['soon after the last restart', 20],
-  ['around the end of the cooldown', 60],
+  ["around the end of the candidates' cooldown", 60],
   ['after a stable period', 180],
-])('replaces a repeatedly killed leader within one timeout if the kill comes %s', (_, ticksBetween) => {
+])('a group elects a new leader within one election timeout each time its leader is killed %s', (_, ticksBetween) => {
   for (let seed = 1; seed <= 20; seed++) {
     const group = new Group(3, seed, [0, 1, 2]);
     for (let kill = 1; kill <= 50; kill++) {
@@ -206,7 +206,7 @@ test.each([
       group.lateLeader = dead;
       let taken = 0;
       for (; group.leader === undefined; taken++) group.turn();
-      // The limit is the longest election timeout, plus ticks for a request, a competing candidate and a retry.
+      // The limit is the longest election timeout, plus the time for a vote request, a competing candidate and a retry.
       expect(taken, `seed ${seed}, kill ${kill}`).toBeLessThanOrEqual((2 * electionMs + 2 * heartbeatMs) / tickMs + 8);
       group.lateLeader = undefined;
       group.start(dead);
@@ -214,7 +214,7 @@ test.each([
   }
 });
 
-test.each([3, 5])('a group of %i avoids split votes with a delay of 100 ms', (size) => {
+test.each([3, 5])('a group of %i avoids split votes even if each message takes 100 ms', (size) => {
   const delayTicks = 100 / tickMs;
   for (let seed = 1; seed <= 10; seed++) {
     const group = new Group(

@@ -1,4 +1,4 @@
-/** Checks that proofs of misbehaviour convict faulty members and never honest ones. */
+/** Checks that a proof of misbehaviour is accepted against a faulty member, but never against an honest member. */
 import { describe, expect, test } from 'vitest';
 import { accusedBy, type Evidence, isProof } from '../../../../core/consensus/evidence.ts';
 import { certificate, committeeOf, hashOf, memberVote, proposal, verify, viewChange } from '../../../kit/consensus-scene.ts';
@@ -17,7 +17,7 @@ const vote = (member: number, ...[phase, height, view, number]: Parameters<typeo
 describe('two votes for the same phase, height and view', () => {
   const first = vote(4, 'commit', 2, 1, 1);
 
-  test('prove that their member is faulty', () => {
+  test('prove that their signer is faulty if they are for different blocks', () => {
     const evidence: Evidence = { kind: 'two-votes', first, second: vote(4, 'commit', 2, 1, 2) };
     expect(holds(evidence)).toBe(true);
     expect(accusedBy(evidence)).toBe(4);
@@ -33,7 +33,7 @@ describe('two votes for the same phase, height and view', () => {
     ['a signature over another hash', { ...first, blockHash: hashOf(2) }],
     ['another network', memberVote(committeeOf(4, 3, 0, hashOf(9)), 4, ballot('commit', 2, 1, 2))],
     ['another epoch', memberVote(committeeOf(4, 3, 1), 4, ballot('commit', 2, 1, 2))],
-  ])('prove nothing with %s', (_, second) => {
+  ])('prove nothing if the second vote has %s', (_, second) => {
     expect(holds({ kind: 'two-votes', first, second })).toBe(false);
   });
 });
@@ -41,16 +41,16 @@ describe('two votes for the same phase, height and view', () => {
 describe('two proposals for the same height and view', () => {
   const first = proposal(committee, 3, 2, 1, hashOf(1));
 
-  test('prove that their proposer is faulty', () => {
+  test('prove that their proposer is faulty if they are for different blocks', () => {
     expect(holds({ kind: 'two-proposals', first, second: proposal(committee, 3, 2, 1, hashOf(2)) })).toBe(true);
   });
 
   test.each([
     ['the same hash', proposal(committee, 3, 2, 1, hashOf(1))],
     ['another view', proposal(committee, 3, 2, 5, hashOf(2))],
-    ['another leader of the group', proposal(committee, 4, 2, 1, hashOf(2))],
-    ['a member outside the primary group', proposal(committee, 0, 2, 1, hashOf(2))],
-  ])('prove nothing with %s', (_, second) => {
+    ['another proposer from the same group', proposal(committee, 4, 2, 1, hashOf(2))],
+    ['a proposer outside the primary group', proposal(committee, 0, 2, 1, hashOf(2))],
+  ])('prove nothing if the second proposal has %s', (_, second) => {
     expect(holds({ kind: 'two-proposals', first, second })).toBe(false);
   });
 });
@@ -71,7 +71,7 @@ describe('amnesia (a member forgets its COMMIT)', () => {
 
   test.each([
     ['no lock', viewChange(committee, 0, 3, parent, null)],
-    ['an older last final block', viewChange(committee, 0, 3, null, null)],
+    ['an outdated last final block', viewChange(committee, 0, 3, null, null)],
     ['a lock of a lower view', viewChange(committee, 0, 3, parent, older)],
     ['another lock of the same view', viewChange(committee, 0, 3, parent, rival)],
   ])('is proved by a later VIEW-CHANGE with %s', (_, forgetful) => {
@@ -79,14 +79,14 @@ describe('amnesia (a member forgets its COMMIT)', () => {
   });
 
   test.each([
-    ['the lock', viewChange(committee, 0, 3, parent, lock)],
+    ['the lock of that COMMIT', viewChange(committee, 0, 3, parent, lock)],
     ['a lock of a higher view', viewChange(committee, 0, 3, parent, later)],
     ['the block marked as final', viewChange(committee, 0, 3, own, null)],
   ])('is not proved by a VIEW-CHANGE with %s', (_, honest) => {
     expect(holds(amnesia(honest))).toBe(false);
   });
 
-  test('is proved only if the same member signed both the VIEW-CHANGE and a COMMIT in a lower view', () => {
+  test('is proved only if one member signed both messages, and the COMMIT is for a lower view than the VIEW-CHANGE', () => {
     const forgetful = viewChange(committee, 0, 3, parent, null);
     expect(holds(amnesia(forgetful, vote(1, 'commit', 2, 1, 2)))).toBe(false);
     expect(holds(amnesia(forgetful, { ...vote(1, 'commit', 2, 1, 2), member: 0 }))).toBe(false);

@@ -1,4 +1,7 @@
-/** Checks that the signed bytes match docs/formats-consensus.md. Changing these bytes would invalidate every certificate. */
+/**
+ * Checks that validators sign the bytes that docs/formats-consensus.md describes.
+ * Changing these bytes would invalidate every certificate.
+ */
 import { describe, expect, test } from 'vitest';
 import { toHex, utf8 } from '../../../../core/base/bytes.ts';
 import { proposalBytes } from '../../../../core/consensus/proposal.ts';

@@ -30,7 +30,7 @@ type Known = Extract<Message, { kind: 'votes-known' }>;
 const slotOf = (block: ProposedBlock, view: number) => ({ height: block.height, view, blockHash: block.hash });
 const block = blockOf(1, 1);
 
-/** The recovering member, started from its remaining records. */
+/** The member that recovers its votes. It starts from the records that remain in its vote log. */
 class Forgetful {
   readonly machine: RbftMachine;
   readonly records: DurableRecord[];
@@ -58,7 +58,7 @@ class Forgetful {
     return this.#pump();
   }
 
-  /** Returns a peer's reply. By default, the peer holds no signature of the recovering member. */
+  /** Returns a peer's reply. By default, the reply contains no signatures that the recovering member made. */
   known(of: Partial<Known> = {}): Known {
     return {
       kind: 'votes-known',
@@ -121,7 +121,7 @@ class Forgetful {
   }
 }
 
-/** A majority of each of the first three groups. */
+/** The members of a quorum: a majority from each of the first three groups. */
 const quorum = quorumOf(committee);
 
 describe('a member with a truncated log', () => {
@@ -137,7 +137,7 @@ describe('a member with a truncated log', () => {
     expect(member.machine.status.isMute).toBe(true);
   });
 
-  test('waits until majorities in a quorum of groups have replied with the nonce of its request', () => {
+  test('waits for replies from a quorum, and ignores a reply that has the wrong nonce', () => {
     const member = new Forgetful().answered(quorum.slice(1)).answered([0], { nonce: 8 });
     expect(member.machine.status.isMute).toBe(true);
     expect(member.answered([2]).machine.status.isMute).toBe(false);
@@ -178,13 +178,13 @@ describe('a member with a truncated log', () => {
     expect(member.answered([2, 5, 8, 9, 10]).machine.status).toMatchObject({ isMute: false, view: 1 });
   });
 
-  test('stops waiting after a timeout and uses the replies received so far', () => {
+  test('stops waiting for more replies after a timeout, and uses the replies that it has', () => {
     const member = new Forgetful().answered([0, 3], { view: 9 }).answered([1, 4, 6, 7]);
     expect(member.machine.status.isMute).toBe(true);
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject({ isMute: false, view: 10 });
   });
 
-  test('adopts the highest lock before it signs', () => {
+  test('adopts the highest lock that a peer reports before it signs again', () => {
     const lock = certificate(committee, 'prepare', slotOf(block, 2));
     const member = new Forgetful()
       .hear(0, new Forgetful().known({ nonce: 7, view: 2, lockCertificate: lock }))
@@ -197,7 +197,7 @@ describe('a member with a truncated log', () => {
     });
   });
 
-  test('catches up with the highest reported block first', () => {
+  test('catches up to the highest final block that a peer reports before it signs again', () => {
     const final = certificate(committee, 'commit', slotOf(block, 0));
     const member = new Forgetful().answered(quorum, { finalCertificate: final });
     expect(member.machine.status.isMute).toBe(true);
@@ -222,7 +222,7 @@ describe('a member with a truncated log', () => {
   });
 });
 
-describe('a signature that a peer reports', () => {
+describe("one of the member's own signatures that a peer sends back", () => {
   const vote = memberVote(committee, self, { phase: 'prepare', ...slotOf(block, 0) });
   const left = viewChange(committee, self, 3, null, null);
 
@@ -252,7 +252,7 @@ describe('a signature that a peer reports', () => {
     expect(member.actions).not.toContain('votes-lost');
   });
 
-  test('counts only if it is valid', () => {
+  test('is ignored if it is invalid', () => {
     const forged = { ...vote, signature: signerOf(4)(new Uint8Array(1)) };
     const others = memberVote(committee, 4, { phase: 'prepare', ...slotOf(block, 0) });
     for (const invalidVote of [forged, others]) {

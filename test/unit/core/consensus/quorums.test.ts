@@ -1,6 +1,8 @@
 /**
- * Checks quorums for many network sizes. Any two quorums must intersect, and a quorum must remain after the tolerated failures. No smaller
- * quorum may be safe.
+ * Checks quorums for many network sizes. A quorum must have three properties.
+ * - Safe: any two quorums overlap enough to prevent conflicting decisions.
+ * - Reachable: a quorum can still form after the largest tolerated number of failures.
+ * - Minimal: a smaller quorum would be unsafe.
  */
 import { describe, expect, test } from 'vitest';
 import { english, type Sentence } from '../../../../core/base/sentence.ts';
@@ -26,7 +28,7 @@ function membersOf(...sizes: readonly number[]): Members {
 const sizes = Array.from({ length: 64 }, (_, index) => index + 1);
 
 describe('groups', () => {
-  test.each(sizes)('the quorum of %i groups is safe, reachable and minimal', (k) => {
+  test.each(sizes)('with %i groups, the quorum is safe, reachable and minimal', (k) => {
     const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
     expect(3 * unsafeGroupsMax).toBeLessThan(k);
     // Any two quorums have at least one safe group in common.
@@ -37,7 +39,7 @@ describe('groups', () => {
     expect(2 * (quorum - 1) - k).toBeLessThanOrEqual(unsafeGroupsMax);
   });
 
-  test('the quorum of k groups is 2F + 1 only when k = 3F + 1', () => {
+  test('with k groups, the quorum equals 2F + 1 only if k = 3F + 1', () => {
     const different = sizes.filter((k) => {
       const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
       return quorum !== 2 * unsafeGroupsMax + 1;
@@ -48,7 +50,7 @@ describe('groups', () => {
 });
 
 describe('members', () => {
-  test.each(sizes)('the majority of %i members is safe, reachable and minimal', (m) => {
+  test.each(sizes)('with %i members in a group, the majority is safe, reachable and minimal', (m) => {
     const committee = new Committee(genesisHash, 0, membersOf(m, 1, m));
     const majority = committee.majority(0);
     expect(2 * majority).toBeGreaterThan(m);
@@ -60,7 +62,7 @@ describe('members', () => {
     expect(committee.has(committee.size)).toBe(false);
   });
 
-  test('the primary rotates', () => {
+  test('the groups take turns as the primary', () => {
     const committee = new Committee(genesisHash, 0, membersOf(3, 3, 3, 3));
     expect([0, 1, 2, 3, 4, 7].map((view) => committee.primaryOf(view))).toEqual([0, 1, 2, 3, 0, 3]);
   });

@@ -1,4 +1,4 @@
-/** Compares the computed fault tolerance with every combination of failed members. */
+/** Tests the computed fault tolerance, also by comparing it with a search through every combination of failed members. */
 import { describe, expect, test } from 'vitest';
 import { majorityOf, quorumOf, unsafeGroupsOf } from '../../../../core/consensus/committee.ts';
 import { type GroupStrength, resilienceOf } from '../../../../core/consensus/resilience.ts';
@@ -6,7 +6,7 @@ import { type GroupStrength, resilienceOf } from '../../../../core/consensus/res
 const groups = (...able: number[]): GroupStrength[] => able.map((count) => ({ members: 3, able: count }));
 
 describe('four groups of three', () => {
-  test('survive the loss of any three members, or of one group plus one member of each other group', () => {
+  test('survive the loss of any three members, and also the loss of one whole group plus one member of each other group', () => {
     expect(resilienceOf(groups(3, 3, 3, 3))).toEqual({
       makesBlocks: true,
       quorum: 3,
@@ -26,7 +26,7 @@ describe('four groups of three', () => {
     expect(each[1]).toEqual({ majority: 2, canVote: false, membersToSpare: 0 });
   });
 
-  test('stop when two groups fail or lose two members each', () => {
+  test('stop making blocks if two groups each lose at least two members', () => {
     for (const able of [
       [0, 0, 3, 3],
       [1, 1, 3, 3],
@@ -34,7 +34,7 @@ describe('four groups of three', () => {
       expect(resilienceOf(groups(...able))).toMatchObject({ makesBlocks: false, groupsThatVote: 2, groupsToSpare: 0, membersToSpare: 0 });
   });
 
-  test('can be forked by two Byzantine members, regardless of crashes', () => {
+  test('need two Byzantine members for a fork, however many members have crashed', () => {
     expect(resilienceOf(groups(0, 0, 0, 0))).toMatchObject({ makesBlocks: false, lyingGroupsMax: 1, liarsThatFork: 2 });
   });
 });
@@ -42,7 +42,7 @@ describe('four groups of three', () => {
 test('larger committees tolerate more crashes and more Byzantine members', () => {
   const seven = Array.from({ length: 7 }, () => ({ members: 5, able: 5 }));
   // The network tolerates F = 2 faulty groups. A quorum is Q = 5 groups, and a group's majority is q = 3 members.
-  // A halt needs three crashes in each of three groups. A fork needs one Byzantine member in each of three groups.
+  // The chain halts if three groups each lose three members. The chain can fork if three groups each have one Byzantine member.
   expect(resilienceOf(seven)).toMatchObject({ quorum: 5, groupsToSpare: 2, membersToSpare: 8, lyingGroupsMax: 2, liarsThatFork: 3 });
   expect(resilienceOf([...groups(3, 3, 3), { members: 4, able: 4 }])).toMatchObject({ liarsThatFork: 2, membersToSpare: 3 });
 });

@@ -38,7 +38,7 @@ class Node {
   readonly sent: { readonly to: Hex; readonly envelope: Envelope }[] = [];
   readonly log: DurableRecord[];
   readonly reads: number[] = [];
-  /** Completes a slow read. If null, reads complete at once. */
+  /** If this field is null, ledger reads complete at once. Otherwise a read stays pending until the test calls this function. */
   endRead: (() => void) | null = null;
   readonly lines: string[] = [];
   readonly refused: Hex[] = [];
@@ -179,7 +179,7 @@ describe('a submitted transaction', () => {
     expect(transactionsTo(node, target)).toHaveLength(1);
   });
 
-  test('is sent at once if the batch is full by count or size', () => {
+  test('is sent at once if the batch reaches its limit for the number of transactions or for bytes', () => {
     const node = new Node([]);
     for (let number = 0; number < messageTransactionsMax; number++) node.runtime.submit(new Uint8Array(2));
     expect(transactionsTo(node, target).map(({ length }) => length)).toEqual([messageTransactionsMax]);
@@ -199,7 +199,7 @@ describe('a transaction from a peer', () => {
     for (let passed = 0; passed < milliseconds; passed += tickMs) node.runtime.tick();
   };
 
-  test('is sent to the leaders and then to all members before a view change', () => {
+  test('is forwarded first to the leaders and then to all members, before the node starts a view change', () => {
     const node = new Node([]);
     node.runtime.receive(committee.nameOf(3), { epoch: 0, messages: [{ kind: 'transactions', transactions: waiting }] });
     node.executable = waiting;
@@ -212,7 +212,7 @@ describe('a transaction from a peer', () => {
     expect(node.runtime.machine?.status.view).toBe(0);
   });
 
-  test('is forwarded when blocks leave it out', () => {
+  test('is forwarded if final blocks keep leaving it out', () => {
     const node = new Node([]);
     node.executable = waiting;
     node.runtime.notifyLeftOut();
@@ -241,7 +241,7 @@ describe('an observer', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test("gets, together with all other observers, at most half of the ledger's time", () => {
+  test("shares one limit with all other observers: their reads may take at most half of the ledger's time", () => {
     const node = new Node([{ kind: 'body', block: last }, final]);
     let asked = 0;
     const askFor = (ticks: number) => {
@@ -261,7 +261,7 @@ describe('an observer', () => {
     expect(node.reads).toEqual([1, 1]);
   });
 
-  test('cannot affect voting, and is reported for invalid blocks', () => {
+  test('cannot affect voting, and is reported if it sends an invalid block', () => {
     const node = new Node([]);
     const place = { height: 1, view: 0, blockHash: last.hash };
     const offered = {
@@ -272,8 +272,8 @@ describe('an observer', () => {
     const certified: Message = { kind: 'certificate', certificate: certificate(committee, 'prepare', place) };
     node.runtime.receive(outsider, { epoch: 0, messages: [{ kind: 'pre-prepare', prePrepare: offered }, certified] });
     expect(node.log).toEqual([]);
-    // A block that is far ahead is ignored without verification. The block at the next height is verified, and its sender is reported if
-    // the block is invalid.
+    // The node ignores a block that is far ahead, without verifying it. The node does verify a block at the next height.
+    // If that block is invalid, the node reports the sender.
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 9))] });
     expect(node.refused).toEqual([]);
     node.runtime.receive(outsider, { epoch: 0, messages: [blocks(blockOf(5, 1))] });
@@ -281,7 +281,7 @@ describe('an observer', () => {
   });
 });
 
-test('does not verify stale or unrequested messages', () => {
+test('spends no time on verifying outdated messages, or replies that it did not ask for', () => {
   const node = new Node([{ kind: 'body', block: blockOf(1, 1) }, final]);
   const place = { phase: 'commit' as const, height: 1, view: 0, blockHash: last.hash };
   const say = (...messages: Message[]) => node.runtime.receive(committee.nameOf(0), { epoch: 0, messages });
@@ -297,7 +297,7 @@ test('does not verify stale or unrequested messages', () => {
 });
 
 describe('a validator whose votes are lost', () => {
-  test('only follows the chain, even after a restart', () => {
+  test('follows the chain without voting, even after a restart', () => {
     const node = new Node([{ kind: 'lost' }, { kind: 'body', block: last }, final]);
     expect(node.lost).toBe(1);
     expect(node.runtime.isMute).toBe(true);
@@ -372,7 +372,7 @@ test('logs each change of role, view and epoch once', () => {
   ]);
 });
 
-test('a validator that downloads its lost ledger as an observer does not report the heartbeats of its leader as invalid', () => {
+test("while a validator downloads its lost ledger as an observer, it does not report its leader's heartbeats as invalid", () => {
   const node = new Node([], '0x');
   node.runtime.receive(committee.nameOf(9), { epoch: 0, messages: [heartbeat] });
   expect(node.refused).toEqual([]);

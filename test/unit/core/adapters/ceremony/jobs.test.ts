@@ -1,6 +1,6 @@
 /**
- * Runs both phases of a ceremony on a tiny circuit, and compares the files with those that snarkjs makes. Also checks that changed files
- * are refused.
+ * Runs both phases of a ceremony on a tiny circuit, and compares the files with those that snarkjs makes. Also checks that files
+ * are refused if somebody has tampered with them.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -100,7 +100,7 @@ describe('arithmetic', () => {
     expect(toHex(products)).toBe(toHex(Buffer.concat(scalars.map((scalar) => timesGenerator(group, scalar)))));
   });
 
-  it('adds equal and opposite terms, no terms, and more terms than a batch holds', async () => {
+  it('computes sums of equal terms, of opposite terms, of no terms, and of more terms than fit into one batch', async () => {
     const sums = [[7n, 7n], [7n, curve.r - 7n], [], Array.from({ length: 9000 }, (_, index) => BigInt(index)), [3n]];
     const result = await arithmetic.combine('G1', sums.length, (index) =>
       (sums[index] ?? []).map((k) => [curve.G1.gAffine, scalarBytes(k)]),
@@ -108,7 +108,7 @@ describe('arithmetic', () => {
     expect(toHex(result)).toBe(toHex(Buffer.concat([14n, 0n, 0n, 4500n * 8999n, 3n].map((sum) => timesGenerator('G1', sum)))));
   });
 
-  it('refuses points that are off the curve, unreduced or outside the subgroup', async () => {
+  it('refuses a point that is off the curve, is outside the subgroup, or has a coordinate above the field modulus', async () => {
     const unreduced = Buffer.concat([scalarBytes((2n ** 256n % curve.q) + curve.q), curve.G1.gAffine.subarray(32)]);
     const mixed = curve.G2.toAffine(curve.G2.add(curve.G2.gAffine, smallOrderPoint()));
     expect(curve.G2.isValid(mixed)).toBe(true);
@@ -155,7 +155,7 @@ describe('phase 1', () => {
     expect(readme).toContain(`final_${publicFile.power}.ptau)  | ${publicFile.blake2b} |`);
   });
 
-  it('computes the same first key as snarkjs from a truncated file with a beacon', async () => {
+  it('computes the same first key as snarkjs from a powers-of-tau file that has a beacon and was truncated', async () => {
     await powersOfTau.newAccumulator(curve, 3, file('new'));
     await powersOfTau.beacon(file('new'), file('beacon'), 'Beacon', '0102', 10);
     await powersOfTau.preparePhase2(file('beacon'), file('final'));
@@ -175,7 +175,7 @@ describe('phase 1', () => {
     await expect(check(await changed(source, 'ptau', overwriteEnd(id, timesGenerator(group, 2n))))).rejects.toThrow('do not match');
   });
 
-  it('refuses a file with valid points if its contributions were copied from another file', async () => {
+  it('refuses a file whose list of contributions was copied from another file, even if its points are valid', async () => {
     const honest = new Map(await readSections(open, 'ptau'));
     const forged = await changed(empty, 'ptau', (sections) =>
       Object.values(chainSection).map((id) => sections.set(id, sectionOf(honest, id))),
@@ -239,7 +239,7 @@ describe('phase 2', () => {
     await expectRefusal(written(key, words(keySection.protocol, 4, 0, 1)));
   });
 
-  it.each(['', 'two\nlines', 'ü'.repeat(128)])('refuses invalid name %#', async (name) => {
+  it.each(['', 'two\nlines', 'ü'.repeat(128)])("refuses an invalid contributor's name (case %#)", async (name) => {
     await expect(jobs.contribute(arithmetic, { first, latest: first, name, out })).rejects.toMatchObject({ code: 'CEREMONY_NAME_INVALID' });
   });
 
@@ -249,8 +249,9 @@ describe('phase 2', () => {
     overwriteEnd(keySection.privateWires, inputPoint)(new Map(planted.sections));
     await expectRefusal(written(...piecesOf('zkey', planted.sections)));
 
-    // Without the check, an honest member would divide the planted point by the member's own secret factor.
+    // If nothing checked the key, an honest member would contribute to it, and so divide the planted point by the member's secret factor.
     // The transcript (the list of contributions) would still be valid, so it would not reveal the planted point.
+    // The lines below show that the attacker could then use the divided point to forge a proof.
     const unchecked = await extendKey(arithmetic, planted, 'Careless', 13n ** 60n);
     const facts = keyFactsOf(curve, unchecked);
     expect(await checkTranscript({ ...facts, fixedPart: firstKey.fixedPart })).toHaveLength(1);
@@ -270,7 +271,7 @@ describe('the transcript', () => {
     expect(await check({})).toEqual([...afterAda.contributions, { name: 'Bob Müller', hash: afterBob.contributions[1]?.hash }]);
   });
 
-  it('is refused if it is empty, drops a contribution or belongs to another key', async () => {
+  it('is refused if it is empty, lacks a contribution or belongs to another key', async () => {
     expect(await check({ transcript: '0x' })).toBeNull();
     expect(await check(await jobs.checkKey(arithmetic, { first, latest: first }))).toBeNull();
     expect(await check({ transcript: afterAda.transcript })).toBeNull();
@@ -297,7 +298,7 @@ describe('the transcript', () => {
       expect(await checkChain(curve, encodeChain({ seed, links: wrong }))).toBeNull();
   });
 
-  it('is refused if a factor is 0, is 1 or cancels the others', async () => {
+  it("is refused if a contributor's secret factor is 0, is 1, or cancels the earlier factors", async () => {
     const checkFactor = (factor: bigint) => checkChain(curve, encodeChain(extendChain(curve, chain, 'Eve', factor)));
     expect(await checkFactor(2n)).not.toBeNull();
     for (const factor of [0n, 1n, invert(5n, curve.r)]) expect(await checkFactor(factor)).toBeNull();

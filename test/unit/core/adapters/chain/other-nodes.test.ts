@@ -1,4 +1,4 @@
-/** Tests the limits and error messages of third-party nodes, such as Besu, Nethermind and hosted providers. */
+/** Tests how the chain client handles the limits and errors of third-party nodes, such as Besu, Nethermind and hosted providers. */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -42,7 +42,7 @@ test.each([
   [200, 'Requested range exceeds maximum RPC range limit'],
   [200, 'query returned more than 10000 results'],
   [400, 'Log response size exceeded.'],
-])('still reads each block since the deployment exactly once if the node answers %i "%s"', async (status, refusal) => {
+])('reads each block since the deployment exactly once, in smaller ranges, if the node answers %i "%s"', async (status, refusal) => {
   const read: string[] = [];
   const provider = await nodeThat(({ params: [range] }) => {
     const [from, to] = [Number(range.fromBlock), Number(range.toBlock)];
@@ -97,7 +97,7 @@ test.each([
   expect(await provider.getBalance(`0x${'11'.repeat(20)}`)).toBe(readAt);
 });
 
-test('stays with its current node while that node is listed, and switches when the node is removed', async () => {
+test('keeps using its current node while that node is in the list of nodes, and switches when the node is removed', async () => {
   const provider = await nodeThat(() => ({ result: 1 }));
   const [first, second] = [provider._getConnection().url, (await nodeThat(() => ({ result: 2 })))._getConnection().url];
   provider.setNodes([second, first]);
@@ -109,7 +109,7 @@ test('stays with its current node while that node is listed, and switches when t
 test.each([
   ['has the same block', '0x9', 5000],
   ['lags behind after a failover', '0x3', 0],
-])("the authorities' state is never given the time of a later block if the node %s", async (_, head, blockSeconds) => {
+])("reports the authorities' state with the time of the same block, or with time 0, if the node %s", async (_, head, blockSeconds) => {
   const block = {
     number: 9,
     timestamp: 5000,

@@ -1,4 +1,4 @@
-/** Tests unusable answers from nodes and services, such as a login page, a gateway error or a lagging node. */
+/** Tests unusable answers from nodes and services, such as a login page, a gateway error or the error of a lagging node. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
@@ -22,7 +22,7 @@ import { codeOf } from '../../../../kit/services-scene.ts';
 const account: Hex = `0x${'11'.repeat(20)}`;
 const contracts = { entityRegistry: account, dataRecords: account, groth16Verifier: account, sharingMarket: account };
 
-/** Only the hash and the account are used. */
+/** A dummy transaction. The tests need only its hash and its account. */
 const signed: SignedTransaction = { raw: '0x', hash: `0x${'22'.repeat(32)}`, from: account, nonce: 0 };
 
 let server: Server | undefined;
@@ -31,7 +31,7 @@ afterEach(() => {
   server?.close();
 });
 
-/** Starts a server with a fixed answer. It replaces the id in `{"id":0}` with the request's id. */
+/** Starts a server that always answers with `status` and `body`. If `body` contains `"id":0`, the server inserts the request's id there. */
 async function answering(status: number, body: string): Promise<string> {
   server = createServer(async (request, response) => {
     const asked = (await request.toArray()).join('');

@@ -24,7 +24,7 @@ const head = { unit: '', decimals: 0, rounded: false };
 const number = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'number', title: 'a', cells });
 const text = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'text', title: 'b', cells });
 
-/** Writes a table like an import does, but unencrypted. */
+/** Writes a table in the same way as an import does, but without encryption. */
 async function writeTable(place: string, table: Table): Promise<void> {
   const file = await KeyedFile.create(place, null);
   for await (const block of blocksOf(table)) appendBlock(file, block);
@@ -42,7 +42,7 @@ async function cellsOf(table: Table): Promise<unknown[][]> {
   return columns;
 }
 
-test('a table with any cells survives a round trip', async () => {
+test('a table with random cells is unchanged after it is written and read again', async () => {
   const spread = BigInt(SPREAD_MAX);
   const least = fc.bigInt({ min: EMPTY + 1n, max: -EMPTY - 1n - spread });
   const distance = fc.option(fc.bigInt({ min: 0n, max: spread }), { freq: 5 });
@@ -60,12 +60,12 @@ test('a table with any cells survives a round trip', async () => {
         await read.close();
       }
     }),
-    // The smallest integer is one above the marker for an empty cell.
+    // The example tests the smallest integer that a cell can hold. That integer is EMPTY + 1, because EMPTY marks an empty cell.
     { numRuns: 30, examples: [[EMPTY + 1n, [[0n, null]]]] },
   );
 });
 
-test('a table of several blocks is read from a stream with any chunk size', async () => {
+test('a table of several blocks is read from a stream whose chunks end in the middle of blocks', async () => {
   const table = tableOf([number(Array.from({ length: 40_000 }, (_, row) => (row % 9 === 4 ? null : BigInt(row * row))))]);
   await writeTable(path, table);
   const bytes = readFileSync(path);

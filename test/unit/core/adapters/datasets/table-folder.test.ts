@@ -1,4 +1,4 @@
-/** Tests the folder that an import writes, both complete and interrupted. */
+/** Tests the folder that an import writes, after a complete import and after an interrupted one. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ const original = (last: () => void) => ({
   },
 });
 
-test('the data of an unfinished import is unreadable on disk', async () => {
+test('an unfinished import has no plaintext on disk', async () => {
   const place = join(folder, 'interrupted');
   let seen = '';
   const look = () => {
@@ -35,7 +35,7 @@ test('the data of an unfinished import is unreadable on disk', async () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('a complete folder returns its table and its original file', async () => {
+test('the table and the original file can be read from a complete folder', async () => {
   const place = join(folder, 'whole');
   const seed = `0x${'11'.repeat(32)}` as const;
   await writeTableFolder(

@@ -73,7 +73,7 @@ describe.each(exportFormats)('a table exported as %s', (format) => {
   test.each([
     ['Europe/Berlin', 'Europe/Berlin'],
     ['+01:00', 'UTC+01:00'],
-  ])('keeps the zone %s, and its datapackage.json matches the public schema', async (zone, timeZone) => {
+  ])('keeps the time zone %s, and its datapackage.json matches the public schema', async (zone, timeZone) => {
     const path = join(folder, 'zoned');
     const zoned = { ...table, columns: columns.with(0, { ...(columns[0] as Column), zone }) };
     const { description } = await exportTable(zoned, { path, format, replaces: false }, 'Offer 1', {});
@@ -120,7 +120,7 @@ test('texts that look like formulas stay text, and get a leading space in CSV', 
   expect(readFileSync(join(folder, 'comma.csv'), 'utf8').split('\n')[1]).toBe('2026-01-31 23:59:58,0;-12,34;1;running');
 });
 
-test('exports into one folder use a common datapackage.json, but never overwrite one that another program wrote', async () => {
+test('files exported to the same folder share one datapackage.json, and the datapackage.json of another program is kept', async () => {
   await write('csv');
   await write('parquet');
   await write('csv', 'data.csv', true);
@@ -140,7 +140,7 @@ test('replaces an existing file only on request, and takes the format from the e
   expect(() => exportFormatOf('b.txt', false)).toThrow(expect.objectContaining({ code: 'EXPORT_FORMAT_UNKNOWN' }));
 });
 
-test('refuses a table that Excel cannot hold, and leaves no file', async () => {
+test("refuses a table that exceeds Excel's limits, and leaves no file", async () => {
   const long: Table = {
     ...table,
     texts: async function* () {

@@ -1,4 +1,4 @@
-/** A child process that keeps saving a counter and prints it after each save. Its argument is the home folder. */
+/** A child process that saves a counter in a loop, and prints the counter after each save. The only argument is the home folder. */
 import { HomeStore } from '../../../../../core/adapters/home/home-store.ts';
 
 const store = await HomeStore.open(process.argv[2] ?? '', { passphrase: 'a test passphrase' });

@@ -1,4 +1,4 @@
-/** Tests a home on disk: sealing, locking, damage, and kills during a save. */
+/** Tests a home on disk: encryption, locking, damaged files, and a process that is killed during a save. */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ afterEach(() => rm(parent, { recursive: true }));
 
 const person = z.object({ phrase: z.string() });
 
-/** Starts the child and kills it after `saves` acknowledged saves. Returns the last acknowledged count. */
+/** Starts the child process, and kills it once it has reported `saves` saves. Returns the last count that the child reported. */
 async function killAfter(saves: number): Promise<number> {
   const child = spawn(process.execPath, [fileURLToPath(new URL('./home-store-child.ts', import.meta.url)), folder], {
     stdio: ['ignore', 'pipe', 'inherit'],
@@ -129,7 +129,7 @@ describe('a home', () => {
     await store.close();
   });
 
-  test('keeps acknowledged saves after a kill, with no partial document or stale lock', async () => {
+  test('keeps every completed save if the process is killed, and leaves no partial document or stale lock', async () => {
     await (await HomeStore.create(folder, lock)).close();
     for (const saves of [1, 7, 20]) {
       const acknowledged = await killAfter(saves);

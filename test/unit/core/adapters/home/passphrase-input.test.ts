@@ -1,4 +1,4 @@
-/** Tests reading passphrases from a file descriptor and from a real pseudo-terminal, which must not echo them. */
+/** Tests reading passphrases from a file descriptor and from a real pseudo-terminal. The terminal must not echo the passphrase. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
@@ -28,7 +28,7 @@ async function fromDescriptor(content: string | Uint8Array): Promise<string> {
   }
 }
 
-/** Types at a prompt in a pseudo-terminal (util-linux `script`) and returns the screen's contents. */
+/** Types `keys` at a prompt, and returns the screen's contents. The program `script` from util-linux provides the pseudo-terminal. */
 async function type(keys: string, question: 'passphrase' | 'new' | 'phrase' = 'passphrase'): Promise<string> {
   const child = fileURLToPath(new URL('./passphrase-input-child.ts', import.meta.url));
   const terminal = spawn('script', ['--quiet', '--return', '--command', `"${process.execPath}" "${child}" ${question}`, '/dev/null'], {
@@ -85,13 +85,13 @@ if (process.platform === 'linux')
     });
 
     test('applies editing keys and keeps other special keys out of the secret', async () => {
-      // Up, function key 5, Home, Delete, End, left, right, Tab, Alt-x.
+      // The input contains these special keys: Up, F5, Home, Delete, End, Left, Right, Tab and Alt-x.
       expect(await type('\u001b[A\u001b[15~Xcorrect hrse\u001b[H\u001b[3~\u001b[F\u001b[D\u001b[D\u001b[Dö\u001b[C\t\u001bx\r')).toContain(
         'digest equal',
       );
     });
 
-    test('asks for a new passphrase twice, until both entries match', async () => {
+    test('asks for a new passphrase twice, and starts again if the two entries differ', async () => {
       const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
       expect(screen).toContain('The passphrases do not match');
       expect(screen).toContain('digest equal');

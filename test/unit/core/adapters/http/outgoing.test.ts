@@ -27,7 +27,7 @@ it.each(['127.0.0.1', 'localhost'])('trusts the certificate authority of a netwo
   expect(await ask({ url, authority: { ...authority, host } })).toBe('hello');
 });
 
-it('does not extend the trust to other networks or to other connections of the process', async () => {
+it("does not trust a network's certificate authority for other networks or for other connections of the process", async () => {
   const url = await serve(issueCertificate(ours, '127.0.0.1'));
   expect(await ask({ url, authority })).toBe('hello');
   await expect(ask({ url })).rejects.toThrow(/certificate/);
@@ -40,12 +40,12 @@ it('does not trust the certificate authority for another host', async () => {
   await expect(ask({ url, authority })).rejects.toThrow(/certificate/);
 });
 
-it('refuses a certificate for another name', async () => {
+it('refuses a certificate for another host name', async () => {
   const url = await serve(issueCertificate(ours, 'localhost'));
   await expect(ask({ url, authority })).rejects.toMatchObject({ code: 'ERR_TLS_CERT_ALTNAME_INVALID' });
 });
 
-it('needs no certificate files to check that this machine is reachable', async () => {
+it('checks that this machine is reachable, without needing certificate files', async () => {
   const [port] = await freePorts(1);
   await expect(requireReachable('127.0.0.1', port as number)).resolves.toBeUndefined();
 });

@@ -32,7 +32,7 @@ test.each([
   ['PROXY gate:3128;DIRECT', 'http://gate:3128'],
   ['HTTPS gate:443', 'https://gate:443'],
   ['DIRECT;PROXY gate:3128', null],
-])('follows the script result %s', async (result, expected) => {
+])('obeys the proxy script if the script returns %s', async (result, expected) => {
   const script = vi.fn(async () => result);
   runProxyScriptsWith(script);
   expect(await webProxyFor('service.test', 17600)).toBe(expected);

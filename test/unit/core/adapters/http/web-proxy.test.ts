@@ -1,4 +1,7 @@
-/** Tests clients behind a company's web proxy and certificate authority. Only the web proxy can resolve the service's name. */
+/**
+ * Tests clients in a company network that has a web proxy and its own certificate authority.
+ * Only the web proxy can resolve the service's host name.
+ */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -37,7 +40,7 @@ beforeAll(() => Promise.all([service, proxy].map((server) => once(server.listen(
 beforeEach(() => void useProxy().stubEnv('no_proxy', '.inside.test, 10.0.0.0/8,192.168.*,169.254/16,<local>'));
 afterAll(() => void [service, proxy].map((server) => server.close()));
 
-/** Sends a request with the service client and with the chain client. Both results must match `expected`. */
+/** Sends one request with the service client and one with the chain client. Both results must match `expected`. */
 async function expectOf(host: string, expected: RegExp, isTrusted = true): Promise<void> {
   const [url, authority] = [`https://${host}`, isTrusted ? { host, certificate: company.cert } : undefined];
   const connection = new ServiceConnection({ url, authority, serviceName: say`PKG`, clock: systemClock, random: systemRandom });
@@ -55,7 +58,7 @@ async function expectOf(host: string, expected: RegExp, isTrusted = true): Promi
 
 test('reaches services and chains through the web proxy', () => expectOf('service.test', /^answered$/));
 
-test('reports which hop failed, without revealing the password', async () => {
+test('reports which part of the connection failed, without revealing the password for the web proxy', async () => {
   await expectOf('forbidden.test', /web proxy 127\S+ forbids connections to forbidden.test:443.*NO_PROXY/);
   await expectOf('down.test', /web proxy 127\S+ cannot reach down.test:443/);
   await expectOf('other.test', /does not match certificate/);
@@ -98,7 +101,7 @@ test.each([
     '  ExceptionsList : <array> {\n    0 : *.plant\n    1 : 10.*\n  }\n  HTTPSEnable : 1\n  HTTPSPort : 3128\n  HTTPSProxy : gate\n',
   ],
   ['linux', 'manual', "proxy ignore-hosts ['*.plant', '10.*']\nproxy mode 'manual'\nproxy.https host 'gate'\nproxy.https port 3128\n"],
-] as const)('reads the settings of %s', (platform, turnedOn, text) => {
+] as const)('reads the web proxy settings on %s', (platform, turnedOn, text) => {
   expect(systems[platform]?.read(text)).toEqual({ address: 'gate:3128', exceptions: ['*.plant', '10.*'] });
   expect(systems[platform]?.read(text.replace(turnedOn, '')).address).toBe('');
 });

@@ -38,11 +38,11 @@ test.each([
   ['hour and minute beside a date', 'Date,Hour,Minute,T\n2024-01-30,13,0,1.5\n2024-01-30,14,0,2.5'],
   ['a time of day in six digits', 'Date,Time,T\n20240130,130000,1.5\n20240130,140000,2.5'],
   ['a date with 00:00, and the real time in the next column', 'Date,Time,T\n2024-01-30 00:00,13:00,1.5\n2024-01-30 00:00,14:00,2.5'],
-  ['a date in the first row only', 'Date,Time,T\n2024-01-30,13:00,1.5\n,14:00,2.5'],
-  ['minutes since the start time in a title line', 'Start time: 2024-01-30 13:00\nTime (min),T\n0,1.5\n60,2.5'],
+  ['a date that appears only in the first row', 'Date,Time,T\n2024-01-30,13:00,1.5\n,14:00,2.5'],
+  ['elapsed minutes, with the start time in a title line', 'Start time: 2024-01-30 13:00\nTime (min),T\n0,1.5\n60,2.5'],
   ['ISO 8601 intervals', `period,T\n${one}/${two},1.5\n${two}/2024-01-30T15:00:00Z,2.5`],
   ['summary rows below the header', `time,T\nMin,1.5\nMax,2.5\n${rows}`],
-  ['types below the header', `datetime,T\n20d,14n\n${rows}`],
+  ['a row of column types below the header', `datetime,T\n20d,14n\n${rows}`],
   ['a title before the repeated header', `time,T\n${one},1.5\n\nPage 2\ntime,T\n${two},2.5`],
   ['the line protocol of InfluxDB', '# DML\nhome,room=a\\ b T=1.5 1706619600000000000\nhome,room=a\\ b T=2.5 1706623200000000000'],
 ])('reads %s', async (_, content) => {
@@ -62,11 +62,11 @@ test('does not mistake the settings of a logger for column names or units', asyn
   expect(await recorded('##\tAxis\t3\n#end\n1\t2\t3\n4\t5\t6')).toMatch(/^\(column 1\)/);
 });
 
-test('does not mistake a reading for a time of day', async () => {
+test('does not mistake a reading such as 12.30 for a time of day', async () => {
   expect((await read('Date,T\n2024-01-30,12.30\n2024-01-31,13.45')).columns[1]).toMatchObject({ sum: '25.75' });
 });
 
-test('asks for the date order if the dates could be consecutive days or the first days of months', async () => {
+test('asks whether the day or the month comes first, if the dates could be consecutive days or consecutive months', async () => {
   const { questions } = await read('Date,T\n01/01/2024,1\n01/02/2024,2\n01/03/2024,3');
   expect(questions[0]?.answers).toContainEqual({ dateOrder: 'day-first' });
 });
@@ -75,7 +75,7 @@ test('treats "off" as missing in a numeric column, but keeps it in a text column
   expect(await recorded('a,b\n1,on\n2,on\noff,off\n3,on\n4,on')).toBe('a,b\n1,on\n2,on\n,off\n3,on\n4,on');
 });
 
-test('detects markers for missing values in any spelling, but treats 99 as a marker only if 999 also occurs', async () => {
+test('treats -9.999E+03 as a missing value, but treats 99 as a missing value only if 999 also occurs', async () => {
   expect(await recorded('a,b\n1,2\n-9.999E+03,99\n2,3')).toBe('a,b\n1,2\n,99\n2,3');
   expect(await recorded('a,b\n1,2\n999,99\n2,3')).toBe('a,b\n1,2\n,\n2,3');
 });
@@ -122,7 +122,7 @@ describe('a workbook', () => {
     typeof value === 'number' ? `<c><v>${value}</v></c>` : `<c t="inlineStr"><is><t>${value}</t></is></c>`;
   const sheet = (...lines: (string | number)[][]) => lines.map((cells) => `<row>${cells.map(cell).join('')}</row>`).join('');
 
-  test('reads the number 17.176 correctly beside texts with a decimal comma', async () => {
+  test('reads the number cell 17.176 correctly, even if text cells use a decimal comma', async () => {
     expect(await read(workbookOf({ A: sheet(['a'], [17.176], [987]) }))).toMatchObject({ columns: [{ min: '17.176' }], questions: [] });
     expect(await recorded(workbookOf({ A: sheet(['a', 'b'], [17.176, '1,5'], [987, '2,5']) }))).toBe('a,b\n17.176,1.5\n987.000,2.5');
   });
@@ -132,7 +132,7 @@ describe('a workbook', () => {
     expect((await read(book)).columns).toMatchObject([{ name: 'Date' }, { name: 'in', unit: 'kWh' }, { name: 'out', unit: 'kWh' }]);
   });
 
-  test('reads the chosen sheet and range, and keeps the header for presets (saved import options)', async () => {
+  test('reads the chosen sheet and range, but reports the header of the default sheet, which is the key for saved import options', async () => {
     const book = workbookOf({
       Large: sheet(['x'.repeat(900)], [1]),
       Small: sheet(['title'], ['a', 'b', 'c'], [1, 2, 3], [4, 5, 6], [7, 8, 9]),

@@ -1,4 +1,4 @@
-/** Tests that invalid and oversized files are refused. Each error must give the cause and the next step. */
+/** Tests that invalid and oversized files are refused. Each error must state the cause and tell the user what to do next. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -121,7 +121,9 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'quoted texts': text({ state: quoted, time: (time) => quoted(iso(time)) }),
   'a delimiter at the end of each line': text({ lines: (lines) => lines.map((line) => `${line},`) }),
   'many delimiters at the end': text({ lines: (lines) => lines.map((line) => `${line},,,,`) }),
-  'a delimiter at the end of the rows only': text({ lines: ([first = '', ...rows]) => [first, ...rows.map((line) => `${line},`)] }),
+  'a delimiter at the end of each line except the header': text({
+    lines: ([first = '', ...rows]) => [first, ...rows.map((line) => `${line},`)],
+  }),
   'a table in Markdown': text({
     delimiter: ' | ',
     lines: ([first, ...rows]) => [`| ${first} |`, '| --- | --- | --- | --- |', ...rows.map((line) => `| ${line} |`)],
@@ -231,13 +233,13 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'no header': text({ lines: (lines) => lines.slice(1) }),
   'units below the names': text({ lines: ([first = '', ...rows]) => [first, ',°C,m³/h,', ...rows] }),
   'units in the names': text({ names: ['time', 'temperature [°C]', 'flow (m³/h)', 'state'] }),
-  'groups above the names': text(above(',Sensors,,Machine')),
+  'group headings above the column names': text(above(',Sensors,,Machine')),
   'a total': text(below('Total,,7052.5,')),
   'averages after an empty row': text(below('', 'Average,6.23,1175.42,')),
   'a report footer': text(below('', '6 records exported')),
   'empty rows at the beginning': text(above('', '')),
   'empty rows between the data rows': text({ lines: (lines) => lines.flatMap((line) => [line, '']) }),
-  'empty rows of delimiters': text({ lines: (lines) => [...lines, ',,,', ',,,'] }),
+  'rows that contain only delimiters': text({ lines: (lines) => [...lines, ',,,', ',,,'] }),
   'an empty column in the middle': text({ names: ['time', '', 'temperature', 'flow', 'state'], time: (time) => `${iso(time)},` }),
   'an empty first column': text({ lines: (lines) => lines.map((line) => `,${line}`) }),
   'a repeated header': text({ lines: (lines) => [...lines.slice(0, 4), lines[0] as string, ...lines.slice(4)] }),
@@ -278,7 +280,7 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
     data: readings,
   }),
   'JSON with an object for each row number': JSON.stringify(Object.fromEntries(objects().map((row, index) => [index, row]))),
-  'JSON lists below their header': JSON.stringify([['time', 'temperature', 'flow', 'state'], ...readings]),
+  'JSON with a list for the header and a list for each row': JSON.stringify([['time', 'temperature', 'flow', 'state'], ...readings]),
   'JSON with numbers as texts': JSON.stringify(
     objects().map(({ temperature, flow, ...row }) => ({
       time: row.time,
@@ -301,7 +303,7 @@ const ways: Readonly<Record<string, string | Uint8Array>> = {
   'units and aggregation types below the names': text({
     lines: ([first = '', ...rows]) => [first, 'TS,°C,m³/h,', ',Avg,Smp,Smp', ...rows],
   }),
-  'the zone as a word': text({ time: clock('%Y-%M-%D %h:%m:%s UTC') }),
+  'the time zone as a word': text({ time: clock('%Y-%M-%D %h:%m:%s UTC') }),
   'column descriptions above the header': text({ ...above('Column 1: time', 'Column 2: temperature', 'Column 3: flow', '') }),
   'JSON with a list for each column': JSON.stringify(
     Object.fromEntries(['time', 'temperature', 'flow', 'state'].map((name, column) => [name, readings.map((row) => row[column])])),
@@ -320,7 +322,7 @@ async function read(content: string | Uint8Array): Promise<{ readonly names: str
   return { names, rows: rows.map((row) => row.replaceAll(/(\.\d*?)0+(?=[,Z]|$)/g, '$1').replaceAll(/\.(?=[,Z]|$)/g, '')) };
 }
 
-test('covers at least a hundred ways', () => expect(Object.keys(ways).length).toBeGreaterThan(100));
+test('the table is saved in more than a hundred ways', () => expect(Object.keys(ways).length).toBeGreaterThan(100));
 
 test.each(Object.entries(ways))('%s', async (_, content) => {
   const { names, rows } = await read(content);

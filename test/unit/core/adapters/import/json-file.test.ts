@@ -39,13 +39,13 @@ describe('JSON', () => {
     expect([reading.rows, reading.time?.first, reading.time?.last]).toEqual([3, '2024-01-30T08:00:00Z', '2024-01-30T10:00:00Z']);
   });
 
-  test('reads a list of rows for each sensor', async () => {
+  test('reads a file that has a separate list of rows for each sensor', async () => {
     const sensor = (name: string, value: number) => ({ name, values: records.map(({ time }) => ({ time, value })) });
     const reading = await read(JSON.stringify({ sensors: [sensor('T1', 1), sensor('T2', 2)] }));
     expect([reading.rows, reading.columns.map(({ name }) => name)]).toEqual([6, ['name', 'time', 'value']]);
   });
 
-  test('reads the history of Home Assistant', async () => {
+  test('reads a history export from Home Assistant', async () => {
     const states = (name: string) =>
       records.map(({ time, temp }) => ({ entity_id: name, state: String(temp ?? 'unavailable'), last_changed: time }));
     const { series } = await read(JSON.stringify([states('sensor.a'), states('sensor.b')]));

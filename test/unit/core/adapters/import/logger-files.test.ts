@@ -1,4 +1,4 @@
-/** Tests the file layouts of loggers, process historians, weather services and spreadsheets. */
+/** Tests the file layouts of loggers, process historians (databases of plant data), weather services and spreadsheets. */
 import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,12 +44,12 @@ describe('a first row of numbers', () => {
     expect((await read(table(header, row), reading.questions[0]?.answers[1])).rows).toBe(7);
   });
 
-  test.each(['0,0,0', '0,85,900', '0,20.5,41'])('%s stays data', async (row) => {
+  test.each(['0,0,0', '0,85,900', '0,20.5,41'])('%s is read as data, not as the header', async (row) => {
     expect(await read(table(row, '§,20.§,4§'))).toMatchObject({ rows: 7, questions: [] });
   });
 });
 
-describe('a Sea-Bird file', () => {
+describe('a file from a Sea-Bird ocean sensor', () => {
   const file = (column: string, count: string) =>
     [
       '* Sea-Bird SBE 9 Data File:',
@@ -119,12 +119,12 @@ describe('times', () => {
     ['time', 'Jan 30 08:0§:00'],
     ['runtime', '4500§'],
     ['Time (ms)', '4500§'],
-  ])('invents no date for %s %s', async (name, cell) => {
+  ])('does not invent a date if the column "%s" contains %s', async (name, cell) => {
     expect((await read(table(`${name};a`, `${cell};1`))).time).toBeNull();
   });
 
   test.each([[`{"columns":["a"],"index":["${first}"],"data":[[1]]}`], [`{"${first}":{"a":1}}`]])(
-    'reads the index of pandas in %s',
+    'reads times from the pandas index in %s',
     async (text) => {
       expect(await read(text)).toMatchObject({ time: { first }, columns: [{}, { name: 'a', sum: '1' }] });
     },
@@ -147,7 +147,7 @@ test.each([
   ['NUL bytes at the end', '\0'.repeat(50)],
   ['the error value of a sensor', `${first},-127\n`],
   ['an overflow', `${first},3.4028235E+38\n`],
-  ['the declared missing value', `${first},-1\n`],
+  ['a value that the file declares as missing', `${first},-1\n`],
 ])('does not count %s as a reading', async (_name, end) => {
   expect((await read(table('# missing_value = -1\ntime,a', `${time},+ §`) + end)).columns[1]?.sum).toBe('21');
 });
@@ -165,7 +165,7 @@ test.each([
   expect((await tableOf(await read(table(`time;${name}`, `${time};§`)))).columns[1]?.unit).toBe(unit);
 });
 
-test('records columns with different decimal marks', async () => {
+test('reads a table in which one column has a decimal comma and another has a decimal point', async () => {
   const filled = await tableOf(await read(table('a;b', '1,§;1.§')));
   const cells: bigint[] = [];
   for (const column of [0, 1]) for await (const block of filled.integers(column)) cells.push(...block.slice(0, 2));
@@ -180,7 +180,7 @@ test('keeps single spaces in the names of aligned columns', async () => {
   ]);
 });
 
-test('counts the duplicates of each sensor in an unsorted table', async () => {
+test('counts the repeated times of each sensor in an unsorted table', async () => {
   const { series } = await read(table('time,sensor,level', `${time},A,1\n${time},B,1`) + table('', `${time},A,2`));
   expect(series).toMatchObject([
     { name: 'A', duplicates: 6 },

@@ -25,7 +25,7 @@ describe('a workbook', () => {
   const header =
     '<row r="1"><c r="B1" t="s"><v>0</v></c></row><row r="2"><c r="A2" t="s"><v>1</v></c><c r="B2" t="s"><v>2</v></c><c r="C2" t="s"><v>3</v></c><c r="D2" t="s"><v>4</v></c></row>';
 
-  test('may have units in a group heading, serial dates and short rows', async () => {
+  test('may have serial dates, rows with missing cells, and a unit in a heading above several columns', async () => {
     const rows = `${header}<row r="3"><c r="A3" s="1"><v>45321</v></c><c r="B3"><v>0.30000000000000004</v></c><c r="C3"><v>2</v></c><c r="D3" t="s"><v>5</v></c></row><row r="5"><c r="A5" s="2"><v>45322.5</v></c><c r="B5"><v>1E3</v></c></row>`;
     const reading = await read(workbookOf({ Notes: '<row><c t="inlineStr"><is><t>Read me</t></is></c></row>', Data: rows }, texts));
     expect(reading.columns).toMatchObject([
@@ -71,7 +71,7 @@ describe('a Parquet file', () => {
     expect(reading.columns.slice(1)).toMatchObject([{ sum: '2.8', missing: 1 }, { max: '9007199254740993' }, { kind: 'category' }]);
   });
 
-  test('keeps decimals exact and joins a date with a time of day', async () => {
+  test('keeps decimals exact, and combines a date column with a time column', async () => {
     const content = parquetWriteBuffer({
       schema: [
         { name: 'root', num_children: 3 },

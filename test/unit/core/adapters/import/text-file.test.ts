@@ -30,10 +30,10 @@ function columns(reading: Reading): string {
 const plain = 'time,flow,state\n2024-01-30 08:00,1.5,on\n2024-01-30 09:00,2.25,on\n2024-01-31 10:00,3,off\n';
 const asRead = 'time:time flow:number=6.75 state:category';
 
-describe('answers', () => {
+describe('the answers of the user', () => {
   const open = 'time,flow\n03/04/2026 10:00,"1,234"\n03/04/2026 11:00,-200\n03/04/2026 12:00,"2,345"\n03/04/2026 13:00,-200\n';
 
-  test('applies each possible answer to a question', async () => {
+  test('change how the file is read if they differ from the suggested answers', async () => {
     const reading = await read(open);
     expect(columns(reading)).toBe('time:time flow:number=3579');
     expect(reading.time?.first).toBe('2026-03-04T10:00:00');
@@ -51,7 +51,7 @@ describe('answers', () => {
     expect(other.questions).toHaveLength(1);
   });
 
-  test('lets a stray text among numbers count as missing', async () => {
+  test('can turn a stray text in a column of numbers into a missing value', async () => {
     const file = `time,flow\n${plain.split('\n').slice(1, 3).join('\n').replaceAll(',on', '')}\n2024-01-31 10:00,see note 4\n`;
     const { questions, columns: found } = await read(file);
     expect(found[1]?.kind).toBe('text');
@@ -155,7 +155,7 @@ describe('structure', () => {
     expect(reading.time).toMatchObject({ first: '2024-01-30T08:00:00.250000', last: '2024-01-30T08:00:02.250000' });
   });
 
-  test('finds the year, the day of the year and the time in a file without a header', async () => {
+  test('finds the columns for the year, the day of the year and the time in a file without a header', async () => {
     const reading = await read('101,2024,60,2330,1.5\n101,2024,60,2400,.25\n101,2024,61,30,-.5\n');
     expect(columns(reading)).toBe('(column 1):number=303 (column 2):time (column 3):time (column 4):time (column 5):number=1.25');
     expect(reading.time).toMatchObject({ first: '2024-02-29T23:30:00', last: '2024-03-01T00:30:00' });
@@ -205,14 +205,14 @@ describe('numbers', () => {
     expect((await read(rows(['-999', '-999']))).columns[1]).toMatchObject({ kind: 'number', missing: 2, sum: null });
   });
 
-  test('codes with leading zeros, and a column with a remark, stay text', async () => {
+  test('a column is read as text if it contains a remark, or codes with leading zeros', async () => {
     expect(columns(await read(rows(['007', '012'])))).toBe('time:time x:text');
     const reading = await read(rows(['1.5', '2.5', 'about 3', '4']));
     expect(columns(reading)).toBe('time:time x:text');
     expect(reading.decisions.map(english)).toContain('The column "x" is text because of line 4: "about 3".');
   });
 
-  test('asks about 1,234 if the decimal mark is ambiguous', async () => {
+  test('asks what 1,234 means if the comma could be a decimal mark or a thousands separator', async () => {
     const { questions } = await read(rows(['1,234', '2,345']));
     expect(questions.map(({ about }) => english(about))).toContain(
       'Is "1,234" a number with three decimals, or a number above a thousand?',
@@ -269,7 +269,7 @@ describe('times', () => {
     );
   });
 
-  test('counts repeated times of unsorted rows', async () => {
+  test('counts repeated times even if the rows are unsorted', async () => {
     const reading = await read(rows(['2024-01-30', '2024-01-31', '2024-01-30', '2024-01-29']));
     expect(reading.time).toMatchObject({ order: 'unsorted', duplicates: 1, first: '2024-01-29T00:00:00', last: '2024-01-31T00:00:00' });
   });

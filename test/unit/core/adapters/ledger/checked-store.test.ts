@@ -1,4 +1,4 @@
-/** Tests the detection of damage that LevelDB misses, and the upgrade of stores in format version 1. */
+/** Tests that the ledger store detects damage that LevelDB does not notice. Also tests the upgrade of a store from format version 1. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '@noble/hashes/sha2.js';
@@ -12,7 +12,7 @@ import { withFolder } from '../../../../kit/ledger-network.ts';
 const entry = { key: codeKey(sha256(utf8('key'))), value: sha256(utf8('value')) };
 const damaged = () => new Error('damaged');
 
-test.each(['key', 'value'] as const)('finds one changed bit of a %s on the disk', (part) =>
+test.each(['key', 'value'] as const)('detects a single flipped bit in a %s on disk', (part) =>
   withFolder(async (folder) => {
     const store = await openLevelLedgerStore(folder);
     await store.write([entry]);
@@ -28,7 +28,7 @@ test.each(['key', 'value'] as const)('finds one changed bit of a %s on the disk'
   }),
 );
 
-test('refuses a value that changed while the store was open', () =>
+test('refuses a value that was written directly to LevelDB while the store was open', () =>
   withFolder(async (folder) => {
     const plain = await openLevel(folder);
     const store = await checkedStore(plain, damaged);
@@ -75,7 +75,7 @@ test('reopens after concurrent writes, deletions and repeated keys', () =>
     await reopened.close();
   }));
 
-test('reports damage instead of upgrading again if the store loses its metadata entries', () =>
+test('reports damage if the store loses its metadata entries, and does not run the upgrade again', () =>
   withFolder(async (folder) => {
     const plain = await openLevel(folder);
     await (await checkedStore(plain, damaged)).write([entry]);

@@ -1,6 +1,6 @@
 /**
- * A child process that replaces a ledger with a copy of another ledger, and prints each step. Its arguments are the source folder, the
- * target folder, and the number of steps after which the process kills itself.
+ * A child process that replaces a ledger with a copy of another ledger, and prints each step. The process takes three arguments:
+ * the source folder, the target folder, and a number of steps. It kills itself after that number of steps.
  */
 import { writeSync } from 'node:fs';
 import { CopyFolder, openLedgerFolder } from '../../../../../core/adapters/ledger/ledger-folder.ts';

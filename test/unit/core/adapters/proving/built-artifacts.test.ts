@@ -1,4 +1,4 @@
-/** A packaged app must use only artifacts that match its manifest. */
+/** A packaged app must use only those built files (artifacts) whose hashes match the manifest of the app. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +17,7 @@ describe('built artifacts', () => {
     mkdirSync(join(path, '..'), { recursive: true });
     writeFileSync(path, content);
   };
-  /** Creates the layout of a package, with a plain folder in place of the app.asar archive. */
+  /** Creates the folders of a packaged app. A plain folder takes the place of the app.asar archive. */
   const layOut = (files: object) => {
     write(at('app.asar', manifestName), JSON.stringify({ version: 1, files }));
     return artifactsOf(at('app.asar'));
@@ -29,7 +29,7 @@ describe('built artifacts', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  test('are found beside the archive in a package', async () => {
+  test('are found beside app.asar in a packaged app', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     expect(artifacts.packaged).toBe(true);
     expect(artifacts.lists(name)).toBe(true);
@@ -37,7 +37,7 @@ describe('built artifacts', () => {
     expect(await artifacts.file(name)).toEqual({ path: at(packagedFolderName, name), sha256, bytes: text.length });
   });
 
-  test('are refused if changed, whether read as bytes or used by path', async () => {
+  test('are refused if they were changed, whether the caller asks for their bytes or for their path', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     write(at(packagedFolderName, name), `${text}.`);
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_CHANGED' }));
@@ -50,14 +50,14 @@ describe('built artifacts', () => {
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_CHANGED' }));
   });
 
-  test('are listed in the error if they are missing', async () => {
+  test('cause the error RESOURCES_MISSING if they are missing', async () => {
     const artifacts = layOut({ [name]: { sha256, bytes: text.length } });
     rmSync(at(packagedFolderName), { recursive: true });
     expect(() => artifacts.read(name)).toThrow(expect.objectContaining({ code: 'RESOURCES_MISSING' }));
     await expect(artifacts.file(name)).rejects.toMatchObject({ code: 'RESOURCES_MISSING' });
   });
 
-  test('need a well-formed manifest in a package', () => {
+  test('need a well-formed manifest in a packaged app', () => {
     mkdirSync(at('app.asar'));
     expect(() => artifactsOf(at('app.asar'))).toThrow('ENOENT');
     expect(() => layOut({ '../../outside': { sha256, bytes: 1 } })).toThrow();

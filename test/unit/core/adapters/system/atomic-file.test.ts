@@ -1,4 +1,4 @@
-/** Tests the clean-up of partial files, and retries on files that another program holds open. */
+/** Tests the clean-up of partial files. Also tests that a file operation is retried while another program has the file open. */
 
 import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,9 +24,9 @@ test('removes only partial files that are no longer being written', async () => 
   }
 });
 
-// Windows may refuse to remove a folder with an open file.
+// Windows may refuse to remove a folder that contains an open file.
 if (process.platform !== 'win32')
-  test('reports a folder that disappears during a write', async () => {
+  test('reports an error if the folder disappears during a write', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
     const file = await AtomicFile.create(join(folder, 'pkg.backup'));
     rmSync(folder, { recursive: true });
@@ -44,7 +44,7 @@ test.each([
   ['win32', 'EBUSY', 99, 'EBUSY after 11'],
   ['win32', 'ENOENT', 1, 'ENOENT after 1'],
   ['linux', 'EPERM', 1, 'EPERM after 1'],
-] as const)('on %s, a step that throws %s %i times ends with: %s tries', async (platform, code, failures, expected) => {
+] as const)('on %s, if a step throws %s %i times, the result is %s tries', async (platform, code, failures, expected) => {
   let tries = 0;
   const step = async () => {
     if (++tries <= failures) throw Object.assign(new Error('held'), { code });

@@ -1,4 +1,4 @@
-/** A child process that encrypts half a file and waits to be killed. Its argument is the output path. */
+/** A child process that encrypts half a file and waits to be killed. The only argument is the output path. */
 import { randomBytes } from 'node:crypto';
 import { encryptToFile } from '../../../../../core/adapters/system/encrypted-file.ts';
 

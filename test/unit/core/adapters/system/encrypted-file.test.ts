@@ -1,4 +1,4 @@
-/** Tests file encryption on disk: changed sources, cancellation, disk errors and kills. */
+/** Tests file encryption on disk, including source files that change, cancellation, disk errors and killed processes. */
 
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -31,7 +31,7 @@ async function sourceFile(): Promise<{ path: string; content: Uint8Array; plaint
 }
 
 describe('files encrypted to disk', () => {
-  test('a source with the expected hash is encrypted to a private file', async () => {
+  test('a source with the expected hash is encrypted to a file that only its owner can read', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const outputPath = join(folder, 'out');
     const progress: number[] = [];
@@ -44,7 +44,7 @@ describe('files encrypted to disk', () => {
     expect(Buffer.compare(await readFile(join(folder, 'back')), content)).toBe(0);
   });
 
-  test('a source that was changed, grew or shrank is refused and leaves no file', async () => {
+  test('a source whose content or size has changed is refused, and no output file remains', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const attempt = () =>
       encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label, plaintextSha256 });
@@ -58,7 +58,7 @@ describe('files encrypted to disk', () => {
     expect(await readdir(folder)).toEqual(['source']);
   });
 
-  test('an error of the source is passed on and leaves no file', async () => {
+  test('an error from the source reaches the caller, and no output file remains', async () => {
     async function* failing(): AsyncGenerator<Uint8Array> {
       yield new Uint8Array(1 << 20);
       throw new Error('the source broke');
@@ -129,7 +129,7 @@ describe('files encrypted to disk', () => {
       await full.close();
     });
 
-  test('discarding twice is harmless and keeps the existing file', async () => {
+  test('discarding an unfinished file twice is harmless, and keeps the file that it would have replaced', async () => {
     await writeFile(join(folder, 'out'), 'earlier');
     const file = await AtomicFile.create(join(folder, 'out'));
     await file.write(utf8('half'));

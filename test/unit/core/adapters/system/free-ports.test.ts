@@ -1,6 +1,6 @@
 /**
- * A network keeps its ports permanently. They must be outside the ephemeral range, because the system could give a port in that range to an
- * outgoing connection.
+ * The services of a network use the same ports permanently. These ports must be outside the ephemeral range, because the operating system
+ * could give a port in that range to an outgoing connection.
  */
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';

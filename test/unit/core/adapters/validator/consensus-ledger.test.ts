@@ -1,4 +1,4 @@
-/** A validator that serves blocks to a peer must not read many more blocks than it sends. */
+/** When a validator sends blocks to a peer, it may read only a few more blocks from its ledger than it sends. */
 import { keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
 import { OrderedConsensusLedger } from '../../../../../core/adapters/validator/consensus-ledger.ts';

@@ -79,7 +79,7 @@ async function start(key: KeyObject, options: { limits?: Partial<TransportLimits
 
 const addressOf = (node: Node) => ({ name: node.name, transportKey: node.name, host, port: node.transport.port });
 
-/** Returns the address entry of a peer that only dials. Nothing listens on the port in that entry. */
+/** Returns the address of a peer that only dials out. Nothing listens on the port in that address. */
 const callerOf = (key: KeyObject) => ({ name: publicKeyName(key), transportKey: publicKeyName(key), host, port: 9 });
 
 function introduce(...nodes: readonly Node[]): void {
@@ -102,7 +102,7 @@ async function connected(...nodes: readonly Node[]): Promise<void> {
 
 const poll = (finalHeight: number): Envelope => ({ epoch: 0, messages: [{ kind: 'poll', finalHeight, view: 0, isEntered: true }] });
 
-/** Connects a raw TLS client, with a certificate for `key` or without one. */
+/** Connects a raw TLS client to the node. The client presents a certificate for `key`, or no certificate if `key` is null. */
 function call(node: Node, key: KeyObject | null, options: ConnectionOptions = {}): TLSSocket {
   const identity = key === null ? {} : transportIdentity(key);
   const socket = connect({ host, port: node.transport.port, ...identity, sigalgs: 'ed25519', rejectUnauthorized: false, ...options });
@@ -125,7 +125,7 @@ async function connectAsMember(node: Node, key: KeyObject): Promise<TLSSocket> {
   return socket;
 }
 
-/** Returns a node and the key of a member that dials it. */
+/** Starts a node that expects one member to dial it. Returns the node, and the key and name of that member. */
 async function nodeWithCaller(limits: Partial<TransportLimits> = {}): Promise<{ node: Node; caller: KeyObject; name: Hex }> {
   const [caller, own] = keys(2) as [KeyObject, KeyObject];
   const node = await start(own, { limits });
@@ -244,7 +244,7 @@ describe('peers', () => {
 });
 
 describe('unauthenticated clients', () => {
-  it('are refused at either end if their key is not the expected one', async () => {
+  it('are refused if they have an unexpected key, whether they dial or are dialled', async () => {
     const [first, second, impostor] = keys(3) as [KeyObject, KeyObject, KeyObject];
     const caller = await start(first);
     const wrong = await start(impostor);
@@ -257,7 +257,7 @@ describe('unauthenticated clients', () => {
     expect(statusOf(caller, publicKeyName(second))).toMatchObject({ sent: 0, connections: 0 });
   });
 
-  it('are refused without TLS 1.3 and a certificate for a known key of the right type', async () => {
+  it('must use TLS 1.3 and present a certificate for a known Ed25519 key', async () => {
     const { node, caller } = await nodeWithCaller();
     const attempts: [() => Socket, string][] = [
       [() => call(node, null), 'PEER_NO_CERTIFICATE'],
@@ -280,7 +280,7 @@ describe('unauthenticated clients', () => {
     await connectAsMember(node, caller);
   });
 
-  it('are dropped oldest first when idle, and do not block members', async () => {
+  it('are dropped oldest first if too many are idle, and do not stop a member from connecting', async () => {
     const { node, caller } = await nodeWithCaller({ strangersMax: 3 });
     const idle: Socket[] = [];
     for (let index = 0; index < 10; index++) {
@@ -293,7 +293,7 @@ describe('unauthenticated clients', () => {
     await connectAsMember(node, caller);
   });
 
-  it('can evict only connections from their own IP network, and their handshakes are rate-limited', async () => {
+  it('cannot push out the connections of other IP networks, and their handshakes are rate-limited', async () => {
     const { node } = await nodeWithCaller({ strangersMax: 3, handshakes: { burst: 8, perSecond: 0.001 } });
     const open = async (localAddress: string): Promise<Socket> => {
       const socket = connectPlain({ host, port: node.transport.port, localAddress });
@@ -305,12 +305,13 @@ describe('unauthenticated clients', () => {
     const alone = await open('127.0.0.2');
     const many: Socket[] = [];
     for (let index = 0; index < 10; index++) many.push(await open(host));
-    // Only the newest two of the first eight connections stay open. The ninth and tenth exceed the handshake rate limit.
+    // The handshake rate limit admits the first eight connections in `many`, and refuses the last two.
+    // The node keeps only three unauthenticated connections: `alone`, and the newest two of those eight.
     await until(() => expect(many.map(({ destroyed }) => destroyed)).toEqual(many.map((_, index) => index !== 6 && index !== 7)));
     expect(alone.destroyed).toBe(false);
   });
 
-  it('a peer that dials although it has the higher key is refused and then dialled back', async () => {
+  it('if the peer with the higher key dials, the node closes that connection and dials back', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     // The node dials once and then waits an hour.
     const node = await start(own, { limits: { retryMs: 3_600_000, retryMaxMs: 3_600_000 } });
@@ -385,7 +386,7 @@ describe('observers', () => {
     }
   });
 
-  it('dial only peers with higher keys once they are members, and removed members become observers', async () => {
+  it('connect as normal peers once they become members, and become observers again when they are removed', async () => {
     const pairs = keys(3);
     for (const which of [0, 1, 2]) {
       const nodes = await Promise.all(pairs.map((key) => start(key, { limits: { observersMax: 2, orphanMs: 100 } })));
@@ -394,7 +395,7 @@ describe('observers', () => {
       introduce(...members);
       observe(joining, ...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
-      // The members learn of the change first. Their messages must still reach the observer.
+      // The members learn before the observer does that it has become a member. Their messages must still reach the observer.
       for (const node of members) node.transport.setPeers(nodes.map(addressOf));
       for (const node of members) {
         await until(() => {
@@ -412,7 +413,7 @@ describe('observers', () => {
     }
   });
 
-  it('are dropped oldest first when there are too many, and block no member', async () => {
+  it('are dropped oldest first when there are too many, and do not stop a member from connecting', async () => {
     const [caller, own] = keys(2) as [KeyObject, KeyObject];
     const node = await start(own, { limits: { observersMax: 2 } });
     node.transport.setPeers([callerOf(caller)]);
@@ -432,7 +433,7 @@ describe('observers', () => {
     expect(states(node)).toEqual(['connected', 'connected']);
   });
 
-  it('have a lower traffic limit than members, and are banned in the same way', async () => {
+  it('have a lower traffic limit than members, and are banned if they exceed that limit', async () => {
     const [own, other] = keys(2) as [KeyObject, KeyObject];
     const node = await start(own, { limits: { observersMax: 2 } });
     const socket = call(node, other);
@@ -492,7 +493,7 @@ describe('the greeting', () => {
     expect(node.received).toEqual([]);
   });
 
-  it('reveals a network mismatch to both sides, and no message is delivered', async () => {
+  it('tells both sides if they belong to different networks, and no message is delivered', async () => {
     const [first, second] = keys(2) as [KeyObject, KeyObject];
     const nodes = [await start(first), await start(second, { genesis: `0x${'22'.repeat(32)}` })] as const;
     introduce(...nodes);
@@ -586,7 +587,7 @@ describe('a peer', () => {
     expect(node.received.length).toBeLessThan(4 * enough);
   });
 
-  it('is not banned for serving a ledger copy at full speed', async () => {
+  it('is not banned for sending a copy of its ledger at full speed', async () => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = await connectAsMember(node, caller);
     const past = { block: new Uint8Array(600), certificate: new Uint8Array(500), receipts: new Uint8Array(50) };
@@ -678,7 +679,7 @@ describe('a slow peer', () => {
 });
 
 describe('frames', () => {
-  it('survive a round trip for any chunk size', () => {
+  it('are read back unchanged, however the stream is split into chunks', () => {
     fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), fc.nat(), (payloads, seed) => {
         const random = new Seeded(seed);
@@ -712,7 +713,7 @@ describe('frames', () => {
     expect(frames).toEqual([new Uint8Array(5)]);
   });
 
-  it('are complete or refused, for any input', () => {
+  it('are either read whole or refused with a DecodeError, for any input', () => {
     const random = new Seeded(5);
     let frames = 0;
     let refused = 0;
@@ -737,7 +738,7 @@ describe('frames', () => {
     expect(Math.min(frames, refused)).toBeGreaterThan(10_000);
   });
 
-  it('are queued up to a byte limit, dropping the oldest first', () => {
+  it('wait in a queue that drops the oldest frames when it exceeds its byte limit', () => {
     fc.assert(
       fc.property(fc.array(fc.option(fc.nat({ max: 400 }), { freq: 2 })), (acts) => {
         const queue = new FrameQueue(1_000);

@@ -1,4 +1,7 @@
-/** A proposed block is decoded once even if many messages carry it. The cache must not confuse blocks that claim the same hash. */
+/**
+ * Tests the cache of proposed blocks. The cache decodes a block only once, even if many messages carry that block.
+ * It must not confuse different blocks that claim to have the same hash.
+ */
 import { keccak256 } from 'ethers';
 import { describe, expect, test } from 'vitest';
 import { ProposedBlocks, proposedBlockOf } from '../../../../../core/adapters/validator/proposed-blocks.ts';
@@ -34,7 +37,7 @@ describe('a block in several messages', () => {
     expect(hashed()).toBe(once);
   });
 
-  test('is not confused with another block that claims its hash', () => {
+  test('is not confused with another block that claims to have the same hash', () => {
     const { blocks } = counting();
     blocks.read(copyOf(1));
     const good = copyOf(1);
@@ -52,13 +55,13 @@ describe('a block in several messages', () => {
     expect(blocks.read(good)).toEqual(blockAt(1));
   });
 
-  test('stays refused if invalid, and does not hide a valid block with that hash', () => {
+  test('is accepted even if an invalid block with the same claimed hash came first', () => {
     const { blocks } = counting();
     expect(blocks.read({ ...copyOf(1), bytes: copyOf(2).bytes })).toBeNull();
     expect(blocks.read(copyOf(1))).toEqual(blockAt(1));
   });
 
-  test('is decoded again after many other blocks', () => {
+  test('is decoded again after many other blocks have pushed it out of the cache', () => {
     const { blocks, hashed } = counting();
     blocks.read(copyOf(1));
     for (let height = 2; height < 40; height++) blocks.read(copyOf(height));

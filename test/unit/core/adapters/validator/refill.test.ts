@@ -1,6 +1,6 @@
 /**
- * A validator that lost its ledger downloads the blocks again as an observer (a node that does not vote). It then resumes with its old
- * votes and its old consensus lock.
+ * A validator that lost its ledger downloads the blocks again as an observer (a node that does not vote). The validator then takes part
+ * in the consensus again, with the votes and the lock from its vote log.
  */
 
 import { generateKeyPairSync } from 'node:crypto';
@@ -31,7 +31,7 @@ function portOf(ledger: Ledger) {
   return new OrderedConsensusLedger({ ledger, blocks, keccak256: keccak_256, onInvalid: fail, onCommitted: ignore, onFailure: fail });
 }
 
-/** Starts member 0 on its vote log and store, without a network. */
+/** Starts member 0 with the vote log in `folder` and the ledger in `store`. The member has no network connections. */
 async function start(folder: string, logId: Uint8Array, store: LedgerStore) {
   const ledger = await openLedger(store);
   const { privateKey } = generateKeyPairSync('ed25519');
@@ -63,7 +63,7 @@ async function start(folder: string, logId: Uint8Array, store: LedgerStore) {
   return { runtime, port, log, refillTo, sent, receive };
 }
 
-test('survives a restart after each block, refuses uncertified blocks, and keeps its vote and lock', () =>
+test('a validator that refills its ledger can restart after each block, refuses invalid certificates, and keeps its vote and lock', () =>
   withFolder(async (folder) => {
     const { ledger } = await makeChain();
     const at = (height: number) =>
@@ -74,7 +74,7 @@ test('survives a restart after each block, refuses uncertified blocks, and keeps
     const logId = await FileVoteLog.create(filesIn(folder));
     const store = memoryStore();
     const { log } = await start(folder, logId, store);
-    // The log was compacted at height 8, so the only block body that it holds is the body of block 9.
+    // These records simulate a vote log that was compacted at height 8. The only block body in such a log is the body of block 9.
     log.append(
       [
         { kind: 'epoch', epoch: 1, start: { height: 5, blockHash: (await at(5)).block.hash }, members: committee.keys },

@@ -1,4 +1,4 @@
-/** Tests ledger copying between nodes: lying or silent servers, limits on a server's work, and new blocks during a copy. */
+/** Tests how a node copies the ledger of another node: lying or silent servers, limits on a server's work, and new blocks during a copy. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -96,7 +96,7 @@ async function copyFrom(
 }
 
 describe('a node that is far behind', () => {
-  test('copies the state of one block while newer blocks become final', async () => {
+  test('copies the state at one fixed height, even if newer blocks become final during the copy', async () => {
     const before = ledger.head().header.height;
     let more = 3;
     const onState = async () => {
@@ -123,7 +123,7 @@ describe('a node that is far behind', () => {
     });
   });
 
-  test('does not copy if only a few peers claim that the node is far behind', async () => {
+  test('starts a copy only if more than `liarsMax` peers claim that the node is far behind', async () => {
     let begun = 0;
     const client = new SnapshotClient({
       height: () => 0,
@@ -157,7 +157,7 @@ describe('a node that is far behind', () => {
     expect((await copyFrom([honest], { ownHeight: () => height, onState })).outcome).toBe('discarded');
   });
 
-  test('keeps following block by block if the disk has no room for a copy', async () => {
+  test('gives up the copy if the disk has no room for it', async () => {
     const full = memoryStore();
     let room = 3;
     const write: LedgerStore['write'] = async (writes) => {
@@ -241,7 +241,7 @@ describe('a node that serves a copy', () => {
     expect(answers.at(-1)).toEqual({ kind: 'past', fromHeight: 1 + (500 % 9), blocks: pastBlocks(store, 1 + (500 % 9)) });
   });
 
-  test('can keep a snapshot for every observer, and ignores a client whose snapshot was evicted', async () => {
+  test('keeps enough snapshots for all observers, and ignores a client whose snapshot it dropped to make room', async () => {
     const answered: Hex[] = [];
     const server = new SnapshotServer({
       store,
@@ -317,7 +317,7 @@ describe('the folder of a ledger', () => {
 
   afterAll(() => rmSync(home, { recursive: true }));
 
-  /** Runs a copy that is killed after `steps` steps. Returns the last reported step and the ledger's entries after a restart. */
+  /** Runs a copying process that dies after `steps` steps. Returns its last step, and the entries of the reopened ledger. */
   async function killedAfter(steps: number): Promise<{ step: string | undefined; content: string[] }> {
     const folder = join(home, `ledger-${steps}`);
     await cp(join(home, 'old'), folder, { recursive: true });
@@ -335,7 +335,7 @@ describe('the folder of a ledger', () => {
     return { step: output.trimEnd().split('\n').at(-1), content };
   }
 
-  test('holds either the old ledger or the complete copy after a kill at any step, and keeps pending transactions', {
+  test('contains either the old ledger or the complete copy if the process dies at any step, and keeps pending transactions', {
     timeout: 300_000,
   }, async () => {
     const steps: (string | undefined)[] = [];
@@ -349,7 +349,7 @@ describe('the folder of a ledger', () => {
     expect(steps.slice(0, 2)).toEqual(['begun', 'blocks']);
   });
 
-  test('refuses a copy that would leave the ledger no disk space', async () => {
+  test('refuses a copy if too little disk space would remain for the ledger', async () => {
     const folder = join(home, 'full');
     const present = await openLedgerFolder(folder);
     await openLedger(present);
@@ -360,7 +360,7 @@ describe('the folder of a ledger', () => {
     await present.close();
   });
 
-  test('holds the copy even if the old ledger was only partly deleted', async () => {
+  test('switches to the complete copy even if the old ledger was only partly deleted', async () => {
     const folder = join(home, 'ledger');
     await cp(join(home, 'others'), `${folder}-next`, { recursive: true });
     await cp(join(home, 'old'), folder, { recursive: true });

@@ -1,6 +1,6 @@
 /**
- * Tests the vote log, the file in which a validator stores its votes. Acknowledged records survive every crash, a damaged log is refused,
- * and nothing is acknowledged after a disk error.
+ * Tests the vote log, the file in which a validator stores its votes. The log acknowledges a record once the record is on disk.
+ * Acknowledged records must survive every crash, and a damaged log must be refused. After a disk error, the log must acknowledge nothing.
  */
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -100,7 +100,7 @@ function encodedBytes(records: readonly DurableRecord[]): number {
 }
 
 describe('acknowledgements', () => {
-  it('come in order, and all appends that arrive during one fsync are covered by the next fsync', async () => {
+  it('come in order, and all appends that arrive during one fsync share the next fsync', async () => {
     const disk = new PowerLossDisk();
     const { log } = await open(disk, await FileVoteLog.create(disk));
     const acknowledged: number[] = [];
@@ -157,13 +157,13 @@ describe('acknowledgements', () => {
   });
 });
 
-/** Runs pending disk operations, unless `disk.gate` blocks them. The in-memory disk needs only microtasks. */
+/** Lets pending disk operations finish, unless `disk.gate` blocks them. Running microtasks is enough, because the disk is in memory. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 200; turn++) await Promise.resolve();
 }
 
 describe('a partly written last batch', () => {
-  it('is the only batch that is lost, wherever the file ends', async () => {
+  it('is the only batch that is lost, at whichever byte the file is cut off', async () => {
     const whole = new PowerLossDisk();
     const logId = await FileVoteLog.create(whole);
     const { log } = await open(whole, logId);
@@ -201,7 +201,7 @@ it('a truncation is reported at every start until the validator has asked its pe
   const { log } = await open(whole, logId);
   await written(log, votes(2));
   const torn = whole.bytesOf(voteLogName).slice(0, -1);
-  // Simulates a second power failure while the log is being opened, at each system call in turn.
+  // Simulates a second power failure while the log is being opened. In each round, the failure happens one system call later.
   for (let failAt = 1; failAt < 12; failAt++) {
     let disk = new PowerLossDisk();
     disk.put(voteLogName, torn);
@@ -219,7 +219,7 @@ it('a truncation is reported at every start until the validator has asked its pe
   }
 });
 
-it('an append during closing is not acknowledged and does no harm', async () => {
+it('a record that is appended while the log closes is neither written nor acknowledged', async () => {
   const disk = new PowerLossDisk();
   const logId = await FileVoteLog.create(disk);
   const { log } = await open(disk, logId);
@@ -266,7 +266,7 @@ describe('a damaged log', () => {
     }
   });
 
-  it('either gives an error with a remedy or returns only its first complete batches', async () => {
+  it('either causes a VOTE_LOG error, or returns only the intact batches before the damage', async () => {
     const disk = new PowerLossDisk();
     const logId = await FileVoteLog.create(disk);
     const { log } = await open(disk, logId);
@@ -298,7 +298,7 @@ describe('a damaged log', () => {
     await log.close();
   });
 
-  it('is distinguished from a log in another format', async () => {
+  it('causes a different error than a log in a newer format', async () => {
     const disk = new PowerLossDisk();
     const logId = new Uint8Array(16).fill(1);
     const marker = new Uint8Array(16).fill(2);
@@ -315,7 +315,7 @@ describe('a damaged log', () => {
 });
 
 describe('a crash', () => {
-  it('between any two system calls keeps all acknowledged records and invents none', async () => {
+  it('between any two system calls loses no acknowledged record, and adds no record that was never appended', async () => {
     const history = voteHistory(3, 16);
     const compactionBytes = 2_048;
     // The ledger lags a little behind the log.
@@ -373,7 +373,7 @@ function textOf(records: readonly DurableRecord[]): string {
   return records.map((record) => Buffer.from(encodeRecord(record)).toString('hex')).join('\n');
 }
 
-it('appends larger than a batch are acknowledged as a whole', async () => {
+it('an append that needs several batches is acknowledged only after all of them are written', async () => {
   const disk = new PowerLossDisk();
   const logId = await FileVoteLog.create(disk);
   const { log } = await open(disk, logId, () => 0, 1_000_000_000);
