@@ -1,13 +1,13 @@
 /**
- * The test projects that scripts/test.mjs runs. Each file gets its own process, because tests may stop services and change global
- * state.
- * Files named `*.long.test.ts` add more cases, such as further seeds. Only `npm run test:long` runs them.
+ * Defines the vitest projects that scripts/test.mjs runs. Each test file gets its own process, because tests may stop services and change
+ * global state.
+ * Files named `*.long.test.ts` add more cases, such as more random seeds. Only `npm run test:long` runs these files.
  */
 import { defineConfig } from 'vitest/config';
 
 const long = ['test/**/*.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
-/** These set-up tests call Linux programs. */
+/** These tests of the set-up scripts call programs that exist only on Linux. */
 const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime}.test.ts'];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
@@ -20,7 +20,7 @@ export default defineConfig({
     allowOnly: false,
     passWithNoTests: false,
     retry: 0,
-    // No live summary, because two vitest processes may write to the same terminal.
+    // The live summary is off, because two vitest processes may write to the same terminal.
     reporters: [['default', { summary: false }]],
     projects: [
       {
@@ -50,7 +50,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Test files run one at a time, because a network that restarts needs its ports to be still free. These ports are below 20,000.
+          // Test files run one at a time. Otherwise another file could take the ports of a network while that network restarts. The
+          // networks in these tests use ports below 20,000.
           name: 'network',
           include: network,
           exclude: long,
@@ -63,8 +64,8 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // The networks in these tests use the product's ports, from 20,000 up. Those differ from the ports of the `network` project, so
-          // both projects can run at the same time.
+          // The networks in these tests use the same ports as the product, from 20,000 up. The project `network` uses lower ports, so both
+          // projects can run at the same time.
           name: 'own-ports',
           include: ownPorts,
           fileParallelism: false,

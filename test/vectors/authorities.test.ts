@@ -1,6 +1,6 @@
 /**
- * Known answers for key parts, deals (secrets divided into encrypted shares) and the founding of a network. Both pairing engines must
- * reproduce the answers. As a second check, the test recomputes them with plain arithmetic on the exponents.
+ * Checks known answers for key parts, deals and the founding of a network. A deal is a secret that is divided into encrypted shares. Both
+ * pairing engines must reproduce the answers. As a second check, the test recomputes the answers with plain arithmetic on the exponents.
  */
 import { describe, expect, test } from 'vitest';
 import { toBigEndian, toHex, utf8 } from '../../core/base/bytes.ts';
@@ -17,7 +17,7 @@ import vectors from './authorities.json' with { type: 'json' };
 
 const { identity, context, secrets, nonces, coefficient, sealingSecrets, blinds, partRandomness } = vectors.inputs;
 
-/** Returns a source of randomness that yields the given scalars. */
+/** Returns a fake source of randomness that yields the given scalars in order. */
 function drawing(...scalars: number[]): Random {
   return { bytes: (length) => toBigEndian(BigInt(scalars.shift() as number), length) };
 }
@@ -45,7 +45,7 @@ describe.each(engines)('$name', (engine) => {
     expect(outputs).toEqual(vectors.outputs);
   });
 
-  test('agrees with arithmetic on the exponents', () => {
+  test('gives the same results as plain arithmetic on the exponents', () => {
     const power = (exponent: bigint) => engine.encodeG2(engine.multiplyG2(engine.g2, toScalar(exponent)));
     // B_j = h^(c + coefficient * j + e_j * u_j)
     const bodies = [5n + 17n + 19n * 31n, 5n + 34n + 23n * 37n, 5n + 51n + 29n * 41n];

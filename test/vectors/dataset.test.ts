@@ -1,4 +1,7 @@
-/** Checks core/ against the known answers in dataset.json. As a second check, plain-commitment.ts also computes the sample's root hash. */
+/**
+ * Checks the dataset code in core/ against the known answers in dataset.json. As a second check, plain-commitment.ts also computes the root
+ * hash of the sample dataset.
+ */
 import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';

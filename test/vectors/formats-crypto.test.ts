@@ -66,7 +66,7 @@ describe.each(engines)('on $name', (engine) => {
     expect(toHex(encodeIdentityKey(engine, identityKey))).toBe(answers.identityKey);
   });
 
-  test('header: H3, H4 and its hash', () => {
+  test('the header, its hash, and the hash functions H3 and H4', () => {
     expect(toHex(engine.encodeGt(m))).toBe(answers.m);
     expect(toHex(encodeScalar(randomnessOf(engine, m, source)))).toBe(answers.randomness);
     expect(toHex(keyOf(engine, m, source))).toBe(answers.key);
@@ -74,7 +74,7 @@ describe.each(engines)('on $name', (engine) => {
     expect(toHex(headerHash(engine, sourceContext, header))).toBe(answers.headerHash);
   });
 
-  test('grant: H2 and its hash', () => {
+  test('the grant, its hash, and the hash function H2', () => {
     expect(toHex(engine.encodeGt(x))).toBe(answers.x);
     expect(toHex(engine.encodeG2(mask))).toBe(answers.mask);
     expect(toHex(encodeGrant(engine, grant))).toBe(answers.grant);

@@ -1,13 +1,13 @@
 /**
- * A slow, literal implementation of the commitment in docs/version-1.md, built on poseidon-lite and node:crypto. Tests compare the
- * implementation in core/ with this one.
+ * A slow implementation of the commitment that follows docs/version-1.md step by step. It uses poseidon-lite and node:crypto. Tests compare
+ * the implementation in core/ with this one.
  */
 import { createHash, createHmac } from 'node:crypto';
 import * as poseidon from 'poseidon-lite';
 
 const poseidons = poseidon as unknown as Record<`poseidon${number}`, (inputs: readonly bigint[]) => bigint>;
 
-/** Hashes the inputs with the poseidon-lite function of matching arity. */
+/** Hashes the inputs with the poseidon-lite function for that number of inputs. */
 export function plainPoseidon(inputs: readonly bigint[]): bigint {
   const hash = poseidons[`poseidon${inputs.length}`];
   if (hash === undefined) throw new Error(`no Poseidon of ${inputs.length} inputs`);

@@ -1,6 +1,6 @@
 /**
- * The vault is the process that holds a profile's keys. These tests cover the file work that it delegates to the data process, and check
- * which secrets stay in the vault.
+ * The vault is the process that holds a profile's keys. The vault delegates work on files to the data process. These tests check that work,
+ * and check that a dataset's identity key stays in the vault.
  */
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -50,7 +50,7 @@ test('imports a file as a dataset, computes its commitment, and removes the data
   await tables.finishImport(datasetId);
   expect(await tables.document(datasetId)).toMatchObject({ rows: 3 });
 
-  // The workflow passes the whole record, including the dataset's identity key. That key must not reach the data process.
+  // The workflow passes the whole record to `commit`, including the dataset's identity key. That key must not reach the data process.
   const record = { datasetId, seed: `0x${'3'.repeat(64)}`, identityKey: '0xfeed' } as unknown as ReadyDataset;
   const progress: number[] = [];
   const { datasetRoot } = await tables.commit(record, { onProgress: (done, total) => void progress.push(done / total) });

@@ -1,5 +1,6 @@
 /**
- * Tests that a build step runs only when its own inputs change. The tests run a real step in a small project that has a copy of scripts/.
+ * Tests that a build step runs only when its own inputs change. The tests run a real step in a small temporary project, which has a copy of
+ * scripts/setup.
  */
 import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +33,7 @@ describe('the inputs of a step', () => {
     expect(areas.filter((area) => inputs.some((file) => file.startsWith(area))).sort()).toEqual(expected.sort());
   });
 
-  test('the windows are built from every file of the renderer, and the circuits from every template', async () => {
+  test('include every renderer file for the step "windows", and every template for the step "circuits"', async () => {
     const { inputsOf } = await stepsOf(project);
     const under = (folder: string) => projectFiles().filter((file) => file.startsWith(folder));
     expect(inputsOf('windows')).toEqual(expect.arrayContaining(under('renderer/')));

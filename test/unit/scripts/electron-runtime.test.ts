@@ -1,6 +1,6 @@
 /**
- * Tests the choice between the official Electron build and the pinned copy, an unofficial fallback build with a fixed version.
- * Electron's real installer runs against a local server.
+ * Tests how the set-up chooses between the official Electron build and the pinned copy. The pinned copy is an unofficial build with a fixed
+ * version, and serves as a fallback. Electron's real installer runs against a local server.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -27,7 +27,7 @@ function zipOf(files: Record<string, string>): Buffer {
   const index: Buffer[] = [];
   let offset = 0;
   for (const [name, content] of Object.entries(files)) {
-    // The fields that local and central headers share: from "version needed" to "extra field length".
+    // These fields are the same in a ZIP file's local and central headers. They run from "version needed" to "extra field length".
     const common = Buffer.alloc(26);
     common.writeUInt16LE(20);
     common.writeUInt32LE(crc32(content), 10);
@@ -71,7 +71,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Installs Electron from a local server with the given handler. Resolves to the output and the runtime's version. */
+/** Installs Electron from a local server that answers with `answer`. Returns the printed output and the installed Electron version. */
 async function install(answer: RequestListener) {
   const server = createServer(answer).listen(0, '127.0.0.1');
   await once(server, 'listening');

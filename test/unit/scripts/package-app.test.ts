@@ -1,4 +1,4 @@
-/** Tests the electron-builder settings without building the packages, because not every machine can build them. */
+/** Tests the electron-builder settings. The tests do not build the packages, because some machines cannot build them. */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { getConfig, validateConfiguration } from 'app-builder-lib/out/util/config/config.js';
@@ -17,7 +17,7 @@ const signing = {
   AZURE_SIGNING_PUBLISHER: 'Example GmbH',
 };
 
-test('configures an AppImage that needs no FUSE 2, and renews the macOS signature after setting Electron fuses', () => {
+test('the AppImage needs no FUSE 2 library, and the macOS app is signed again after the Electron fuses are set', () => {
   expect(config).toMatchObject({ toolsets: { appimage: '1.0.3' }, electronFuses: { resetAdHocDarwinSignature: true } });
 });
 

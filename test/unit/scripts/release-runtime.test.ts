@@ -1,4 +1,7 @@
-/** A release needs the official build of the Electron version in package.json, and that version must still get security fixes. */
+/**
+ * Tests the rules for a release. A release needs the official build of the Electron version in package.json. That version must still get
+ * security fixes.
+ */
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
@@ -20,7 +23,7 @@ test('knows the release date of the Electron version in package.json', () => {
   expect(Number.parseInt(named, 10)).toBe(electronLine.major);
 });
 
-test('allows a release for 24 weeks after the major version appeared', () => {
+test('allows a release of the app for 24 weeks after the major version of Electron was published', () => {
   expect(whyNoRelease({ named, installed: named, today: electronLine.since })).toBeUndefined();
   expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7 - 1) })).toBeUndefined();
   expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7) })).toContain('counts as out of support');

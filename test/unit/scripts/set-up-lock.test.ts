@@ -1,6 +1,6 @@
 /**
- * Tests that only one process at a time holds the set-up lock, even after a process is killed. The processes run in a copy of scripts/. The
- * copy has its own lock, so the tests never take the lock of the real checkout.
+ * Tests that only one process at a time holds the set-up lock, even after a process is killed. The processes run in a copy of
+ * scripts/setup. That copy has its own lock, so the tests never take the lock of the real checkout.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,7 +24,8 @@ await whileAlone(async () => {
 `;
 
 /**
- * A script that takes the lock, notifies the test and keeps running. With the argument `lend`, it also lets a child process hold the lock.
+ * A script that takes the lock, notifies the test and keeps running. With the argument `lend`, the script also shares the lock with a child
+ * process.
  */
 const squatter = `
 import { spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-/** The set-up installs system libraries with apt-get, which only one program at a time can use. */
+/** Tests how the set-up installs system libraries with apt-get. Only one program at a time can use apt-get. */
 import { spawn } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
 
-test('waits while another program installs packages, and says so once', async () => {
+test('waits while another program installs packages, and prints one message about the wait', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-apt-'));
   const program = join(folder, 'apt-get');
   // The first two calls find apt locked. The third succeeds.

@@ -1,4 +1,7 @@
-/** Tests the search behind `npm run check:secrets`. It must find every encoding at any offset, without false positives. */
+/**
+ * Tests the search that `npm run check:secrets` uses. The search must find a secret in every encoding and at any offset, without false
+ * positives.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests reading network files. A file is refused if its signature is invalid, its contents are unsafe, or it lists duplicate proxies or
- * more proxies than a grant allows.
+ * Tests reading network files. The reader refuses a file with an invalid signature or unsafe contents. A file must not list a proxy twice,
+ * and must not list more proxies than a grant allows.
  */
 import { ed25519 } from '@noble/curves/ed25519.js';
 import canonicalize from 'canonicalize';
@@ -11,7 +11,7 @@ import { paperNetwork as network, operatorKey, repeated } from '../../../kit/net
 
 const file = signNetworkFile(network, operatorKey);
 
-/** Signs arbitrary contents with the operator's key, to reach the checks after the signature check. */
+/** Signs any contents with the operator's key. A test can then get past the signature check and reach the later checks. */
 function signedAnyway(content: unknown): string {
   const signature = ed25519.sign(utf8(`vouchsafe:network-file:1\n${canonicalize(content)}`), operatorKey);
   return JSON.stringify({ network: content, signer: toHex(ed25519.getPublicKey(operatorKey)), signature: toHex(signature) });
@@ -89,7 +89,7 @@ describe('the proxies of a network', () => {
     threshold,
   });
 
-  test('survive a round trip, up to the maximum for a grant', () => {
+  test('are written and read back correctly, up to the largest number of proxies that a grant allows', () => {
     const many = networkOf(32, 17);
     expect(readNetworkFile(signNetworkFile(many, operatorKey)).network).toMatchObject(many);
   });

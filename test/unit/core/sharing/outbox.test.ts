@@ -1,7 +1,7 @@
 /**
- * Tests the outbox, which signs, stores and sends the transaction of each step. It performs a step exactly once, unless the caller asks to
- * repeat a finished step. That rule must hold with concurrent steps, an unreachable chain, and a recovery phrase that is used on two
- * machines.
+ * Tests the outbox, which signs, stores and sends the transaction of each workflow step. The outbox performs a step exactly once, unless
+ * the caller asks it to repeat a finished step. This rule must hold even if steps run concurrently, the chain is unreachable, or two
+ * machines use the same recovery phrase.
  */
 import { beforeEach, expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -17,12 +17,12 @@ const powerLoss = new Error('power loss');
 
 let documents: MemoryDocuments;
 let nonce: number;
-/** The call of each signed transaction, by hash. */
+/** Maps the hash of each signed transaction to its contract call. */
 let calls: Map<Hex, ContractCall>;
 let delivered: Hex[];
-/** The signed and sent transactions, with their nonces. */
+/** Has one entry each time a transaction is signed or sent. The entry includes the nonce. */
 let log: string[];
-/** Decides the outcome of the next delivery. */
+/** Decides what happens to the next transaction that the outbox sends. */
 let onDelivery: (transaction: SignedTransaction) => TransactionFate;
 
 const final = ({ hash }: SignedTransaction): TransactionFate => {
@@ -83,7 +83,7 @@ test.each(['perform', 'performAgain'] as const)('%s resends the same bytes after
   expect(calls.size).toBe(1);
 });
 
-test('signs again if the nonce was used elsewhere, but does not retry a reverted transaction', async () => {
+test('signs again if another transaction has used the nonce, but does not retry a reverted transaction', async () => {
   onDelivery = (transaction) => (delivered.length === 1 ? { kind: 'replaced' } : final(transaction));
   await outbox().performAgain('post-1', account, step);
   expect(calls.size).toBe(2);
@@ -92,7 +92,7 @@ test('signs again if the nonce was used elsewhere, but does not retry a reverted
   expect(calls.size).toBe(3);
 });
 
-test.each(['final', 'reverted'] as const)('pays a new recipient once an earlier, interrupted payment is %s', async (kind) => {
+test.each(['final', 'reverted'] as const)('pays a new recipient only after an earlier, interrupted payment has become %s', async (kind) => {
   const first: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
   const second: ContractCall = { ...step, method: 'withdraw', arguments: ['0x02'] };
   onDelivery = () => {
@@ -108,7 +108,7 @@ test.each(['final', 'reverted'] as const)('pays a new recipient once an earlier,
   expect(delivered.map((each) => calls.get(each))).toEqual([first, first, second]);
 });
 
-test("finishes an interrupted transaction at start-up, in sequence with the account's other steps", async () => {
+test("finishes an interrupted transaction at start-up, and does not run the account's other steps at the same time", async () => {
   const other: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
   onDelivery = () => {
     throw powerLoss;

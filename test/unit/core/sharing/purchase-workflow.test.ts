@@ -132,7 +132,7 @@ test.each<[readonly ProxyBehaviour[], 'proxies' | 'PKG']>([
   [['lies', 'honest', 'lies', 'honest'], 'proxies'],
   [['honest', 'lies', 'hangs', 'lost its disk'], 'PKG'],
   [['lost its disk', 'lost its disk', 'hangs', 'hangs'], 'PKG'],
-])('with the proxies %j, the buyer gets the key from the %s', async (behaviours, from) => {
+])('if the proxies behave as %j, the buyer gets the key from the %s', async (behaviours, from) => {
   const { run, pkgAsked, unpacked, expectedKey, calls, faulty } = await sold(behaviours);
   expect(await run()).toMatchObject({ state: 'ended', outcome: 'paid', received: true });
   expect(unpacked).toEqual([expectedKey]);
@@ -153,7 +153,7 @@ test('the price is refunded after the deadline if the PKG stays offline', async 
   expect(calls).toEqual(['settle']);
 });
 
-test('a sale resumes when the PKG is back', async () => {
+test('a sale resumes when the PKG is online again', async () => {
   const { run, pkg } = await sold(['honest', 'honest', 'honest', 'honest']);
   pkg.isOffline = true;
   await expect(run()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });

@@ -1,4 +1,6 @@
-/** Tests the driver of the state machines. It saves each state before the next step, so a retry resumes from the last save. */
+/**
+ * Tests the driver of the state machines. The driver saves each state before the next step, so a retry resumes from the last saved state.
+ */
 import { expect, test } from 'vitest';
 import { advance, type Machine } from '../../../../core/sharing/workflow.ts';
 
@@ -45,7 +47,7 @@ test('keeps the previous state if a step fails, and resumes from that state', as
   expect(await advance(machineOf([]), { state: 'two', steps: 1 })).toEqual({ state: 'done', steps: 3 });
 });
 
-test('does not act on a state that it could not save', async () => {
+test('does not run the step for a state that could not be saved', async () => {
   const log: string[] = [];
   const machine = { ...machineOf(log), save: () => Promise.reject(new Error('disk full')) };
   await expect(advance(machine, { state: 'one', steps: 0 })).rejects.toThrow('disk full');

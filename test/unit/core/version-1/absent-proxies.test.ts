@@ -224,7 +224,7 @@ async function buy(work: PurchaseWork): Promise<PurchaseWork> {
   return advance(purchaseMachine({ ...shared(), files, keysOf: () => consumer, decided }), work);
 }
 
-/** Runs a trade. Each argument lists the proxies that are offline during that step, numbered from 1. */
+/** Runs a trade in four steps. Each argument lists the proxies that are offline during one step. Proxies are numbered from 1. */
 async function trade(upload: readonly number[], fetching = upload, granting = upload, collecting = upload): Promise<PurchaseWork> {
   const setOffline = (indices: readonly number[]) => {
     for (const [position, proxy] of proxies.entries()) proxy.isDown = indices.includes(position + 1);
@@ -240,7 +240,7 @@ async function trade(upload: readonly number[], fetching = upload, granting = up
   return buy(accepted);
 }
 
-test.each([1, 2, 3])('completes although proxy %i is down from the upload to the end', async (absent) => {
+test.each([1, 2, 3])('a trade completes although proxy %i is offline the whole time', async (absent) => {
   expect(await trade([absent])).toMatchObject({ state: 'ended', outcome: 'paid', faultyProxies: [] });
   expect(unpackedUnder).toBe(encryptedUnder);
 });
@@ -273,12 +273,13 @@ test('records a dataset only after t proxies have its ciphertext and header', as
   expect(chain.record?.datasetId).toBe(datasetId);
 });
 
-test('resumes when offline proxies return, even if another refuses permanently', async () => {
+test('resumes the upload when offline proxies return, even if another proxy refuses the upload permanently', async () => {
   const [first, ...others] = proxies;
   assert(first !== undefined, 'the test must have proxies');
   first.port.uploadCiphertext = () => Promise.reject(failed('PROXY_STORAGE_FULL'));
   for (const proxy of others) proxy.isDown = true;
-  // The owner must get the temporary error of the offline proxies. The permanent error of the refusing proxy would stop the retries.
+  // The owner must get the temporary error from the offline proxies. If the owner got the permanent error from the first proxy, the owner
+  // would stop retrying.
   await expect(publish()).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   for (const proxy of others) proxy.isDown = false;
   expect(await publish()).toMatchObject({ state: 'ready' });

@@ -62,7 +62,7 @@ describe('decimal numbers', () => {
     expect(parseDecimal(text, '.')).toBeNull();
   });
 
-  test('a point is refused in decimal-comma mode, and thousands separators are always refused', () => {
+  test('a decimal point is refused if the decimal mark is a comma, and thousands separators are always refused', () => {
     expect(parseDecimal('-1,25', ',')).toEqual({ digits: -125n, exponent: -2 });
     expect(parseDecimal('1.25', ',')).toBeNull();
     expect(parseDecimal('1.234,5', ',')).toBeNull();
@@ -81,11 +81,11 @@ describe('decimal numbers', () => {
     ['1e-400', 6, 0n],
     ['0.05', 1, 0n],
     ['9.999', 2, 1000n],
-  ])('%s with %i decimal places rounds half to even: %s', (text, scale, integer) => {
+  ])('%s, rounded half to even to %i decimal places, becomes the integer %s', (text, scale, integer) => {
     expect(fixed(text, scale)?.integer).toBe(integer);
   });
 
-  test('the rounding error is exact, and a huge number is refused', () => {
+  test('the rounding error is reported exactly, and a huge number is refused', () => {
     expect(formatDecimal((fixed('74.93588199999998', 6) as { error: Decimal }).error)).toBe('0.00000000000002');
     expect(formatDecimal((fixed('1e-400', 6) as { error: Decimal }).error)).toBe('1e-400');
     expect(fixed('1e9999', 0)).toBeNull();
@@ -132,13 +132,13 @@ describe('times', () => {
     expect(at(text)).toBe(BigInt(Date.parse(iso)));
   });
 
-  test('the chosen offset applies only to times without a zone', () => {
+  test('the chosen UTC offset applies only to times without a time zone', () => {
     const berlin: TimeReading = { format: 'calendar', zoneOffsetMinutes: 60 };
     expect(at('2013-12-02 21:15:00', berlin)).toBe(BigInt(Date.parse('2013-12-02T20:15:00Z')));
     expect(at('2013-12-02 21:15:00Z', berlin)).toBe(BigInt(Date.parse('2013-12-02T21:15:00Z')));
   });
 
-  test('a fraction finer than a millisecond is rounded half to even and reported', () => {
+  test('a time with a fraction of a millisecond is rounded half to even, and the rounding error is reported', () => {
     expect(parseTimestamp('2020-01-01 00:00:00.0005', calendar, '.')).toMatchObject({
       integer: BigInt(Date.parse('2020-01-01T00:00:00Z')),
       error: { digits: 5n, exponent: -1 },
@@ -171,7 +171,7 @@ describe('times', () => {
 });
 
 describe('stored values', () => {
-  test('a number is stored with an offset of half the range of its column, and surrounding white space is ignored', () => {
+  test('a number is stored with 2^(width - 1) added to it, and white space around the number is ignored', () => {
     expect(encodeCell(number(2, 32), ' -12.345 ', reading)).toEqual({
       ok: true,
       stored: 2n ** 31n - 1234n,
@@ -192,7 +192,7 @@ describe('stored values', () => {
     expect(encodeCell(number(0, 64), '1e9999', reading)).toEqual({ ok: false, problem: 'out-of-range' });
   });
 
-  test('an empty cell counts as missing, except in the time column', () => {
+  test('an empty cell is stored as a missing value, but is refused in the time column', () => {
     expect(encodeCell(number(0, 16), '  ', reading)).toMatchObject({ ok: true, stored: 1n });
     expect(encodeCell(category, '', reading)).toMatchObject({ ok: true, stored: 1n });
     expect(encodeCell(time, '', reading)).toEqual({ ok: false, problem: 'missing-time' });
@@ -204,14 +204,14 @@ describe('stored values', () => {
     expect(encodeCell(time, '12', reading)).toEqual({ ok: false, problem: 'not-a-timestamp' });
   });
 
-  test('a category has one stored value for any Unicode composition and padding', () => {
+  test('the stored value of a category does not depend on Unicode composition or on surrounding white space', () => {
     const stored = categoryStored('Zürich');
     expect(encodeCell(category, ' Zu\u0308rich ', reading)).toMatchObject({ ok: true, stored });
     expect(formatStored(category, stored)).toBe(`0x${stored.toString(16).padStart(16, '0')}`);
     expect(categoryStored('zürich')).not.toBe(stored);
   });
 
-  test('a time is written in UTC, or in milliseconds if it is outside the calendar', () => {
+  test('a time is written in UTC, or as milliseconds if it is outside the range of a JavaScript Date', () => {
     expect(formatStored(time, 2n ** 63n)).toBe('1970-01-01T00:00:00.000Z');
     expect(formatStored(time, 2n)).toBe(`${2n - 2n ** 63n} ms`);
   });

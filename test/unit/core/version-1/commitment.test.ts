@@ -81,7 +81,7 @@ describe('the root', () => {
     expect(await rootOf({ keywords: ['Temperature ', 'MACHINE', 'machine'] })).toBe(roots[0]);
   });
 
-  test('reports each segment and stops when asked to', async () => {
+  test('is computed with a progress report after each segment, and the computation can be cancelled', async () => {
     const controller = new AbortController();
     const seen: number[] = [];
     const stopped = commitDataset(facts, seed, readerOf(cells), hash, {
@@ -96,7 +96,7 @@ describe('the root', () => {
   });
 });
 
-test('canonical integers are read as they were written', () => {
+test('the stored integers of a column are read back unchanged', () => {
   for (const [position, column] of promisedColumns(facts.schema).entries()) {
     const values = (cells[position] as bigint[]).slice(0, 20);
     const bytes = new Uint8Array(columnLength(column.width, 20));

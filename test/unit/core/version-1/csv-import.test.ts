@@ -1,4 +1,4 @@
-/** Tests the CSV import of version 1: malformed files, and the state on disk after a failure. */
+/** Tests the CSV import of version 1 with malformed files. Also tests what remains on disk after a failed import. */
 import { createHash } from 'node:crypto';
 import { appendFile, chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -89,7 +89,7 @@ describe('the import refuses', () => {
       /column "value": "x" is not a number/,
     ],
     ['thousands separators', 'a,b\n1,2\n"1,234.5",4\n', { columns: [value(0)] }, 'DATASET_CELL_REFUSED', 3, /"1,234\.5" is not a number/],
-    ['another delimiter', 'a;b\n1;2\n', { columns: [value(0)] }, 'DATASET_CELL_REFUSED', 2, /"1;2" is not a number/],
+    ['a wrong delimiter', 'a;b\n1;2\n', { columns: [value(0)] }, 'DATASET_CELL_REFUSED', 2, /"1;2" is not a number/],
     [
       "a value too large for the column's bit width",
       'a,b\n1,2\n327.68,4\n',
@@ -158,7 +158,7 @@ describe('the dataset folder', () => {
   const schema: Schema = { columns: [value(0)] };
   const content = 'a\n1\n2\n';
 
-  test('holds the file as it was read, with its hash', async () => {
+  test('keeps a copy of the imported file and the hash of that file', async () => {
     const file = await save(content);
     const document = await importCsv(file, schema, commas, join(home, 'out'));
     expect(document).toMatchObject({
@@ -172,7 +172,7 @@ describe('the dataset folder', () => {
     await folder.close();
   });
 
-  test('is not overwritten, and the remains of an interrupted import are replaced', async () => {
+  test('is never overwritten, but an import replaces the partial folder of an interrupted import', async () => {
     const file = await save(content);
     await mkdir(join(home, 'out.partial'));
     await writeFile(join(home, 'out.partial', 'column-0'), 'half');
@@ -192,7 +192,7 @@ describe('the dataset folder', () => {
     expect(await readdir(home)).toEqual(['data.csv']);
   });
 
-  test('reports damage and a newer version', async () => {
+  test('reports an error if it is damaged or has a newer version', async () => {
     const file = await save(content);
     const out = join(home, 'out');
     await importCsv(file, schema, commas, out);

@@ -1,4 +1,7 @@
-/** Tests crash recovery of dataset folders. Opening a home completes acknowledged imports and removes other unfinished imports. */
+/**
+ * Tests how dataset folders recover from a crash. When a home is opened, an unfinished import is completed if the dataset's document was
+ * already saved. All other unfinished imports are removed.
+ */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

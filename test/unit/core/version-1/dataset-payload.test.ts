@@ -1,6 +1,6 @@
 /**
- * A payload is the decrypted content of a dataset's file. Payloads survive a round trip for any chunk size. Hostile payloads are refused
- * and leave no files.
+ * A payload is the decrypted content of a dataset's file. The receiver must read a payload correctly, in chunks of any size. The receiver
+ * must refuse a malicious payload and leave no files behind.
  */
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
@@ -88,7 +88,7 @@ function withManifestText(text: string | Uint8Array): Buffer {
   return Buffer.concat([payload.subarray(0, 18), length, manifest, payload.subarray(22 + payload.readUInt32BE(18))]);
 }
 
-/** Returns the payload with bytes overwritten at `offset`, counted from the first column. */
+/** Returns the payload with `bytes` written at `offset`. The offset counts from the start of the first column. */
 function withBytes(offset: number, bytes: Uint8Array): Buffer {
   const changed = Buffer.from(payload);
   changed.set(bytes, 22 + payload.readUInt32BE(18) + offset);
@@ -132,8 +132,8 @@ describe('a payload', () => {
   });
 });
 
-describe('an original file that does not match the cells', () => {
-  /** Receives a payload whose owner committed to valid cells but attached `file` as the original. Returns the verdict. */
+describe('a payload whose original file differs from the committed cells', () => {
+  /** Simulates an owner who commits to valid cells but attaches `file` as the original file. Returns the receiver's verdict. */
   async function receiveWithFile(
     file: string | Uint8Array,
     change: (manifest: PayloadManifest) => PayloadManifest = (manifest) => manifest,
@@ -195,7 +195,7 @@ describe('an original file that does not match the cells', () => {
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
   });
 
-  test('leftovers of an interrupted comparison do not block a matching file', async () => {
+  test('does not block a later, correct payload if the comparison was interrupted and left files behind', async () => {
     await mkdir(join(home, 'received.imported'));
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
     expect(await readdir(home)).toEqual(['received']);
@@ -268,8 +268,8 @@ describe('an invalid payload is refused and leaves no files', () => {
   };
   test.each(Object.entries(cases))('%s', async (_, [make, problem]) => {
     const bytes = make();
-    // The receiver is told to expect the length of the changed payload, so the payload passes the length check and reaches the later
-    // checks. The exception is the case that tests the length check itself.
+    // Normally the receiver expects the length of the changed payload, so the payload passes the length check and reaches the later checks.
+    // In the cases that test the length check itself, the receiver expects the original length.
     const keep = problem === 'length-differs';
     const verdict = await receive(bytes, keep ? {} : { length: bytes.length });
     expect(verdict).toMatchObject({ ok: false, problem });

@@ -41,12 +41,12 @@ describe('the JSON description of a requirement', () => {
     const spelled = parseRequirementDocument({ ...document, ...between('-007.50', '3.50') });
     const fields = requirementFields(spelled);
     expect(readRequirementWords(JSON.stringify(spelled), fields)).toEqual(spelled);
-    // Another program may publish the same values in a different spelling.
+    // Another program may publish the same values in a different notation.
     const hostile = { ...spelled, ...between('-7.5', '35e-1') };
     expect(readRequirementWords(JSON.stringify(hostile), fields)).toBeNull();
   });
 
-  it('converts to stored bounds, including negative ones', () => {
+  it('is converted to stored bounds, even if a bound is negative', () => {
     const fields = requirementFields(document);
     expect(fields.slots[0]).toEqual({
       colHash: columnHash({ name: 'Pressure', unit: 'bar', type: 'number', scale: 2, width: 32 }),
@@ -80,7 +80,7 @@ describe('the JSON description of a requirement', () => {
     );
   });
 
-  it('clamps a bound to the range of the bit width', () => {
+  it('clamps a bound to the range of values that the bit width allows', () => {
     const [slot] = requirementFields({
       ...document,
       columns: [{ type: 'number', name: 'p', unit: '', scale: 0, between: ['-1e30', '1e30'] }],
@@ -88,7 +88,7 @@ describe('the JSON description of a requirement', () => {
     expect(slot).toMatchObject({ lo: 2n, hi: (1n << 32n) - 1n });
   });
 
-  it('refuses a lower bound above the largest value of the bit width', () => {
+  it('refuses a lower bound above the largest value that the bit width allows', () => {
     const from = (low: string) => ({ columns: [{ ...document.columns[0], between: [low, '30000000'] }] });
     // With two decimals, the largest 32-bit value is (2^31 - 1) / 100.
     const [slot] = requirementFields(parseRequirementDocument({ ...document, ...from('21474836.47') })).slots;
@@ -111,7 +111,7 @@ describe('the JSON description of a requirement', () => {
     ['an unknown field', { price: 5 }],
   ])('is refused with %s', (_, change) => refusesDocument(change));
 
-  it('reads a mean, a category and a time range', () => {
+  it('can contain conditions on a mean, a category and a time range', () => {
     const mean = requirementFields({
       ...document,
       columns: [{ type: 'number', name: 'p', unit: '', scale: 2, between: ['0', '10'], mean: ['-5', '7.25'] }],
@@ -124,7 +124,7 @@ describe('the JSON description of a requirement', () => {
   });
 });
 
-describe('the stored form', () => {
+describe('the stored form of a requirement', () => {
   const fields = requirementFields(document);
 
   it('survives a round trip through JSON', () => {

@@ -56,7 +56,7 @@ describe('schema', () => {
     );
   });
 
-  test('the hash depends on name, unit, type, width and scale, and on nothing else', () => {
+  test('the hash of a column depends only on its name, unit, type, width and scale', () => {
     const hash = columnHash(value);
     const changed = [{ name: 'values' }, { unit: 'K' }, { type: 'category' as const }, { width: 64 as const }, { scale: 2 }];
     for (const change of changed) expect(columnHash({ ...value, ...change })).not.toBe(hash);

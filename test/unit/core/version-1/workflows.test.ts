@@ -1,6 +1,6 @@
 /**
- * Tests the state machines of the owner and the buyer against front-running, dishonest proxies, and an owner who claims the price before
- * delivery. The chain is simulated and the cryptography is real.
+ * Tests the state machines of the owner and the buyer in three kinds of attack. A third party front-runs a transaction, proxies are
+ * dishonest, or the owner claims the price before delivery. The chain is simulated and the cryptography is real.
  */
 
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -65,7 +65,7 @@ const networkFile = {
   threshold: 2,
 } as unknown as Network;
 
-/** The simulated contract state of the one offer. */
+/** The simulated state of the contract. The tests use only one offer. */
 interface Chain {
   state: OfferState;
   dueAt: bigint;
@@ -77,7 +77,7 @@ interface Chain {
   now: bigint;
   readonly terms: { grantWindow: bigint; deliverWindow: bigint };
   readonly sent: ContractCall[];
-  /** Called before a transaction is sent. It can throw to simulate a refusal by the contract. */
+  /** Runs before a transaction is sent. A test can throw here to simulate a refusal by the contract. */
   onSend: (call: ContractCall) => void;
 }
 let chain: Chain;
@@ -255,7 +255,7 @@ describe('the owner', () => {
     expect(chain.sent.map(({ method }) => method)).toEqual(['post']);
   });
 
-  test('posts the delivery on the chain if the buyer is silent for half of the delivery time', async () => {
+  test('posts the delivery on the chain if the buyer has not confirmed after half of the delivery window', async () => {
     chain.state = 'granted';
     chain.dueAt = START + 24n * HOUR;
     chain.now = START + 11n * HOUR;
@@ -317,7 +317,7 @@ describe('the owner of a dataset', () => {
       { ...work, keywords: [] },
     );
 
-  test('continues if a third party submitted the record first, but only if the record matches', async () => {
+  test("continues if a third party submitted the record first, but only if that record has the owner's values", async () => {
     chain.onSend = () => {
       throw refused('DatasetAlreadyRecorded');
     };
@@ -449,7 +449,7 @@ describe('the buyer', () => {
     opens(await run(accepted, [silent, silent, silent]), []);
   });
 
-  test('finds valid fragments among invalid ones, and in earlier postings', async () => {
+  test('finds the valid fragments among invalid ones, and also searches deliveries that were posted earlier', async () => {
     const [first, second, third] = encoded() as [string, string, string];
     chain.posted = [posted(['0x00', first, first]), posted([second.slice(0, -2), third]), posted(['0x', '0x01'])];
     opens(await run(accepted, [silent, silent, silent]), []);
@@ -460,14 +460,14 @@ describe('the buyer', () => {
     opens(await run(accepted, [served(0), silent, silent]), []);
   });
 
-  test('blames the owner at once if the recorded threshold or proxy count differs from the grant', async () => {
+  test('blames the owner at once if the threshold or proxy count on the chain differs from the value in the grant', async () => {
     for (const recordedSize of [
       { threshold: 1, proxies: 3 },
       { threshold: 3, proxies: 3 },
       { threshold: 2, proxies: 4 },
     ]) {
       chain.recordedSize = recordedSize;
-      // The contract compares the number of posted fragments with the recorded threshold, not the threshold in the grant.
+      // The contract compares the number of posted fragments with the threshold on the chain. It ignores the threshold in the grant.
       chain.posted = [posted(encoded().slice(0, 1))];
       for (const ports of [[silent, silent, silent], [served(0), silent, silent], shares.map((_, position) => served(position))])
         await expect(run(accepted, ports)).rejects.toMatchObject({ code: 'DELIVERY_GRANT_CONTEXT', data: { party: 'owner' } });
@@ -510,7 +510,7 @@ describe('the buyer', () => {
     expect(chain.sent).toEqual([]);
   });
 
-  test('refuses an encryption context that does not match the recorded file, before the price is locked', async () => {
+  test('refuses, before the price is locked, an encryption context whose sizes differ from those of the recorded file', async () => {
     const downloads: string[] = [];
     const leaving = (context: SourceContext) => {
       const header = net.dataset(1).header;
@@ -571,7 +571,7 @@ describe('the buyer', () => {
       expect(await fetched(ports)).toMatchObject({ state: 'fetched', faultyProxies: [2] });
     });
 
-    test('reports the lying proxy instead of a silent one if all proxies fail, and can retry', async () => {
+    test('reports the lying proxy, not the unreachable one, if all proxies fail, and can retry later', async () => {
       await expect(fetched([holding({ header: otherHeader }), gone])).rejects.toMatchObject({
         code: 'HEADER_NOT_RECORDED',
         data: { proxy: 1 },

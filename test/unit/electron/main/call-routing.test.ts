@@ -86,7 +86,7 @@ test('an oversized or non-JSON request is refused before validation', async () =
   expect(await perform('app.copy', circle)).toMatchObject({ ok: false, error: { code: 'REQUEST_REFUSED' } });
 });
 
-test('a file token becomes a path for the service, and a token again for the window', async () => {
+test('the main process turns a file token into a path for the service, and returns the token to the window', async () => {
   const inspection = {
     header: [],
     rows: 1,
@@ -111,7 +111,7 @@ test('a table page is read from the home of the active profile', async () => {
   expect(asked).toEqual([{ service: 'the-data', method: 'table.rows', value: { ...request, home: '/homes/ada' } }]);
 });
 
-test('the save dialog opens before the vault (the process with the keys) is called', async () => {
+test('the save dialog opens before the main process asks the vault (the process with the keys) to save the file', async () => {
   const { perform, asked } = routing({}, (_, method, value) =>
     method === 'received.list' ? [] : { path: (value as { path: string }).path },
   );
@@ -149,13 +149,13 @@ test.each([
   expect(await perform('received.save', { offerId: '3' })).toEqual({ ok: true, value: { path: `/saved/${proposed}` } });
 });
 
-test("a call about a hosted network goes to that network's operator service", async () => {
+test("a call about a network that runs on this machine goes to that network's operator service", async () => {
   const { perform, asked } = routing({}, () => []);
   await perform('ownNetwork.applications', { networkId });
   expect(asked).toMatchObject([{ service: `operator-${networkId}`, method: 'ownNetwork.applications' }]);
 });
 
-test('a malformed answer is refused and logged without its content', async () => {
+test('a malformed answer from a service is refused, and the log omits the content of the answer', async () => {
   const { perform, lines } = routing({}, () => ({ blockNumber: 'secret text' }));
   expect(await perform('requirement.reclaim', { requestId: id })).toMatchObject({ ok: false, error: { code: 'PROGRAM_FAULT' } });
   expect(lines.join()).toContain('blockNumber');

@@ -13,7 +13,7 @@ describe('a link', () => {
     expect(readLink('vouchsafe://offer/17/', [])).toEqual({ about: { kind: 'offer', id: '17', side: 'consumer' } });
   });
 
-  test('can be an invitation to a network, with only a signer and a name', () => {
+  test("can be an invitation to a network, which contains only the network's signer and name", () => {
     const invitation = { signer: id, name: 'Harbour data' };
     expect(readLink(`vouchsafe://network?signer=${id}&name=Harbour%20data`, [])).toEqual({ invitation });
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });
@@ -50,7 +50,7 @@ describe('a link', () => {
   });
 });
 
-test('if there is no profile, only invitations to a network are followed', () => {
+test('if the app has no profile yet, it opens only links that are invitations to a network', () => {
   const needsProfile = expect.objectContaining({ code: 'LINK_NEEDS_PROFILE' });
   expect(() => readLink('vouchsafe://offer/17', null)).toThrow(needsProfile);
   expect(() => readLink(`vouchsafe://requirement/${id}`, null)).toThrow(needsProfile);

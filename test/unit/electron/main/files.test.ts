@@ -1,4 +1,7 @@
-/** Tests which chosen or dropped files get a token, and which errors the other files get. The window uses the token instead of the path. */
+/**
+ * Tests which files get a token when the user chooses or drops them, and which error each refused file causes. The window refers to a file
+ * by its token instead of its path.
+ */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,7 +28,7 @@ test('a file gets a token that stands for its path', async () => {
   expect(files.get(file.token)).toEqual(file);
 });
 
-test('the previewed contents of a file are used, even if the file changes later', async () => {
+test('a token keeps returning the text that was first read, even if the file changes later', async () => {
   const files = new ChosenFiles();
   const path = join(folder, 'network.json');
   writeFileSync(path, 'of the harbour');
@@ -43,7 +46,7 @@ test('the previewed contents of a file are used, even if the file changes later'
   expect(() => files.text('othertoken', read)).toThrow(expect.objectContaining({ code: 'FILE_TOKEN_UNKNOWN' }));
 });
 
-test('a network file that disappears before it is read is reported', async () => {
+test('an error is reported if a network file disappears before it is read', async () => {
   await expect(readNetworkText(join(folder, 'unplugged.json'))).rejects.toMatchObject({ code: 'FILE_UNREADABLE' });
 });
 
@@ -61,7 +64,7 @@ test('devices and relative paths are refused', async () => {
   await expect(new ChosenFiles().add('/dev/null')).rejects.toMatchObject({ code: 'FILE_NOT_PLAIN' });
 });
 
-test('a token expires after 1,000 newer tokens, or when all are cleared', async () => {
+test('a token expires after 1,000 newer tokens have been issued, or when all tokens are cleared', async () => {
   const files = new ChosenFiles();
   const path = join(folder, 'data.csv');
   const first = await files.add(path);

@@ -1,6 +1,6 @@
 /**
- * Tests the settings files of the main process. Only the user who owns the files can read them, and writes are atomic. Losing the saved
- * window position is harmless.
+ * Tests the settings files of the main process. Only the user who owns the files can read them, and writes are atomic. The app ignores
+ * errors in the file that stores the window position, because losing that position is harmless.
  */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';

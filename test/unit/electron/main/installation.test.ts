@@ -1,4 +1,4 @@
-/** Tests the installation's stored state, and the handling of an unreadable state file. */
+/** Tests how the app stores its installation state (profiles and settings), and what it does with an unreadable state file. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -63,7 +63,7 @@ test('a change that violates the schema is not saved', () => {
   expect(installation.state).toEqual(emptyInstallation);
 });
 
-test('a valid, new or missing file is not moved aside', () => {
+test('a state file is not renamed if it is valid, has no state yet or does not exist', () => {
   expect(setAsideIfUnreadable(file, 5)).toBeNull();
   for (const content of [{}, { state: emptyInstallation }]) {
     writeFileSync(file, JSON.stringify(content));

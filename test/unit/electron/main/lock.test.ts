@@ -1,4 +1,7 @@
-/** Tests how the app creates, stores and unlocks the key that seals its data. The system's keychain is working, missing or reset. */
+/**
+ * Tests how the app creates, stores and unlocks the key that seals its data. The tests simulate a system keychain that works, one that is
+ * missing, and one that was reset.
+ */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { english } from '../../../../core/base/sentence.ts';
@@ -8,7 +11,7 @@ import { emptyInstallation, Installation } from '../../../../electron/main/insta
 import { Lock, tryDelayMs } from '../../../../electron/main/lock.ts';
 import type { PassphraseSealing, SystemKeychain } from '../../../../electron/main/sealing-key.ts';
 
-/** Creates a fake keychain that "seals" a text by prefixing `mark`. */
+/** Creates a fake keychain. It "seals" a text by putting `mark` in front of the text. */
 function keychain(mark: string, available = true): SystemKeychain {
   return {
     available,
@@ -31,7 +34,7 @@ const sealing: PassphraseSealing = {
   },
 };
 
-/** Simulates a user who types the queued texts in order, and closes the prompt when none are left. */
+/** Creates a `Lock` with a simulated user. The user types the entries of `texts` in order, and closes the prompt when none are left. */
 function installation(system: SystemKeychain) {
   const texts: string[] = [];
   const asked: SecretPurpose[] = [];
@@ -84,7 +87,7 @@ function installation(system: SystemKeychain) {
   return { lock, texts, asked, problems, events, state, waits, replace, wait, whileLocking };
 }
 
-test('with a keychain the key needs no passphrase', async () => {
+test('with a system keychain, the app creates and unlocks its key without a passphrase', async () => {
   const { lock, asked, events, state } = installation(keychain('mine'));
   expect(lock.state).toBe('first-start');
   expect(() => lock.key()).toThrow(expect.objectContaining({ code: 'LOCKED' }));
@@ -126,7 +129,7 @@ test('closing the prompt changes nothing', async () => {
   expect(lock.state).toBe('locked');
 });
 
-test('a reset keychain is reported before the passphrase prompt, and nothing is replaced', async () => {
+test('a reset keychain is reported before any passphrase prompt, and the stored key is not replaced', async () => {
   const { lock, texts, asked, state, replace } = installation(keychain('mine'));
   texts.push('correct horse');
   await lock.begin(true);
@@ -148,7 +151,7 @@ test('a reset keychain is reported before the passphrase prompt, and nothing is 
   expect(lock.state).toBe('unlocked');
 });
 
-test('adding, changing or removing a passphrase keeps the key', async () => {
+test('adding, changing or removing a passphrase does not change the key', async () => {
   const { lock, texts, state } = installation(keychain('mine'));
   await lock.begin(false);
   const key = lock.key();
@@ -207,7 +210,7 @@ test('the app locks after the idle time, on sleep, and when the screen locks', (
   expect(locked).toBe(3);
 });
 
-test('the app detects each screen lock, even if the system sends no event', async () => {
+test('the app notices each time the screen is locked, even if the system sends no event', async () => {
   const screen = [false, true, true, false, true];
   const lockedAt: number[] = [];
   let look = 0;
@@ -221,7 +224,7 @@ test('the app detects each screen lock, even if the system sends no event', asyn
   expect(lockedAt).toEqual([1, 4]);
 });
 
-test('starting over is allowed only if the keychain lost the key', async () => {
+test('the user may start over with a new key only if the keychain has lost the old key', async () => {
   const { lock, state, events, replace } = installation(keychain('mine'));
   const notLost = expect.objectContaining({ code: 'KEY_NOT_LOST' });
   await lock.begin(false);
@@ -255,7 +258,8 @@ test('the key is unavailable as soon as locking begins, even while services are 
   whileLocking(() => ends.promise);
   const locked = lock.lock();
   await new Promise((resolve) => setImmediate(resolve));
-  // A service that started now would not be stopped with the others, and would still hold the key after the app is locked.
+  // No service may get the key now. A service that started now would not be stopped with the others, so it would keep the key while the app
+  // is locked.
   expect(() => lock.key()).toThrow(expect.objectContaining({ code: 'LOCKED' }));
   expect(lock.state).toBe('locked');
   const unlocking = lock.unlock();
@@ -281,7 +285,7 @@ test('earlier lock requests do not undo a later unlock', async () => {
   expect(lock.state).toBe('unlocked');
 });
 
-test('the delay grows with wrong passphrases and resets after the right one', async () => {
+test('the delay grows with each further wrong passphrase, and is reset after the right passphrase', async () => {
   const { lock, texts, waits, problems } = installation(keychain('none', false));
   texts.push('correct horse');
   await lock.begin(false);

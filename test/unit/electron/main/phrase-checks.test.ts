@@ -1,4 +1,6 @@
-/** Tests the validation of typed recovery phrases and passphrases. No message may quote a typed word. */
+/**
+ * Tests the validation of the recovery phrases and passphrases that a user types. A message must never quote a word that the user typed.
+ */
 import { expect, test } from 'vitest';
 import { english, type Said } from '../../../../core/base/sentence.ts';
 import { confirmationProblem, passphraseProblem, phraseProblem, rehearsalProblem } from '../../../../electron/main/phrase-checks.ts';
@@ -17,7 +19,7 @@ test('a phrase is accepted with any letter case and spacing, and a wrong word is
   expect(messageOf(await phraseProblem('abandon '.repeat(24)))).toContain('checksum');
 });
 
-test('three words are checked against their positions in the phrase', () => {
+test('three typed words must equal the words at the three requested positions in the phrase', () => {
   const places = [2, 7, 23];
   expect(confirmationProblem(mixed, places, 'wordc wordh wordx')).toBeNull();
   expect(confirmationProblem(mixed, places, ' WORDC,wordh, wordx ')).toBeNull();

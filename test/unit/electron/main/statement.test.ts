@@ -20,7 +20,7 @@ test('the German CSV has semicolons and a decimal comma', () => {
   expect(statementCsv({ ...statement, language: 'de' })).toContain('";-1,500000000000000001\r\n');
 });
 
-test('the HTML page shows markup as text, and has the total', () => {
+test('the HTML page escapes markup in texts, and shows the total', () => {
   const page = statementPage(statement);
   expect(page).not.toMatch(/<(b|script|img)>/);
   expect(page).toContain('&#60;img&#62;');

@@ -1,4 +1,7 @@
-/** Tests the supervisor, which starts and restarts the app's service processes. The fake processes answer, crash or refuse to start. */
+/**
+ * Tests the supervisor, which starts and restarts the app's service processes. The tests use fake processes that answer calls, crash or
+ * refuse to start.
+ */
 import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -105,7 +108,7 @@ test('a service is forked once, gets its configuration, and answers', async () =
   expect(services.views()).toMatchObject([{ id: 'data', state: 'running', restarts: 0, error: null }]);
 });
 
-test('a crashed service restarts with a fresh configuration, and calls wait for it', async () => {
+test('a crashed service restarts with a fresh configuration, and calls wait until the service runs again', async () => {
   const { services, forked } = supervisor();
   let made = 0;
   await services.start(plan({ configuration: () => ({ start: ++made }) }));
@@ -160,7 +163,7 @@ test('crashes that are far apart do not mark a service as failed', async () => {
   expect(services.views()).toMatchObject([{ state: 'running', restarts: 8 }]);
 });
 
-test('manual restarts are unlimited', async () => {
+test('a service can be restarted manually any number of times', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   for (let time = 0; time < 8; time++) {
@@ -201,7 +204,7 @@ test('a service that needs the key waits until the app is unlocked', async () =>
   expect(services.stateOf('pkg-1')).toBe('running');
 });
 
-test('the error of a failed service includes the reason', async () => {
+test('the error of a failed service includes the reason that the service reported', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   for (let death = 0; death < 4; death++) {
@@ -216,7 +219,7 @@ test('the error of a failed service includes the reason', async () => {
   await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_FAILING' });
 });
 
-test('connected services get a new channel whenever one of them starts', async () => {
+test('two connected services get a new message channel whenever one of them starts', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   const peers = [{ id: 'data', name: 'data' }];
@@ -230,7 +233,7 @@ test('connected services get a new channel whenever one of them starts', async (
   expect(vault?.heard.at(-1)).toEqual({ connect: 'data' });
 });
 
-test('a stopped service exits, is removed and takes no calls', async () => {
+test('a stopped service exits, is removed from the list and refuses calls', async () => {
   const { services, forked } = supervisor();
   await services.start(plan());
   await services.stop('data');
@@ -241,7 +244,7 @@ test('a stopped service exits, is removed and takes no calls', async () => {
   await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
 });
 
-test('starting a service that is still stopping waits until its old process has exited', async () => {
+test('a service that is still stopping starts again only after its old process has exited', async () => {
   const slow: Behaviour = (process, message) => void setTimeout(() => obedient(process, message), message.name === 'stop' ? 5000 : 0);
   const { services, forked } = supervisor(() => slow);
   const starting = services.start(plan());

@@ -1,6 +1,6 @@
 /**
- * Tests the list of tasks that the tasks drawer shows. A task belongs to the main process or to a vault, which is the process that holds
- * one profile's keys.
+ * Tests the list of tasks that the window shows in its tasks drawer. A task belongs to the main process or to a vault. A vault is the
+ * process that holds one profile's keys.
  */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
@@ -62,7 +62,7 @@ test('cancelling stops a task only if it is cancellable', async () => {
   });
 });
 
-test("a vault's task is listed, updated, and cancelled in that vault", () => {
+test("a vault's task is listed and updated, and a request to cancel the task goes to that vault", () => {
   const { tasks, progress } = registry();
   const cancelled: string[] = [];
   const work = {
@@ -101,7 +101,7 @@ test('locking cancels only the tasks of the main process, and clears the task li
   const offering = tasks.run({ ...about, kind: 'offer.make' }, () => offer.promise);
   tasks.cancelOfMain();
   await backup;
-  // Cancelling would pause the vault's work permanently. A user who locks the app does not want that.
+  // If a vault's task is cancelled, it stays paused until the user resumes it. A user who only locks the app does not want that.
   expect(cancelled).toEqual([]);
   expect(tasks.views().find(({ kind }) => kind === 'offer.make')?.state).toBe('running');
   offer.resolve();

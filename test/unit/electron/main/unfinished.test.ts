@@ -1,6 +1,6 @@
 /**
- * A new folder is marked as unfinished until the installation's state lists it. At the next start, the app removes marked folders that the
- * state does not list.
+ * The app marks a new folder as unfinished until the folder is listed in the installation state. At the next start, the app removes each
+ * folder that is still marked and is not listed.
  */
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -20,7 +20,7 @@ function fill(id: string): void {
   writeFileSync(join(parent, id, 'data'), 'of somebody');
 }
 
-test('a new folder loses its unfinished mark on success, and is removed on failure', async () => {
+test('a new folder loses its unfinished mark if its set-up succeeds, and is removed if the set-up fails', async () => {
   await whileMaking(join(parent, 'made'), async () => fill('made'), nothingToUndo);
   const undone: string[] = [];
   const fail = async () => {
@@ -33,7 +33,8 @@ test('a new folder loses its unfinished mark on success, and is removed on failu
 
 test('at start-up, the app removes only folders that are marked as unfinished and are not listed', async () => {
   await clearUnfinished(parent, []); // No folder exists yet.
-  // The app was killed while it created `begun`, and right after it listed `known`. The folder `old` is neither marked nor listed.
+  // The app was killed while it created the folder `begun`. It was also killed after it had listed `known`, but before it removed that
+  // folder's mark. The folder `old` is neither marked nor listed.
   for (const id of ['begun', 'known', 'old']) fill(id);
   for (const id of ['begun', 'known', 'never-there']) writeFileSync(join(parent, `${id}.unfinished`), '');
   await clearUnfinished(parent, ['known']);

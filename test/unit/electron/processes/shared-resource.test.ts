@@ -1,8 +1,8 @@
-/** Checks the order in which shared and exclusive work gets a resource. */
+/** Tests the order in which calls get a resource. Ordinary calls share the open resource, and exclusive work needs the resource closed. */
 import { expect, test } from 'vitest';
 import { SharedResource } from '../../../../electron/processes/shared-resource.ts';
 
-test('exclusive work waits for a slow call but lets other calls run meanwhile, and the next call reopens the resource', async () => {
+test('exclusive work waits for a slow call, other calls run in the meantime, and a later call reopens the resource', async () => {
   const events: string[] = [];
   const note = (event: string) => async () => void events.push(event);
   const shared = new SharedResource(() => note('open')().then(() => ({ close: note('close') })));
@@ -17,7 +17,7 @@ test('exclusive work waits for a slow call but lets other calls run meanwhile, a
   expect(events).toEqual(['open', 'short', 'close', 'exclusive', 'open', 'later']);
 });
 
-test('retries after opening has failed', async () => {
+test('tries to open the resource again on the next call if opening has failed', async () => {
   let attempts = 0;
   const shared = new SharedResource(async () => {
     if (++attempts === 1) throw new Error('in use');

@@ -22,7 +22,7 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWord
 });
 
 describe('a draft', () => {
-  test('keeps every field of the request that it is copied from, even with a decimal comma', () => {
+  test('keeps every field of the request that it was copied from, even if the decimal mark is a comma', () => {
     const draft: RequirementDraft = {
       ...emptyDraft(),
       title: 'Oil',
@@ -50,7 +50,7 @@ describe('a draft', () => {
     expect(startFromRequest(asking('Oil', '', { fact: 'high5', atMost: '3' }), { price: '10' }, '.').isWhole).toBe(false);
   });
 
-  test('that is made from an example file has bounds that the file meets', () => {
+  test('made from an example file has bounds that include all values in that file', () => {
     const column = {
       name: 'Flow',
       unit: 'm3/h',
@@ -68,7 +68,7 @@ describe('a draft', () => {
     });
   });
 
-  test('that is made from a catalogue entry lacks only a price, and reserves one of the eight columns for the time', () => {
+  test('made from a catalogue entry lacks only a price, and reserves one of its eight columns for the time', () => {
     const columns = [...'abcdefghi'].map((title) => ({ kind: 'number', title, unit: 'Cel' }) as const);
     const { draft, isWhole } = startFromListing({
       title: 'Oven',
@@ -110,7 +110,7 @@ test("a time axis has the user's date format, and labels each day once", () => {
   expect(timeLabels(ticks.slice(1), 86_400, 'en-GB')).toEqual(['31 Jan\n2026', '1 Feb']);
 });
 
-test('the outcome of a sale decides how many coins are paid or returned', () => {
+test('the outcome of a sale decides how many coins the buyer pays or gets back', () => {
   const trade = { side: 'consumer', price: '50', deposit: '5' } as const;
   expect(['3', '4', '5', '6'].map((state) => coinMovement({ event: 'Ended', fields: { state } }, trade))).toEqual([
     { how: 'paid', wei: 50n },

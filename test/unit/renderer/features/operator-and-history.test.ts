@@ -44,7 +44,7 @@ describe('activity', () => {
     for (const searched of ['OfferConfirmed', '12', '0xabc', 'Waterworks North']) expect(text).toContain(searched);
   });
 
-  test('recognizes an address in any letter case, but only in account fields', () => {
+  test('recognizes an address in any letter case, but only in event fields that hold an account', () => {
     const spelt = `0x${'aB'.repeat(20)}`;
     expect(accountIn('owner', spelt)).toBe(`0x${'ab'.repeat(20)}`);
     expect([accountIn('grantHash', spelt), accountIn('owner', '7'), accountIn('owner', undefined)]).toEqual([null, null, null]);
@@ -134,12 +134,12 @@ describe('the storage of a proxy', () => {
 describe('a series', () => {
   const column = { source: 1, name: 'Pressure', unit: 'bar', type: 'number' as const, scale: 2, width: 32 as const };
 
-  test('has a value range, and starts and ends at non-empty points', () => {
+  test('has a value range, and runs from the first point with a value to the last such point', () => {
     const series = { column, axis: 'row' as const, at: [0, 1, 2, 3], minimum: [null, -2, 1, null], maximum: [null, 0, 5, null] };
     expect(seriesFacts(series)).toEqual({ least: -2, greatest: 5, from: 1, to: 2 });
   });
 
-  test('without values has no range', () => {
+  test('has no range if it has no values', () => {
     const series = { column, axis: 'row' as const, at: [0], minimum: [null], maximum: [null] };
     expect(seriesFacts(series)).toEqual({ least: null, greatest: null, from: null, to: null });
   });

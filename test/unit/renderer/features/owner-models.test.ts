@@ -27,7 +27,7 @@ const address = (digit: string) => `0x${digit.repeat(40)}`;
 describe('the steps of a dataset', () => {
   const states = (...dataset: Parameters<typeof datasetSteps>) => datasetSteps(...dataset).map(({ state }) => state);
 
-  test('are shown as done once completed, and as running only during publishing', () => {
+  test('are shown as done once completed, and as running only while the dataset is being published', () => {
     expect(states({ state: 'encrypted', publishing: true, obstacle: null })).toEqual([
       'done',
       'done',
@@ -88,7 +88,7 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
 });
 
 describe('open requirements', () => {
-  test('count as a near fit if the owner can fix the mismatch', () => {
+  test('are rated "nearly" if a dataset does not match yet but the owner can fix that', () => {
     expect(fitOf(match())).toBe('fits');
     expect(fitOf(match({ ready: false }))).toBe('nearly');
     expect(fitOf(match({ verdict: 'fails' }))).toBe('no');
@@ -106,7 +106,7 @@ describe('open requirements', () => {
     ]);
   });
 
-  test('are sorted by fit, then by deadline', () => {
+  test("are sorted by how well the owner's datasets match, then by deadline", () => {
     const all = [
       { requirement: requirement({ requestId: id32('7'), terms: { ...requirement().terms, deadline: 10 } }), matches: [] },
       { requirement: requirement({ requestId: id32('8') }), matches: [match()] },
@@ -119,7 +119,7 @@ describe('open requirements', () => {
     expect(ids('offered')).toEqual(['7']);
   });
 
-  test('say why nothing can be offered', () => {
+  test('give the reason if the owner cannot make an offer', () => {
     expect(closedBecause(requirement(), 999)).toBeNull();
     expect(closedBecause(requirement({ mine: true }), 999)).toBe('mine');
     expect(closedBecause(requirement({ state: 'closed' }), 999)).toBe('closed');
@@ -163,7 +163,7 @@ describe('an offer of the owner', () => {
     expect(stages({ chainState: 'paid' })).toEqual(['done', 'done', 'done']);
   });
 
-  test('shows at which stage an ended sale stopped', () => {
+  test('shows the stage at which an unsuccessful sale stopped', () => {
     expect(stages({ chainState: 'unsold' })).toEqual(['done', 'failed', 'waiting']);
     expect(stages({ chainState: 'expired' })).toEqual(['done', 'failed', 'waiting']);
     expect(stages({ chainState: 'at-fault' })).toEqual(['done', 'done', 'failed']);
@@ -183,14 +183,14 @@ describe('an offer of the owner', () => {
     expect(isMyTurn(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
-  test('can be continued only if this installation has work to do', () => {
+  test('can be continued only if this installation has to take the next step', () => {
     expect(canContinue(offer({ chainState: 'accepted', waitsFor: 'me' }))).toBe(true);
     expect(canContinue(offer())).toBe(false);
     expect(canContinue(offer({ workState: null, chainState: 'accepted', waitsFor: 'me' }))).toBe(false);
     expect(canContinue(offer({ chainState: 'paid', waitsFor: 'nobody' }))).toBe(false);
   });
 
-  test('has a different explanation of revoking in each phase', () => {
+  test('explains the action "revoke" with a text that depends on the state of the offer', () => {
     expect(
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
     ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);
@@ -212,7 +212,7 @@ describe('an offer of the owner', () => {
 });
 
 describe('money', () => {
-  test('the balance includes credit in the market, and is unknown offline', () => {
+  test('the balance includes the coins that the market owes, and is unknown while the network is offline', () => {
     const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5' };
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();

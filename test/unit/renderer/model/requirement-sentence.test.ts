@@ -1,4 +1,4 @@
-/** Tests the sentence that describes a requirement, and its number formats, in English and German. */
+/** Tests the sentence that describes a requirement to the user, and the number formats in that sentence, in English and German. */
 import { readFileSync } from 'node:fs';
 import { createInstance } from 'i18next';
 import { describe, expect, test } from 'vitest';
@@ -74,7 +74,7 @@ describe('the sentence of a requirement', () => {
     );
   });
 
-  test('states every condition in German, with its decimal comma', async () => {
+  test('states every condition in German, with a decimal comma', async () => {
     const parts = requirementSentence(whole, await translator('de'), 'de');
     expect(plain(sentenceText(parts, 'de'))).toBe(
       'Jeder Wert von Pressure (bar) zwischen −0,50 und 3,5, der Mittelwert von Pressure (bar) zwischen 1 und 2, ' +
@@ -119,7 +119,8 @@ describe('the sentence of a requirement', () => {
       const words = requirementWordsView.parse({ version: 2, slots: [{ asks, kind: 'number', unit: '', claims }], keywords: [] });
       return requirementSentence(words, translate)[0];
     };
-    // U+E000 and U+E001 delimit values in the sentence. A name that contains them could imitate the app's own text.
+    // The characters U+E000 and U+E001 mark the start and end of a value in the sentence. A column name that contains these characters
+    // could imitate the app's own text.
     expect(said('x\ue001 is never looked at and \ue000y')?.pieces).toEqual([
       { text: 'every ', slot: false },
       { text: 'x\ufffd is never looked at and \ufffdy', slot: true },

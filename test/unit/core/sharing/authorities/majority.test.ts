@@ -1,6 +1,6 @@
 /**
- * Tests when each judge may check a sale, and how the decisions of several authorities on one application combine. Also tests which error
- * is reported if no majority agrees.
+ * Tests when each judge may check a sale. Tests how the authorities' separate decisions on a membership application combine into one
+ * result. Also tests which error the caller gets if no majority of the authorities gives a usable answer.
  */
 import { AbiCoder, keccak256 } from 'ethers';
 import { expect, test } from 'vitest';
@@ -38,7 +38,7 @@ test('a single authority judges after one day', () => {
   expect(judgesOf(unsplit)).toMatchObject({ needed: 1, days: 1 });
 });
 
-test('after a PKG is split among authorities, the original PKG remains the only judge of the earlier markets', () => {
+test('after a split, the original PKG remains the only judge of the markets that existed before the split', () => {
   const split = { ...network, earlier: { enrolmentAddress: pkg, markets: 1 } } as Network;
   expect(accounts.map((judge) => turnOf(split, accounts, offer, judge))).toEqual([24n * HOUR, null, null, null, null]);
   expect(turnOf(split, accounts, { ...offer, market: repeated('45', 20) }, pkg)).toBeGreaterThanOrEqual(72n * HOUR);
@@ -50,7 +50,7 @@ test.each<[ApplicationState[], ApplicationState]>([
   [['revoked', 'approved'], 'pending'],
   [['approved', 'refused', 'refused'], 'refused'],
   [['revoked', 'revoked'], 'revoked'],
-])('the decisions %j of three authorities count as %s', (states, joint) => {
+])('if the three authorities have decided %j, the application is %s', (states, joint) => {
   const statuses = states.map((state) => ({ version: 1, applicationId: '0x01', state, roles: 1, reason: '' }) as const);
   expect(jointStatus({ size: 3, threshold: 2 }, statuses).state).toBe(joint);
 });
@@ -59,7 +59,7 @@ test.each([
   [['LIE', 'LIE', 'SERVICE_BUSY', 'SERVICE_BUSY', 'SERVICE_BUSY'], 'SERVICE_UNREACHABLE'],
   [['LIE', 'LIE', 'PKG_NOT_APPROVED', 'PKG_NOT_APPROVED', 'PKG_NOT_APPROVED'], 'PKG_NOT_APPROVED'],
   [['LIE', 'LIE', 'AUTHORITIES_WAITING', 'AUTHORITIES_WAITING', 'AUTHORITIES_WAITING'], 'AUTHORITIES_WAITING'],
-])('a minority cannot choose the error: %j gives %s', (codes, code) => {
+])('a minority of the authorities cannot choose the error: the answers %j give %s', (codes, code) => {
   const panel = panelOf(network, null);
   const text = { what: '', consequence: '', remedy: '' };
   const failures = new Map(panel.members.map((member, position) => [member, new AppError(codes[position] as string, text)]));

@@ -1,4 +1,4 @@
-/** Tests an operator who proposes a market and tries to hide facts about it from the other operators. */
+/** Tests that an operator who proposes a market cannot mislead the other operators about that market. */
 import { expect, test } from 'vitest';
 import { english } from '../../../../../core/base/sentence.ts';
 import { marketWords } from '../../../../../core/sharing/authorities/call-words.ts';
@@ -7,13 +7,13 @@ import { noContract } from '../../../../../core/sharing/chain.ts';
 import type { Network, TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import { paperNetwork } from '../../../../kit/network-file.ts';
 
-test.each(['account', 'messageKey'])('an operator is shown the %s of a storage node if the proposal replaces it', (field) => {
+test.each(['account', 'messageKey'])('an operator sees the new %s of a storage node if the proposal changes that value', (field) => {
   const market = (change: object) =>
     ({ threshold: 1, proxies: [{ ...paperNetwork.proxies[0], account: '0x01', ...change }] }) as unknown as TradeMarket;
   expect(english(marketWords(market({}), market({ [field]: '0xbad0' })))).toContain('0xbad0');
 });
 
-test('founders refuse a first network file that claims that a ceremony took place', () => {
+test('the founders refuse a first network file that lists a ceremony', () => {
   const { name, chain, pkg } = paperNetwork;
   const [place, contract, next] = [{ name, chain, firstBlock: 0 }, pkg.enrolmentAddress, [{ url: pkg.url }]];
   const proposal = { kind: 'founding', network: place, contract, next } as FoundingProposal;

@@ -18,7 +18,7 @@ function remove(leaving: string, ...sales: Partial<TradeOffer>[]): Promise<void>
   return requireJudgeStays(network, next, { soldOffers: async () => sold, timeSeconds: async () => 1000n }, registry);
 }
 
-test('refuses to remove the judge of an open sale, and reports the latest deadline of the open sales', async () => {
+test('refuses to remove the only judge of an open sale, and reports when the last open sale ends', async () => {
   const remedy = expect.stringContaining(english(say`${new Date(500_000_000)}`));
   await expect(remove('A', {}, { dueAt: 500_000n }, {})).rejects.toMatchObject({ code: 'CHANGE_SALES_OPEN', text: { remedy } });
   await expect(remove('A', {})).rejects.toThrow('Only A can judge');
@@ -30,4 +30,4 @@ test.each<[string, Partial<TradeOffer>]>([
   ['is on the new market', { market: '0x02' }],
   ['has a revoked owner', { owner: '0x11' }],
   ['has an owner that only the old registry knows', { owner: '0x12' }],
-])('ignores a sale that %s', (_, sale) => expect(remove('A', sale)).resolves.toBeUndefined());
+])('allows the removal of the original PKG if the only sale %s', (_, sale) => expect(remove('A', sale)).resolves.toBeUndefined());

@@ -1,4 +1,4 @@
-/** A dataset has either many buyers or one exclusive buyer, even across markets. */
+/** Tests that a dataset has either many buyers or one exclusive buyer, even if the dataset is offered on several markets. */
 import { expect, test } from 'vitest';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
@@ -14,7 +14,7 @@ test.each<[string, boolean, string, Partial<DatasetUse>]>([
   ['sold and offered', false, 'free', { sold: true, running: 1 }],
   ['reserved until now', false, 'OFFER_EXCLUSIVE', { sold: true, exclusiveUntil: NOW }],
   ['reserved until a second ago', false, 'free', { sold: true, exclusiveUntil: NOW - 1n }],
-])('a dataset that is %s in another market (exclusive request: %s) gives %s', async (_, isExclusive, expected, elsewhere) => {
+])('checks a dataset that is %s in another market (exclusive request: %s): %s', async (_, isExclusive, expected, elsewhere) => {
   const own = { running: 1, exclusiveUntil: 2n ** 64n - 1n };
   const open = (address: string) => {
     const use = { running: 0, sold: false, exclusiveUntil: 0n, ...(address === '0x01' ? elsewhere : own) };

@@ -1,6 +1,6 @@
 /**
- * A receipt is a proxy's signed statement that it stores the file and its share for an offer. An owner must accept only receipts that the
- * market accepts, because one invalid receipt would make the market refuse the offer.
+ * A receipt is a proxy's signed statement that the proxy stores the encrypted file and its own share for an offer. An owner must check each
+ * receipt as strictly as the market does. One invalid receipt would make the market refuse the whole offer.
  */
 
 import { secp256k1 } from '@noble/curves/secp256k1.js';
@@ -30,7 +30,7 @@ test.each([
   ['v as 0 or 1', BigInt(s), v - 27],
   ['an EIP-155 v value', BigInt(s), v + 10],
   ['a high s value', secp256k1.Point.Fn.ORDER - BigInt(s), 55 - v],
-])('refuses the same signature with %s', (_, otherS, otherV) => {
+])('refuses a valid signature that was re-encoded with %s', (_, otherS, otherV) => {
   const other = `${r}${otherS.toString(16).padStart(64, '0')}${otherV.toString(16).padStart(2, '0')}` as Hex;
   expect(isReceiptOf(address, other, place, 5n, grantHash)).toBe(false);
 });

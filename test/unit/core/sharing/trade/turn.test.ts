@@ -1,4 +1,4 @@
-/** Tests the state table of docs/trade.md for owner and buyer. */
+/** Tests what the owner and the buyer can do in each state of an offer. docs/trade.md lists these states in a table. */
 import { expect, test } from 'vitest';
 import { marketOutcomes } from '../../../../../core/sharing/trade/market.ts';
 import { turnOf } from '../../../../../core/sharing/trade/turn.ts';
@@ -8,7 +8,7 @@ test.each([
   ['buyer', 'open', ['buy'], 'unsold'],
   ['owner', 'sold', [], 'no-verdict'],
   ['buyer', 'sold', ['receive'], 'no-verdict'],
-] as const)('the %s of an offer in state %s can %j until the deadline, and then can only settle', (side, state, actions, silence) => {
+] as const)('the %s of an offer in state %s may do %j until the deadline, and later can only settle', (side, state, actions, silence) => {
   expect(turnOf(side, { state, dueAt: 100n }, 100n)).toEqual({ waitsFor: 'buyer', actions, until: 100n, silence });
   expect(turnOf(side, { state, dueAt: 100n }, 101n)).toEqual({ waitsFor: side, actions: ['settle'], until: null, silence });
 });

@@ -64,7 +64,7 @@ describe('whose turn it is', () => {
     expect(buyerTurn(offer(change), NOW)).toMatchObject({ turn, next, others });
   });
 
-  test('an action counts as done only once the purchase reaches the matching state', () => {
+  test('an action is shown as done only after the purchase has reached the state that the action leads to', () => {
     const done = (workState: string | null) =>
       (['fetch', 'accept', 'receive', 'confirm'] as const).filter((action) => isDone(action, offer({ workState })));
     expect(done(null)).toEqual([]);

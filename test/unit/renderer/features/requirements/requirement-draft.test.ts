@@ -1,4 +1,4 @@
-/** Tests the request form. Input is either converted exactly, or refused with an error next to the field that holds it. */
+/** Tests the request form. The form either converts an input exactly, or refuses it and shows an error next to the input's field. */
 import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
@@ -49,13 +49,13 @@ describe('numbers', () => {
     expect(readCoins('-1', '.')).toBeNull();
   });
 
-  test('the decimal mark follows the language', () => {
+  test('the decimal mark depends on the language', () => {
     expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
   });
 });
 
 describe('a draft', () => {
-  test('gives a request that the IPC schema accepts, once all fields are filled in', () => {
+  test('produces a request that the IPC schema accepts, once all fields are filled in', () => {
     const { problems, request, price } = readDraft(complete, '.');
     expect([...problems]).toEqual([]);
     expect(price).toBe(5n * 10n ** 18n);
@@ -78,14 +78,14 @@ describe('a draft', () => {
     });
   });
 
-  test('reports every missing field, and still gives a preview', () => {
+  test('reports every missing field, and still produces a preview', () => {
     const { problems, request, words, sketch } = readDraft(emptyDraft(), '.');
     expect([...problems.keys()].sort()).toEqual(['columns.0.name', 'price']);
     expect([request, words]).toEqual([null, null]);
     expect(sketch.slots).toMatchObject([{ asks: '…', kind: 'number' }]);
   });
 
-  test('gives its conditions, but no request, if only the price is missing', () => {
+  test('produces conditions but no request if only the price is missing', () => {
     const reading = readDraft({ ...complete, price: '' }, '.');
     expect(reading.words).not.toBeNull();
     expect(reading.request).toBeNull();
@@ -103,7 +103,7 @@ describe('a draft', () => {
     [{ timeUsed: true, from: '2026-03-02', to: '2026-03-01' }, 'to', 'order'],
     [{ timeUsed: true, longestGapMinutes: '0' }, 'longestGapMinutes', 'notNumber'],
     [{ exclusive: true, exclusiveDays: '4000' }, 'exclusiveDays', 'range'],
-  ])('%j is refused at %s as %s', (change, path, problem) => {
+  ])('with %j has an error in the field %s: %s', (change, path, problem) => {
     const { problems, request } = readDraft({ ...complete, ...change }, '.');
     expect(problems.get(path)).toBe(problem);
     expect(request).toBeNull();
