@@ -1,4 +1,4 @@
-/** Runs the companies of `vouchsafe demo --authorities`, and acts as their operators. Each authority has its own process. */
+/** Runs the companies of `vouchsafe demo --authorities`, and acts as their operators. Each company's authority has its own process. */
 
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -48,7 +48,7 @@ export class DemoCompanies {
     this.#plan = plan;
   }
 
-  /** Runs `work`, then stops all services. The failure of a service ends the run. */
+  /** Runs `work`, then stops all services. If a service fails, this method stops waiting for `work` and throws that error. */
   async run(work: () => Promise<void>): Promise<void> {
     try {
       await Promise.race([work(), this.#failed.promise]);
@@ -78,7 +78,7 @@ export class DemoCompanies {
     return work(operator).finally(() => operator.close());
   }
 
-  /** Awaits `proposing`. If the proposal needs more approvals, all operators approve it. */
+  /** Awaits `proposing`. If the proposal still needs approvals, the operators of all running companies approve it. */
   async agreeTo(proposing: Promise<unknown>): Promise<void> {
     if (await isWaiting(proposing)) await this.#approve();
   }
@@ -111,13 +111,13 @@ export class DemoCompanies {
     return this.#onChain((provider, { pkg }) => createAuthoritiesReader(provider, pkg.enrolmentAddress, 0).state());
   }
 
-  /** Moves the validators' clocks forward. `sender` then sends an empty transaction, because the chain's time changes only in a block. */
+  /** Moves the validators' clocks forward. `sender` then sends an empty transaction, because only a new block advances the chain's time. */
   async skip(seconds: number, sender: ChainAccount): Promise<void> {
     this.#skippedMs += seconds * 1000;
     await this.#onChain((provider) => sendAndWait(provider, new Wallet(toHex(sender.privateKey), provider), { to: sender.address }, 0));
   }
 
-  /** Returns the companies that received a part of a dataset's key, according to the authorities' logs. */
+  /** Returns the companies that received a key part for a sold dataset, according to the authorities' logs. */
   readers(): Company[] {
     const issued = this.#log.filter((line) => line.includes('sold-key-issued'));
     return this.present.filter(({ account }) => issued.some((line) => line.includes(account)));
@@ -162,7 +162,7 @@ export class DemoCompanies {
     await ready(child, 'authority');
   }
 
-  /** Starts a service in this process, where the demo controls the validators' clocks. */
+  /** Starts a service in this process instead of a child process, so the demo can control the validators' clocks. */
   async #startHere(home: string): Promise<void> {
     const store = await HomeStore.open(home, this.#plan.lock);
     const clock = { nowMs: () => systemClock.nowMs() + this.#skippedMs };

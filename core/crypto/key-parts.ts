@@ -1,8 +1,8 @@
 /**
- * Builds an identity key from key parts, made by any t of the n authorities (docs/authorities.md). Comments write all groups
- * multiplicatively.
+ * Builds an identity key from the key parts of any t of the n authorities (docs/authorities.md). Comments use multiplicative notation.
  * The network's secret is H = h^c. Authority i holds the share H_i, and its commitment Z_i = e(g, H_i) is public.
- * Invariant: each part uses fresh randomness. Two parts with the same randomness would reveal their maker's part for every identity.
+ * Invariant: each key part uses fresh randomness.
+ * If an authority used the same randomness for two identities, the two parts would reveal that authority's part for every identity.
  */
 import type { Random } from '../base/ports.ts';
 import { checkIdentityKey } from './identity-encryption.ts';
@@ -29,20 +29,23 @@ export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1;
 }
 
-/** Converts a master secret to the share of a network's only authority. Each part made from this share is a complete key. */
+/** Converts a master secret to a share, for a network that has only one authority. Each part made from this share is a complete key. */
 export function wholeShareOf(engine: PairingEngine, { a, b, c }: MasterSecret): KeyShare {
   const { g2 } = engine;
   return { twins: { ha: engine.multiplyG2(g2, a), hb: engine.multiplyG2(g2, b) }, share: engine.multiplyG2(g2, c) };
 }
 
-/** Computes A1 = h^s and A2 = (Ha * Hb^I)^s / H_i for a random s. A part has the same encoding as an identity key. */
+/**
+ * Makes a key part: A1 = h^s and A2 = (Ha * Hb^I)^s / H_i. Here s is random, and I is the identity's hash as a scalar.
+ * A part has the same encoding as an identity key.
+ */
 export function makeKeyPart(engine: PairingEngine, { twins, share }: KeyShare, identity: string, random: Random): IdentityKey {
   const s = randomScalar(random);
   const point = engine.addG2(twins.ha, engine.multiplyG2(twins.hb, identityScalar(identity)));
   return { a1: engine.multiplyG2(engine.g2, s), a2: engine.subtractG2(engine.multiplyG2(point, s), share) };
 }
 
-/** Checks a part against its authority's commitment Z_i. */
+/** Checks a key part against the commitment Z_i of the authority that made the part. */
 export function checkKeyPart(
   engine: PairingEngine,
   parameters: PublicParameters,
@@ -53,7 +56,7 @@ export function checkKeyPart(
   return checkIdentityKey(engine, { ...parameters, zc: commitment }, identity, part);
 }
 
-/** Combines t or more parts into the identity key. `index` is the authority's number in the list, starting at 1. */
+/** Combines t or more parts into the identity key. `index` is the authority's position in the list of authorities, starting at 1. */
 export function combineKeyParts(
   engine: PairingEngine,
   parts: readonly { readonly index: number; readonly part: IdentityKey }[],

@@ -1,8 +1,8 @@
 /**
  * Implements the pairing engine with mcl-wasm, which gives the same results as @noble/curves and is two to three times as fast.
- * The JavaScript wrapper of mcl-wasm supports only one curve per process, and the ledger uses that wrapper for BN254.
- * This file therefore creates a separate WebAssembly instance for BLS12-381.
- * Invariant: elements are stored outside the module's memory, in mcl's internal representation.
+ * The JavaScript wrapper of mcl-wasm supports only one curve per process, and the ledger already uses that wrapper for the curve BN254.
+ * This file therefore creates a separate WebAssembly instance for the curve BLS12-381.
+ * Invariant: group elements are kept in JavaScript arrays, not in WebAssembly memory. The arrays hold mcl's internal representation.
  */
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import createModule from 'mcl-wasm/dist/mcl_c.js';
@@ -13,7 +13,7 @@ import { decodeGroupElement } from './gt-membership.ts';
 import { type G1Element, type G2Element, type GtElement, g1Bytes, g2Bytes, type PairingEngine } from './pairing-engine.ts';
 import { encodeScalar, type Scalar } from './scalar.ts';
 
-/** An address in the module's memory. */
+/** An address in the memory of the WebAssembly module. */
 type Address = number;
 type UnaryOperation = (result: Address, operand: Address) => number;
 type BinaryOperation = (result: Address, left: Address, right: Address) => number;
@@ -68,7 +68,7 @@ interface MclModule {
 }
 
 const curveBls12381 = 5;
-/** MCLBN_COMPILED_TIME_VAR = 10 * 4 + 6, because a scalar has four 64-bit words and a coordinate has six. */
+/** The value of mcl's MCLBN_COMPILED_TIME_VAR. It is 10 * 4 + 6, because a scalar has four 64-bit words and a coordinate has six. */
 const compiledFor = 46;
 /** MCL_MAP_TO_MODE_HASH_TO_CURVE, which selects the method of RFC 9380. */
 const mapToModeRfc9380 = 5;
@@ -87,7 +87,10 @@ const element1 = (value: Uint32Array): G1Element => value as unknown as G1Elemen
 const element2 = (value: Uint32Array): G2Element => value as unknown as G2Element;
 const elementT = (value: Uint32Array): GtElement => value as unknown as GtElement;
 
-/** mcl writes each Fp2 with c1 first, and our format has c0 first. This function converts in both directions. */
+/**
+ * Swaps the coefficients c0 and c1 of each Fp2 element. mcl writes c1 first, and our format has c0 first.
+ * The same swap converts in both directions.
+ */
 function swapCoefficients(bytes: Uint8Array): Uint8Array {
   const swapped = new Uint8Array(bytes.length);
   for (let offset = 0; offset < bytes.length; offset += 96) {
@@ -152,7 +155,7 @@ function instantiate(module: MclModule): PairingEngine {
     return result;
   };
 
-  /** Accepts only canonical encodings: serializing the element must give the same bytes. */
+  /** Decodes a point, and accepts only the canonical encoding. Serializing the decoded point must give the input bytes again. */
   const decode = (
     group: string,
     bytes: Uint8Array,

@@ -1,7 +1,7 @@
 /**
- * Runs the user's background jobs for datasets, requests, offers and purchases. Each job is an entry in the sealed home, so it resumes
- * after a restart or a network outage. Cancelling a job pauses it.
- * Invariant: an entry has at most one run at a time.
+ * The agenda runs the user's background jobs for datasets, requests, offers and purchases. Each job is stored as an entry in the home.
+ * A job therefore resumes after a restart or a network outage. Cancelling a job only pauses it.
+ * A run is one attempt to advance an entry. Invariant: an entry has at most one active run at a time.
  */
 import { z } from 'zod';
 import { isAppError } from '../base/app-error.ts';
@@ -9,15 +9,15 @@ import type { Clock } from '../base/ports.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { passingErrors } from '../sharing/service-ports.ts';
 
-/** The intervals at which the chain is polled. `open` applies while an entry is running or waiting, and `quiet` applies otherwise. */
+/** The intervals at which the agenda polls the chain. It uses `open` while any entry is running or waiting, and `quiet` otherwise. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
 /**
- * A waiting entry is checked at least this often. Checking after each block is not enough, because a deadline can pass while the
- * chain makes no blocks.
+ * An entry that waits for another party runs again after each new block, and at the latest after this time.
+ * New blocks alone are not enough, because a deadline can pass while the chain makes no blocks.
  */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
-/** The maximum number of retries after the process that runs a step has crashed. */
+/** The maximum number of automatic retries if the helper process that runs a step crashes. */
 const REPETITIONS_MAX = 3;
 
 const documentName = 'agenda';
@@ -34,7 +34,10 @@ const agendaSchema = z.strictObject({ version: z.literal(1), entries: z.array(en
 export type AgendaEntry = z.infer<typeof entrySchema>;
 export type EntryName = Pick<AgendaEntry, 'kind' | 'id'>;
 
-/** A failed entry stays failed until the user retries it or the program restarts. */
+/**
+ * A failed entry runs again when the user retries it or the program restarts.
+ * The agenda retries a failed entry automatically only if a helper process crashed.
+ */
 type EntryState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
 
 export interface EntryProgress {
@@ -45,9 +48,9 @@ export interface EntryProgress {
 export interface EntryView {
   readonly entry: AgendaEntry;
   readonly state: EntryState;
-  /** Progress of the current run; null until it reports any. */
+  /** The progress of the current run. Null until the run first reports progress. */
   readonly progress: EntryProgress | null;
-  /** The reason why the entry failed or waits for the network: an AppError or a bug. Null if nothing failed. */
+  /** The error that made the entry fail or wait for the network. It is an AppError, or an exception from a bug. Null if nothing failed. */
   readonly error: unknown;
   /** Whether a caller is waiting for the run to finish. */
   readonly attended: boolean;
@@ -55,7 +58,10 @@ export interface EntryView {
 
 type RunEnd = { readonly kind: 'done' } | { readonly kind: 'waits' } | { readonly kind: 'error'; readonly error: unknown };
 
-/** The state of an entry after a run. `retryMs` is the delay before an automatic retry, or null for no retry. */
+/**
+ * The state of an entry after a run. `gone` means that the entry is finished and is removed.
+ * `retryMs` is the delay before an automatic retry, or null for no retry.
+ */
 interface Verdict {
   readonly state: EntryState | 'gone';
   readonly retryMs: number | null;
@@ -64,13 +70,13 @@ interface Verdict {
 /** These error codes mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
 const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 
-/** Decides what an entry does after a run. `tries` counts the runs that failed in a row before this one. */
+/** Decides the state of an entry after a run. `tries` is the number of consecutive runs that failed just before this run. */
 export function verdictOf(end: RunEnd, tries: number): Verdict {
   if (end.kind === 'done') return { state: 'gone', retryMs: null };
   if (end.kind === 'waits') return { state: 'waiting-for-other', retryMs: null };
   if (isCancelled(end.error)) return { state: 'paused', retryMs: null };
   const retryMs = Math.min(RETRY_MS.first * 2 ** Math.min(tries, 10), RETRY_MS.most);
-  // These errors are temporary. Without a retry, an offer could miss its deadline and lose its deposit.
+  // The errors in `passingErrors` are temporary. Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
   if (isAppError(end.error) && passingErrors.includes(end.error.code)) return { state: 'waiting-for-network', retryMs };
   const repeated = isAppError(end.error) && processErrors.includes(end.error.code) && tries < REPETITIONS_MAX;
   return { state: 'failed', retryMs: repeated ? retryMs : null };
@@ -102,9 +108,9 @@ export interface AgendaPorts {
     entry: AgendaEntry,
     watch: { readonly signal: AbortSignal; readonly onProgress: (progress: EntryProgress) => void },
   ) => Promise<'done' | 'waits'>;
-  /** Called on every change of an entry, with `null` when it is removed. */
+  /** Called whenever an entry changes. `view` is null if the entry was removed. */
   readonly onChange: (name: EntryName, view: EntryView | null) => void;
-  /** Called when the chain has a new block, goes offline or comes back. */
+  /** Called when the chain has a new block, goes offline or comes back online. */
   readonly onChain: (chain: { readonly online: boolean; readonly newBlock: boolean }) => void;
   /** Receives unexpected errors, for the log. */
   readonly onFault: (error: unknown) => void;
@@ -171,8 +177,8 @@ export class Agenda {
   }
 
   /**
-   * Like {@link add}, but returns only when the entry is done, or must wait for another party or the network.
-   * Throws the error of a failed run. If cancelled, pauses the entry and throws `signal.reason`.
+   * Works like {@link add}, but returns only when the entry is done or has to wait for another party or for the network.
+   * If the run fails, this method throws the run's error. If the caller cancels, the method pauses the entry and throws `signal.reason`.
    */
   async attend(
     name: EntryName,
@@ -187,7 +193,7 @@ export class Agenda {
     try {
       watch.signal.throwIfAborted();
       let end = await this.#start(item);
-      // If the user made a decision during the run, another run starts to apply it. Wait for that run too.
+      // If the user made a decision during the run, a second run starts and applies that decision. Wait for the second run too.
       while (end.kind !== 'error' && item.run !== undefined) end = await item.run.ended;
       if (end.kind === 'error' && verdictOf(end, 0).state !== 'waiting-for-network') throw end.error;
     } finally {
@@ -207,7 +213,7 @@ export class Agenda {
     const { run } = item;
     run?.controller.abort(new DOMException('cancelled', 'AbortError'));
     await run?.ended;
-    // The run may have finished before the abort.
+    // The run may have finished and removed the entry before the abort took effect.
     if (this.#items.get(keyOf(name)) !== item) return;
     item.state = 'paused';
     this.#ports.onChange(name, viewOf(item));
@@ -226,7 +232,7 @@ export class Agenda {
     this.#look();
   }
 
-  /** Stops all runs. Their entries are not marked as paused, so they resume at the next start. */
+  /** Stops all runs. The entries are not marked as paused, so they resume the next time the program starts. */
   async close(): Promise<void> {
     this.#closed = true;
     clearTimeout(this.#timer);

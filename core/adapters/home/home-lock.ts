@@ -1,6 +1,6 @@
 /**
- * Allows only one process per home, using SQLite's exclusive file lock. The kernel releases the lock when the process exits or crashes,
- * so there are no stale locks.
+ * Allows only one process at a time to use a home, by taking SQLite's exclusive file lock. The kernel releases the lock when the process
+ * exits or crashes, so there are no stale locks.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,19 +9,19 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 
 export const lockFileName = 'home.lock';
-/** SQLITE_BUSY: somebody else holds the lock. */
+/** The error code SQLITE_BUSY. It means that another database connection holds the lock. */
 const busy = 5;
 /** An error message shows at most this many characters of a process's command line. */
 const commandLengthMax = 200;
 
-/** A held lock. Releasing twice does nothing. */
+/** A lock that this process holds. A second call to `release` does nothing. */
 export interface HomeLock {
   release(): void;
 }
 
 /**
  * Locks the home in `folder` without waiting.
- * @throws AppError `HOME_IN_USE` if this or another process already holds the lock, otherwise `HOME_UNREADABLE`
+ * @throws AppError `HOME_IN_USE` if this or another process already holds the lock, and `HOME_UNREADABLE` for any other failure
  */
 export function lockHome(folder: string, fileName = lockFileName): HomeLock {
   try {
@@ -36,11 +36,11 @@ export function isHeldByAnother(error: unknown): boolean {
   return (error as { errcode?: number } | null)?.errcode === busy;
 }
 
-/** Locks the file at `path` without waiting, and creates it if needed. Throws SQLite's error. */
+/** Locks the file at `path` without waiting, and creates the file if it does not exist. On failure, throws SQLite's own error. */
 export function lockFile(path: string): HomeLock {
   const held = new DatabaseSync(path);
   try {
-    // Keep the journal in memory. Otherwise SQLite writes a journal file before it locks, which fails on a full disk.
+    // Keep the journal in memory. Otherwise SQLite writes a journal file before it takes the lock, and that write fails on a full disk.
     held.exec('PRAGMA busy_timeout = 0; PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
   } catch (error) {
     held.close();
@@ -69,7 +69,7 @@ function inUse(folder: string, fileName: string, cause: unknown): AppError {
   );
 }
 
-/** Finds the process that holds a file's lock. This works only on Linux, which lists locks by inode. */
+/** Finds the process that holds the lock on a file. This works only on Linux, where /proc/locks lists the locks by inode. */
 function holderOf(path: string): { readonly id: number; readonly command: string } | null {
   try {
     const { ino } = statSync(path);
@@ -79,7 +79,7 @@ function holderOf(path: string): { readonly id: number; readonly command: string
     const command = readFileSync(`/proc/${id}/cmdline`, 'utf8').replaceAll('\0', ' ').trim();
     return { id, command: command.length > commandLengthMax ? `${command.slice(0, commandLengthMax)}…` : command };
   } catch {
-    return null; // not Linux, or the process has just exited
+    return null; // The system is not Linux, or the process that held the lock has just exited.
   }
 }
 

@@ -1,8 +1,8 @@
 /**
- * The home of a person or a service, with one sealed file per document. A random home key seals the documents. The passphrase or
- * keychain encrypts only the home key, so saving a document does not run the slow Argon2id.
- * Invariants: documents are replaced atomically. One process uses a home at a time (home-lock.ts). The folder has mode 0700,
- * and its files have mode 0600.
+ * Stores the home of a person or a service, with one sealed file per document. A random home key seals the documents.
+ * The passphrase or keychain encrypts only the home key, so saving a document does not run the slow passphrase hash Argon2id.
+ * Invariants: documents are replaced atomically. Only one process at a time uses a home (home-lock.ts).
+ * The folder has mode 0700, and its files have mode 0600.
  */
 import { chmod, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
 
 const homeKeyName = 'home-key';
 const suffix = '.sealed';
-/** Maximum attempts to read a consistent snapshot while another process writes. */
+/** The maximum number of attempts to read a consistent snapshot while another process writes to the home. */
 const readingsMax = 1000;
 const documentNamePattern = /^[a-z0-9][a-z0-9-]{0,99}$/;
 
@@ -32,13 +32,13 @@ const homeKeyDocument = z.object({ version: z.literal(1), key: z.string().refine
 
 /** All sealed documents of a home at one moment. */
 interface HomeSnapshot {
-  /** The key of the documents. */
+  /** The home key, which decrypts the documents. */
   readonly key: Uint8Array;
   /** Sealed documents by name. */
   readonly documents: ReadonlyMap<string, Uint8Array>;
 }
 
-/** What a child process needs to use a home that its parent has opened. */
+/** The values that a child process needs to use a home that its parent has opened. */
 export interface HomeAccess {
   readonly folder: string;
   readonly key: Uint8Array;
@@ -50,7 +50,7 @@ export class HomeStore {
   readonly #ports: SealingPorts;
   readonly #lock: HomeLock;
   readonly #key: Uint8Array;
-  /** Writes are serialized, so the last call wins. */
+  /** The queue of pending writes. Writes run one after another, so the last write to a document wins. */
   #writing: Promise<unknown> = Promise.resolve();
   #closed = false;
 
@@ -66,7 +66,7 @@ export class HomeStore {
     return (await readOrNull(folder, homeKeyName)) !== null;
   }
 
-  /** Opens the home in `folder`, or creates it. Throws like {@link HomeStore.open} and {@link HomeStore.create}. */
+  /** Opens the home in `folder`, or creates the home. Throws the same errors as {@link HomeStore.open} and {@link HomeStore.create}. */
   static async openOrCreate(folder: string, lock: DocumentLock): Promise<HomeStore> {
     return (await HomeStore.exists(folder)) ? HomeStore.open(folder, lock) : HomeStore.create(folder, lock);
   }
@@ -105,8 +105,8 @@ export class HomeStore {
   }
 
   /**
-   * Opens a home read-only for a backup. This takes no lock, so it works while another process uses the home. The returned `snapshot`
-   * function may throw `HOME_BUSY`.
+   * Opens a home read-only for a backup. This method takes no lock, so it works while another process uses the home.
+   * The returned `snapshot` function may throw `HOME_BUSY`.
    * @throws AppError `HOME_MISSING`, and the errors of `openDocument`
    */
   static async openForBackup(folder: string, lock: DocumentLock, ports = systemSealing): Promise<Pick<HomeStore, 'folder' | 'snapshot'>> {
@@ -116,8 +116,8 @@ export class HomeStore {
   }
 
   /**
-   * Turns a folder of restored documents into a home by sealing the documents' key with `lock`.
-   * File names must follow {@link documentFile}.
+   * Turns a folder of restored documents into a home. `key` is the home key of those documents, and this method seals it with `lock`.
+   * Each document's file must have the name that {@link documentFile} returns.
    * @throws AppError `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
    */
   static async adopt(folder: string, lock: DocumentLock, key: Uint8Array, ports = systemSealing): Promise<void> {
@@ -125,7 +125,9 @@ export class HomeStore {
     await writeHomeKey(folder, ports, lock, key);
   }
 
-  /** Opens a home whose lock the parent process holds. The parent must not use the documents that the child writes. */
+  /**
+   * Opens a home in a child process while the parent holds the home's lock. The parent must not use the documents that the child writes.
+   */
   static openInChild({ folder, key }: HomeAccess, childLock: HomeLock): HomeStore {
     return new HomeStore(folder, systemSealing, childLock, key);
   }
@@ -157,7 +159,7 @@ export class HomeStore {
     this.#requireOpen(name);
     // Seal immediately, because the caller may change the value while earlier writes are pending.
     const sealing = sealDocument(this.#ports, name, { key: this.#key }, value);
-    sealing.catch(() => undefined); // awaited below; this avoids an unhandled rejection
+    sealing.catch(() => undefined); // Avoids an unhandled rejection. The next line still awaits `sealing`.
     await this.#inTurn(async () => writeFileAtomically(pathOf(this.folder, name), await sealing));
   }
 
@@ -176,7 +178,7 @@ export class HomeStore {
     return documentNames(this.folder);
   }
 
-  /** Reads all documents for a backup. No write runs meanwhile, so the snapshot is consistent. */
+  /** Reads all documents for a backup. Writes wait until the reading is done, so the snapshot is consistent. */
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home must be open');
@@ -197,7 +199,7 @@ export class HomeStore {
     return Math.floor((await stat(pathOf(this.folder, name))).mtimeMs);
   }
 
-  /** Waits for pending writes, forgets the key and releases the lock. */
+  /** Waits for pending writes, erases the key from memory and releases the lock. */
   async close(): Promise<void> {
     await this.#writing;
     this.#closed = true;
@@ -241,9 +243,9 @@ function pathOf(folder: string, name: string): string {
   return join(folder, documentFile(name));
 }
 
-/** A home needs its own folder. Otherwise it could overwrite other files, such as a network's `network.json`. */
+/** A home needs a folder of its own. Otherwise the home could overwrite other files, such as a network's `network.json`. */
 async function requireOwnFolder(folder: string): Promise<void> {
-  // An unreadable folder or an existing home gets its own error later, when the home is created.
+  // This function does not refuse an unreadable folder or an existing home. `HomeStore.create` reports those cases with other errors.
   const files = await readdir(folder).catch(() => []);
   const isLeftByInterruption = (file: string) => file.startsWith(lockFileName) || file.endsWith(partialSuffix);
   if (files.every(isLeftByInterruption) || (await HomeStore.exists(folder))) return;
@@ -286,8 +288,8 @@ async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
 }
 
 /**
- * Rereads the documents until two reads are equal. Sealing is randomized, so every save changes a file's bytes. Equal reads therefore
- * prove that nothing was saved in between.
+ * Reads all documents repeatedly until two consecutive reads return the same bytes. Sealing is randomized, so every save changes a file's
+ * bytes. Two equal reads therefore prove that nothing was saved between them.
  */
 async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
   let before = await readDocuments(folder);

@@ -1,7 +1,8 @@
 /**
- * Starts the command line, the prover, a ceremony job or a share keeper as a child process.
- * When Electron runs as Node, the child runs a source file. A packaged app cannot run as Node, because the RunAsNode fuse is off.
- * A packaged app therefore starts a second copy of itself without windows, and arguments select the program.
+ * Starts one of Vouchsafe's own programs as a child process: the command line, the prover, a ceremony job or a share keeper.
+ * When Electron runs in Node mode, the child runs the program's source file.
+ * A packaged app has no Node mode, because Electron's build option (fuse) RunAsNode is off.
+ * A packaged app therefore starts a second copy of itself without windows, and selects the program with a command-line argument.
  */
 import { type ChildProcess, type SerializationType, type StdioOptions, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -14,21 +15,21 @@ const programs = {
 } as const;
 type OwnProgram = keyof typeof programs;
 
-/** Switch of the app that makes it run without windows. */
+/** The command-line switch that makes the app run without windows. */
 export const headlessSwitch = '--headless';
-/** After {@link headlessSwitch}, these arguments select a program. Any other argument is treated as a `vouchsafe` command. */
+/** Each of these words selects a program if it follows {@link headlessSwitch}. The app treats any other word as a `vouchsafe` command. */
 export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process', keeper: 'keeper-process' } as const;
 /**
- * This environment variable tells the app's services the path of the packaged app.
+ * The name of the environment variable that passes the path of the packaged app to the app's services.
  * A service cannot use its own `execPath`, because on macOS that path points to a different program.
  */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';
 
 /** Electron's additions to Node's `process`. */
 interface ElectronProcess {
-  /** `browser` in the app's main process, `utility` in its services. Absent when Electron runs as Node. */
+  /** The value is `browser` in the app's main process and `utility` in its services. It is absent when Electron runs in Node mode. */
   readonly type?: string;
-  /** Whether Electron got the app's path as an argument, as it does in a source checkout. */
+  /** Whether Electron was started with the app's path as an argument. This is the case in a source checkout. */
   readonly defaultApp?: boolean;
 }
 
@@ -41,8 +42,8 @@ export function startOwnProcess(
   const { type, defaultApp } = process as unknown as ElectronProcess;
   const own = program === 'command-line' ? args : [programWords[program]];
   const executable = type === 'utility' ? process.env[executableVariable] : undefined;
-  // Turn off Chromium's sandbox, because on Linux a service's child process may lack the privilege to start it. This is safe, because the
-  // sandbox applies only to web pages, and the child opens none.
+  // Turn off Chromium's sandbox. On Linux, a child process of a service may lack the privilege to start the sandbox. Turning it off is
+  // safe, because the sandbox applies only to web pages, and the child opens no web page.
   if (executable) return spawn(executable, ['--no-sandbox', headlessSwitch, ...own], { stdio, serialization });
   if (type !== 'browser') {
     const file = fileURLToPath(new URL(programs[program], import.meta.url));

@@ -1,4 +1,4 @@
-/** The sealed document with the private key of an authority's account on the chain. */
+/** Defines the sealed document that holds the private key of an authority's account on the chain. */
 import { z } from 'zod';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';

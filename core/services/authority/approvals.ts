@@ -1,6 +1,7 @@
 /**
- * Stores the proposals that this authority's operator must decide. The store also works before the authority has joined a network.
- * Invariant: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
+ * Stores the proposals that this authority's operator must approve or refuse. The store also works before the authority has joined a
+ * network.
+ * Invariants: a proposal's description (`words`) never changes. An approval is on disk before the authority acts on it.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
@@ -19,7 +20,7 @@ import {
 } from '../../sharing/authorities/approvals.ts';
 import type { AuthorityBase } from './context.ts';
 
-/** Limits for the proposals of one company. The limits leave room for the other companies' proposals. */
+/** The next two limits apply to each proposing company. One company therefore cannot fill the store and block the others' proposals. */
 const PROPOSER_OPEN_MAX = 64;
 const PROPOSER_BYTES_MAX = 1_000_000;
 const OPEN_MAX = 1024;
@@ -56,7 +57,10 @@ export class Approvals {
     return (await this.list()).find((approval) => approval.id === id);
   }
 
-  /** Stores a new proposal, or adds signers to a known one. Returns its state. @throws AppError `APPROVALS_FULL` */
+  /**
+   * Stores a new proposal. If the proposal is already stored, adds the new signers to it. Returns the proposal's state.
+   * @throws AppError `APPROVALS_FULL`
+   */
   async ask(proposal: Omit<StoredApproval, 'state'>): Promise<Approval['state']> {
     const { state } = await this.#update(proposal.id, (known, all) => {
       if (known !== undefined) return { ...known, needed: proposal.needed, signed: [...new Set([...known.signed, ...proposal.signed])] };
@@ -95,7 +99,7 @@ export class Approvals {
     return this.#change((all) => all.map((known) => (known.id === id ? { ...known, support: undefined, state: 'done' } : known)));
   }
 
-  /** Deletes a proposal that has become impossible. */
+  /** Deletes a proposal that can never be carried out. */
   drop(id: Hex): Promise<void> {
     return this.#change((all) => all.filter((known) => known.id !== id));
   }

@@ -1,4 +1,6 @@
-/** Finds another company's authority by its address, and the operator's own authority by the company's folder. */
+/**
+ * Finds the authority of another company from its address. Also finds the operator's own authority from the files in the company's folder.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressFor } from '../../adapters/http/http-service.ts';
@@ -16,7 +18,7 @@ import { readServiceDescription } from '../service-home.ts';
 /**
  * Fetches the card (name, URL and public keys) of the authority at `address`.
  * The address may end in a fingerprint, which is a hash that authenticates the card.
- * If the address has no fingerprint, the authority needs a certificate that this machine trusts.
+ * If the address has no fingerprint, the authority must present a TLS certificate that this machine trusts.
  * @throws AppError `AUTHORITY_ADDRESS_INVALID`, `SERVICE_*`
  */
 export async function cardAt(address: string, signal?: AbortSignal): Promise<AuthorityCard> {
@@ -38,13 +40,13 @@ export function infoAt(destination: Destination, signal?: AbortSignal): Promise<
   return connection.requestJson({ method: 'GET', path: '/v3/info', signal }, authorityInfoSchema);
 }
 
-/** Returns the destination of the authority that belongs to the company's folder `home`. */
+/** Returns the URL and the root certificate that are needed to reach the authority in the company folder `home`. */
 export async function ownDestination(home: string, known?: Network): Promise<Destination> {
   const pkg = join(home, 'pkg');
   const description = existsSync(join(pkg, 'service.json')) ? await readServiceDescription(pkg) : undefined;
   if (description?.service === 'pkg' && description.card) return { url: description.card.url, authority: description.card.authority };
   const network = known ?? (await networkIn(home)).network;
-  // A PKG of version 1 may run behind a reverse proxy, so only the network file has its address.
+  // A PKG of version 1 may run behind a reverse proxy. In that case only the network file has the PKG's public address.
   const { authorities, earlier } = network;
   const listed = authorities === undefined ? network.pkg : authorities.members.find(({ account }) => account === earlier?.enrolmentAddress);
   const url = listed?.url ?? (description === undefined ? network.pkg.url : addressFor(description.listen));

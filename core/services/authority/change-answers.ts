@@ -1,6 +1,7 @@
 /**
- * Answers the requests of an authority that proposes a change of the authorities, and asks this authority's operator for approval.
- * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list of authorities.
+ * Answers the requests that a proposer sends during a change, and asks this authority's operator to approve the change.
+ * A change replaces the list of authorities. The proposer is the authority that proposes the new list.
+ * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list.
  */
 import type { Hex } from '../../base/bytes.ts';
 import { APPROVAL_SECONDS } from '../../sharing/authorities/approvals.ts';
@@ -33,7 +34,10 @@ export class ChangeAnswers {
     this.#approvals = approvals;
   }
 
-  /** The caller must have authenticated the attempt's proposer. @throws AppError `CHANGE_INVALID`, `APPROVALS_FULL`, `CHAIN_*` */
+  /**
+   * Answers one request of the proposer. The caller must already have checked that the proposer signed the request.
+   * @throws AppError `CHANGE_INVALID`, `APPROVALS_FULL`, `CHAIN_*`
+   */
   async answer(request: ChangeRequest): Promise<ChangeAnswer> {
     const { engine, home, log } = this.#base;
     const { proposal } = request.attempt;
@@ -42,27 +46,28 @@ export class ChangeAnswers {
     const state = await this.#seat.check(request.attempt, terms);
     const checked = state === null ? null : new ChangeRounds(engine, state, request);
     const decision = await this.#askOperator(request, terms, checked?.consentsNeeded ?? request.needed);
-    // A current authority receives its new share even without its operator's approval.
-    // In the two rounds that deliver the share, the request already proves that a majority has consented.
+    // A current authority accepts its new share even if its operator has not approved the change. The share is delivered in the rounds
+    // `sealing-key` and `part`. A request in those rounds already proves that a majority has consented.
     const onlyReceives = checked?.round === 'sealing-key' || checked?.round === 'part';
     if (decision !== 'approved' && !onlyReceives) return decision === 'waiting' ? 'waiting' : 'refused';
     const change = checked ?? new ChangeRounds(engine, await this.#seat.state(proposal), request);
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
     const piece = await makePiece(this.#base, change, state === null);
-    // Consent is not logged, because a waiting proposer asks for it every few seconds.
+    // The consent round is not logged, because a proposer that waits for approvals repeats this round every few seconds.
     if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
     return piece;
   }
 
   /**
    * Cleans up after changes that are final or can never become final.
-   * Deletes the unused secrets of those changes, and closes their approvals.
-   * Returns whether a change is still open.
+   * Deletes the unused secrets of those changes, and marks their proposals as done or deletes them.
+   * Returns whether any change is still open.
    */
   async settle(): Promise<boolean> {
     const { keeper, clock } = this.#base;
-    // A sealing key is a temporary key that decrypts a new share. Delete the expired ones first, because reading the chain can fail.
+    // A sealing key is a temporary key that decrypts a new share. Delete the expired sealing keys before reading the chain, because that
+    // read can fail.
     await keeper.forgetSealingKeys(clock.nowMs(), 0);
     const state = await this.#seat.follow();
     if (state !== undefined) await keeper.forgetSealingKeys(clock.nowMs(), state.changes);
@@ -94,7 +99,7 @@ export class ChangeAnswers {
   }
 }
 
-/** Identifies a final change by its number and by the accounts of the authorities after the change. */
+/** Returns a text that identifies a final change. The text has the change's number and the accounts of the resulting authorities. */
 export function outcomeOf({ changes, accounts }: Pick<AuthoritiesState, 'changes' | 'accounts'>): string {
   return `change ${changes} ${accounts.join()}`;
 }

@@ -1,6 +1,6 @@
 /**
- * Makes this authority's pieces. A piece is a signed answer in one round of a change of the authorities
- * (docs/authorities.md, "Changing the list").
+ * Makes this authority's pieces. A change to the list of authorities takes five rounds, and a piece is an authority's signed answer in one
+ * round. See docs/authorities.md, "Changing the list".
  */
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -12,14 +12,17 @@ import type { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
 import type { AuthorityBase } from './context.ts';
 import { PENDING_SHARES_MAX } from './shares.ts';
 
-/** The lifetime of an attempt (one pass through all rounds). Authorities accept up to twice this time, because their clocks differ. */
+/**
+ * The lifetime of an attempt, which is one pass through all rounds.
+ * An authority accepts an attempt that expires up to twice this far in the future, because the authorities' clocks differ.
+ */
 export const ATTEMPT_SECONDS = 15 * 60;
 
 type Tools = Pick<AuthorityBase, 'engine' | 'keys' | 'keeper' | 'clock'>;
 
 /**
  * Returns this authority's piece for the current round. The caller must check the operator's approval first.
- * @param isInvited Set if this authority has no network yet.
+ * @param isInvited True if this authority was invited and has not joined a network yet.
  * @throws AppError `CHANGE_INVALID`
  */
 export async function makePiece(tools: Tools, change: ChangeRounds, isInvited: boolean): Promise<Piece> {
@@ -36,7 +39,8 @@ async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean)
     case 'consent':
       return new Uint8Array();
     case 'sealing-key': {
-      // An inviter controls the block times of its chain, so the key's lifetime is also limited by this authority's own clock.
+      // The inviting company controls the block times of its chain, so it could keep the sealing key alive for too long. This authority
+      // therefore also limits the key's lifetime by its own clock.
       const until = Math.min(change.attempt.until, tools.clock.nowMs() / 1000 + 2 * ATTEMPT_SECONDS);
       return tools.keeper.newSealingKey(change.attempt.proposer.account, change.terms.number, until);
     }
@@ -52,8 +56,8 @@ async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean)
 async function dealOf({ engine, keys, keeper }: Tools, change: ChangeRounds, isInvited: boolean): Promise<Uint8Array> {
   const sealingKeys = change.sealingKeys.map((key) => encodeSealingKey(engine, key));
   if (change.isFounding) return keeper.foundingDeal(sealingKeys, change.contextOf(keys.account.address));
-  // An invited authority must not use a stored share here.
-  // The inviter chooses the chain, so it could forge a chain state that selects a share stored for a different invitation.
+  // An invited authority must not use a stored share here, because the inviting company chooses the chain. That company could forge the
+  // chain's state to make this authority use a share that it received with another invitation.
   const deal = isInvited ? null : await keeper.deal(change.state, sealingKeys);
   if (deal === null) throw changeInvalid(say`This authority has no current share.`);
   return deal;

@@ -1,6 +1,6 @@
 /**
- * Carries out the change of the authorities that this authority's operator proposed.
- * The proposal is stored and retried until it takes effect, becomes impossible or expires.
+ * Carries out a change to the list of authorities that this authority's operator has proposed.
+ * The authority stores the proposal and retries it until the proposal takes effect, becomes impossible or expires.
  * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 import { z } from 'zod';
@@ -33,8 +33,9 @@ import { notProposer, type Seat } from './change-seats.ts';
 import type { AuthorityBase } from './context.ts';
 
 /**
- * The pause after an attempt that completed the consent round. Each such attempt can leave a pending share at every authority.
- * The pause keeps the number of these shares below `PENDING_SHARES_MAX`.
+ * The pause before the next attempt, if the last attempt got past the consent round. Such an attempt can leave a pending share at every
+ * authority. A pending share is a new share whose change is not final yet. The pause keeps the number of pending shares below
+ * `PENDING_SHARES_MAX`.
  */
 const RETRY_MS = 90_000;
 
@@ -51,14 +52,14 @@ export class ChangeProposer {
   readonly #parts: AuthorityBase & ProposerParts;
   readonly #inTurn = takeTurns();
   #pausedUntilMs = 0;
-  /** The companies that sent an invalid answer in the last attempt that completed all rounds. */
+  /** The names of the companies that sent an invalid answer. The list comes from the most recent attempt that completed all rounds. */
   #faulty: string[] = [];
 
   constructor(base: AuthorityBase, parts: ProposerParts) {
     this.#parts = { ...base, ...parts };
   }
 
-  /** Approves a proposal and makes one attempt. The proposal replaces the operator's previous proposal. */
+  /** Approves `proposal` for this authority's operator, and makes one attempt. `proposal` replaces the operator's previous proposal. */
   propose(proposal: Proposal): Promise<ChangeProgress> {
     return this.#inTurn(() => this.#advance(proposal, true)).catch((error: unknown) => {
       if (!isAppError(error)) throw error;
@@ -133,7 +134,7 @@ export class ChangeProposer {
     const waiting = obstacles.filter(({ reason }) => reason === 'waiting').map(({ account }) => account);
     if (change.round === 'consent') {
       const informed = [...waiting, ...change.pieces.map(({ author }) => author)];
-      // This request only passes on the consents, so each operator can see which companies have approved.
+      // This request only passes on the consents that were collected so far. Each operator can then see which companies have approved.
       // Failures are ignored here, because the next attempt reports them.
       await Promise.allSettled(
         informed.map((account) => this.#ask(cardOf(account), terms, { ...change.document, consents: [...change.pieces], needed })),

@@ -1,7 +1,7 @@
 /**
- * A seat is an authority's role in a change of the authorities.
- * A member is an authority that already belongs to a network. It checks proposals against that network.
- * A newcomer is an authority that has no network yet. It relies on its operator's approval.
+ * A seat is the role that an authority has when the list of authorities changes. The two roles are member and newcomer.
+ * A member is an authority that already belongs to a network. A member checks each proposal against that network.
+ * A newcomer is an authority that has no network yet. A newcomer relies on its operator's approval.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -31,7 +31,10 @@ import { requireKnownContracts } from '../network-renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
 import type { Signatures } from './signatures.ts';
 
-/** An invited authority stores the invitation with its new share. The invitation says which chain to watch for the final change. */
+/**
+ * An invited authority stores the invitation together with its new share.
+ * The invitation tells the authority which chain to watch until the change is final.
+ */
 export const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
 type Invitation = z.infer<typeof invitationSchema>;
 
@@ -39,16 +42,16 @@ export interface Seat {
   /** Returns the current authorities, or null for a newcomer. */
   present(): readonly AuthorityCard[] | null;
   /**
-   * Checks an attempt before the operator sees its proposal, and returns the state of the contract `Authorities`.
-   * A newcomer returns null, because it contacts a chain only after its operator has approved.
+   * Checks an attempt before the operator sees the proposal. A member returns the state of the contract `Authorities`.
+   * A newcomer returns null, because a newcomer contacts a chain only after its operator has approved the proposal.
    */
   check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
   state(proposal: Proposal): Promise<AuthoritiesState>;
-  /** Returns the public parameters after a final change. */
+  /** Returns the PKG's public parameters after the change has become final. */
   parameters(terms: ChangeTerms): Promise<Hex | undefined>;
   /** Applies the changes that have become final on the chain. A member also returns the state of the contract `Authorities`. */
   follow(): Promise<AuthoritiesState | undefined>;
-  /** Sends a signed call and waits until it is final. */
+  /** Sends a contract call with the authorities' signatures, and waits until the call is final. Only a member has this method. */
   make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
 }
 
@@ -59,7 +62,7 @@ export function memberSeat({ followed, authorities, keeper }: AuthorityContext, 
   const follow = async () => {
     if (authorities === null) return undefined;
     const now = await authorities.state();
-    await keeper.currentTwins(now); // deletes replaced shares
+    await keeper.currentTwins(now); // As a side effect, this call deletes the shares that a change has replaced.
     if (isBehind(now)) await followed.refresh();
     return now;
   };
@@ -108,7 +111,9 @@ export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined:
   };
 }
 
-/** Returns the invitations whose change has become final on the inviter's chain. Deletes the shares that can never be used. */
+/**
+ * Returns the invitations whose change has become final on the inviting company's chain. Also deletes the shares that can never be used.
+ */
 export async function finalInvitations(base: AuthorityBase): Promise<Invitation[]> {
   const { keeper } = base;
   const checks = (await keeper.pending()).map(async ({ published, invitation: stored }) => {
@@ -120,7 +125,7 @@ export async function finalInvitations(base: AuthorityBase): Promise<Invitation[
   });
   const results = await Promise.allSettled(checks);
   const final = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
-  // The chain of an abandoned founding may be unreachable. Ignore that error if the change of another invitation is final.
+  // If the founders abandoned a network, its chain may be unreachable. Ignore that error if another invitation has led to a final change.
   for (const result of results) if (result.status === 'rejected' && (final.length === 0 || !isAppError(result.reason))) throw result.reason;
   return final;
 }
@@ -133,7 +138,7 @@ function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityB
 
 /**
  * Checks that every contract in an invitation has bytecode that this program knows.
- * With a forged `EntityRegistry`, the inviting company could request the keys of any owner.
+ * Otherwise the inviting company could deploy a forged `EntityRegistry`, and then request the keys of any owner.
  */
 async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
   if (proposal.kind === 'change') {

@@ -1,4 +1,7 @@
-/** Serves the routes for founding a network and changing its authorities. Watches the chain for final changes (docs/authorities.md). */
+/**
+ * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/authorities.md).
+ * Also watches the chain for changes that have become final.
+ */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
@@ -16,25 +19,32 @@ import type { AuthorityBase, AuthorityContext } from './context.ts';
 import type { BackgroundTask } from './server.ts';
 import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
 
-/** The polling interval while a change is open. */
+/** The interval for polling the chain while a change is open. */
 const POLL_MS = 2000;
 /**
- * The polling interval right after a new share has arrived.
- * The interval is short, because the network may have no working majority until the new authorities have seen the change and joined.
+ * The interval for polling the chain right after this authority has received a new share.
+ * The interval is short, because the new authorities join only after they have seen the final change on the chain.
+ * Until they join, the network may have no working majority.
  */
 const EAGER_POLL_MS = 250;
-/** The longest time that the operator's request waits for a result. If there is no result yet, the operator's program asks again. */
+/**
+ * The longest time that this service lets an operator's request wait for a result.
+ * If there is no result by then, the service answers `running`, and the operator's program asks again.
+ */
 const ANSWER_MS = 3000;
 
 export interface NewcomerChanges extends Required<BackgroundTask> {
   /**
-   * Returns the foundings that are final on the chain and gave this authority a share.
+   * Returns each founding of a network that is final on the chain and gave this authority a share.
    * Each entry includes the public parameters that this authority computed.
    */
   founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;
 }
 
-/** Adds the routes to an authority without a network. `onJoined` receives the network file once a change has added this authority. */
+/**
+ * Adds the routes for an authority that has no network yet.
+ * `onJoined` receives the network file once a change has added this authority to a network.
+ */
 export function addChanges(
   app: FastifyInstance,
   base: AuthorityBase,
@@ -47,7 +57,7 @@ export function addChanges(
   };
 }
 
-/** Adds the routes to an authority in a network. */
+/** Adds the routes for an authority that belongs to a network. */
 export function addMemberChanges(
   app: FastifyInstance,
   context: AuthorityContext,
@@ -70,8 +80,8 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
 
   const senders = new WeakMap<FastifyRequest, Hex>();
   const knownKey = (keyId: Hex) => {
-    // A newcomer knows no other authority's key, so it accepts any signer.
-    // Instead, the two operators check that they see the same short code for the proposal, for example by phone.
+    // A newcomer does not know the keys of other authorities, so it accepts a request from any signer. The newcomer's operator and the
+    // proposer's operator authenticate the proposal instead. They compare its short code, for example by phone.
     if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
     return keyId;
   };
@@ -109,7 +119,7 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
   };
 }
 
-/** Repeats a step until the service stops. A failure that repeats is logged once. */
+/** Repeats a step until the service stops. If the step keeps failing with the same error, that error is logged only once. */
 export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>, pauseMs = POLL_MS): Promise<void> {
   let logged = '';
   while (!stopped.aborted) {

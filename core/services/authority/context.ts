@@ -20,21 +20,24 @@ import type { Keeper } from './share-keeper.ts';
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {
   readonly home: string;
-  /** The URL of the company's own chain node. If the URL is set, the authority must read no other node. */
+  /** The URL of the company's own chain node. If this URL is set, the authority must read the chain only through that node. */
   readonly rpcUrl?: string | undefined;
   readonly documents: Documents;
-  /** Holds the used nonces and the log of issued keys. */
+  /** Stores the nonces of past HTTP requests, and the log of issued keys. */
   readonly database: DatabaseSync;
   readonly engine: PairingEngine;
   readonly keys: AuthorityKeys;
   readonly keeper: Keeper;
   readonly authentication: RequestAuthentication;
-  /** Throws unless this authority's operator signed the request. With `bodyFollows`, the route checks the body later. */
+  /**
+   * Throws unless this authority's operator signed the request.
+   * If `bodyFollows` is true, this function does not check the body. The route must then call `requireSignedBody` itself.
+   */
   readonly requireOperator: (request: FastifyRequest, bodyFollows?: boolean) => Promise<void>;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: ServiceLog;
-  /** Aborts when the service stops. */
+  /** This signal is aborted when the service stops. */
   readonly stopped: AbortSignal;
 }
 
@@ -48,6 +51,6 @@ export interface AuthorityContext extends AuthorityBase {
   readonly applications: Applications;
   /** Null if the network has no contract `Authorities`. */
   readonly authorities: AuthoritiesReader | null;
-  /** Sends all transactions of the authority's account, so that their nonces cannot collide. */
+  /** Sends all transactions of the authority's account. With only one sender, two transactions cannot get the same nonce. */
   readonly outbox: Outbox;
 }

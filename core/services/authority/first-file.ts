@@ -1,7 +1,7 @@
 /**
- * The last step of founding a network.
- * Each founder checks the first network file, signs the file's hash, and waits until the chain has recorded that hash.
- * Invariant: a founder signs only if the file matches the approved proposal and the public parameters that the founders generated.
+ * In the last step of founding a network, each founder checks the first network file and signs the file's hash.
+ * The founder then waits until the chain has recorded that hash.
+ * Invariant: a founder signs only a file that matches the approved proposal and has the public parameters that the founders generated.
  * All contracts in the file must also have bytecode that this program knows.
  */
 
@@ -49,7 +49,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
   });
 }
 
-/** Returns the first network file, or undefined until the founding is complete. */
+/** Returns the first network file. Returns undefined as long as the chain has not recorded the hash of a network file. */
 export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBase): Promise<string | undefined> {
   const signed = await documents.load(signedDocument, signedSchema);
   if (signed === undefined) return undefined;
@@ -58,7 +58,8 @@ export async function recordedFirstFile({ documents, home, rpcUrl }: AuthorityBa
   const reader = createAuthoritiesReader(provider, network.pkg.enrolmentAddress, network.chain.confirmations);
   const { networkFile } = await reader.state().finally(() => provider.destroy());
   if (networkFile === null) return undefined;
-  // If no stored file has the recorded hash, the network already has a newer file. The authority fetches that file after it has joined.
+  // If none of the stored files has the hash that is on the chain, the network already has a newer file. The authority fetches the newer
+  // file after it has joined.
   return (await storedNetworkFile(home, networkFile)) ?? signed.file;
 }
 

@@ -1,4 +1,4 @@
-/** Creates a company's folder, with the homes of its operator and its authority. The company joins a network later. */
+/** Creates a company's folder, which holds two homes: one for the operator and one for the authority. The company joins a network later. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -21,7 +21,7 @@ import { readServiceDescription, type ServicePlace, writeServiceDescription } fr
 import { type PlacePlan, placeOf } from '../service-place.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 
-/** Port 0 picks a free port. */
+/** The settings of a new authority. If the port is 0, `createAuthorityHome` picks a free port. */
 interface AuthorityPlan extends PlacePlan {
   readonly home: string;
   readonly lock: DocumentLock;
@@ -49,7 +49,10 @@ export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: 
   return { card, address: cardAddress(card) };
 }
 
-/** Returns the address of the authority in `home`, or null if that authority was created together with its network. */
+/**
+ * Returns the address of the authority in `home`.
+ * Returns null if `home` stores no card. This is the case for an authority that was created together with its network.
+ */
 export async function addressOf(home: string): Promise<string | null> {
   const known = await storedAuthority(home);
   return known === undefined ? null : cardAddress(known.card);
