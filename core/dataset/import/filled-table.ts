@@ -44,7 +44,8 @@ export async function fillTable({ recipe, rows }: Reading, choices: TableChoices
   const isTimePart = (position: number) => plan.time?.parts.some(({ column }) => column === position) === true;
   const chosen = (isLong ? [...recipe.series.values()] : recipe.columns).filter((_, place) => choices.columns?.has(place) ?? true);
   const recipes = isLong ? chosen : chosen.filter(({ position }) => !isTimePart(position));
-  if (recipes.length + (time === null ? 0 : 1) > COLUMNS_MAX) throw tooManyColumns(recipes.length + 1, COLUMNS_MAX);
+  const columnCount = recipes.length + (time === null ? 0 : 1);
+  if (columnCount > COLUMNS_MAX) throw tooManyColumns(columnCount, COLUMNS_MAX);
   const columns = recipes.map((column) => new ColumnCells(column, plan));
   const mainTime = plan.time?.parts[0]?.column ?? 0;
   const timeIndex = isLong ? 0 : recipes.filter(({ position }) => position < mainTime).length;

@@ -217,7 +217,7 @@ export class TimeScanner {
     }
     if (this.#count === 0) return weekdays.has(word);
     if (word === 'uhr' || word === 'h') return true;
-    const offset = zones[word];
+    const offset = Object.hasOwn(zones, word) ? zones[word] : undefined;
     if (offset === undefined) return false;
     this.offset = offset;
     return true;

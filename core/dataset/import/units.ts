@@ -118,7 +118,7 @@ export function ucumOf(text: string): string | null {
     .replaceAll(/[µμ]/g, 'u')
     .replaceAll(/ohms?|ω/giu, 'Ohm')
     .replaceAll(/[⁻¹²³^]/g, (sign) => superscripts[sign] as string);
-  const spelled = spellings[unit.toLowerCase()];
+  const spelled = entryOf(spellings, unit.toLowerCase());
   if (spelled !== undefined && !symbols.has(unit)) return spelled;
   const parts = unit.split(/([./·* ])/);
   const written = parts.map((part, index) => {
@@ -127,7 +127,7 @@ export function ucumOf(text: string): string | null {
     // `Nm3` means normal cubic metres, not newton metres cubed.
     if (part === 'Nm3') return part;
     const symbol = symbols.has(name) ? name : ((name.length > 1 ? byLowerCase.get(name.toLowerCase()) : undefined) ?? null);
-    const code = spellings[name.toLowerCase()];
+    const code = entryOf(spellings, name.toLowerCase());
     if (symbol === null) return code === undefined ? null : code + exponent;
     // UCUM reads from left to right, so `g/kWh` must become `g/kW/h`. The form `g/kW.h` would mean (g/kW) * h.
     return (inUcum[symbol] ?? symbol).replace('.', exponent + (parts[index - 1] === '/' ? '/' : '.')) + exponent;
@@ -204,7 +204,7 @@ export function unitInLegend(text: string): string | null {
   const unit = [...text.matchAll(/\(in ([^)]{1,30})\)/g)].at(-1)?.[1];
   if (unit === undefined) return null;
   const [, factor = '', name = ''] = /^(0\.0*1 )?(.*)$/.exec(unit) ?? [];
-  return factor + (longUnits[name.toLowerCase()] ?? name);
+  return factor + (entryOf(longUnits, name.toLowerCase()) ?? name);
 }
 
 const readable: Readonly<Record<string, string>> = {
@@ -225,5 +225,10 @@ const readable: Readonly<Record<string, string>> = {
 
 /** Returns the common spelling of a UCUM code. */
 export function unitForPeople(code: string): string {
-  return Object.hasOwn(readable, code) ? (readable[code] as string) : code;
+  return entryOf(readable, code) ?? code;
+}
+
+/** Looks up text from a user's file. A plain index would also find inherited properties, such as `constructor`. */
+function entryOf(table: Readonly<Record<string, string>>, key: string): string | undefined {
+  return Object.hasOwn(table, key) ? table[key] : undefined;
 }
