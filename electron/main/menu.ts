@@ -68,14 +68,15 @@ export function setMenu({ words, command, lock }: MenuPorts): () => void {
         ],
       },
       {
+        // These items show no shortcuts. The window maps Ctrl+1 to Ctrl+9 to its navigation rail, which differs for each role.
         label: words(say`Go`),
         submenu: [
-          { label: words(say`Home`), accelerator: 'CmdOrCtrl+1', click: () => command('home') },
-          { label: words(say`My data`), accelerator: 'CmdOrCtrl+2', click: () => command('datasets') },
-          { label: words(say`Requests`), accelerator: 'CmdOrCtrl+3', click: () => command('open-requirements') },
-          { label: words(say`My requests`), accelerator: 'CmdOrCtrl+4', click: () => command('requirements') },
-          { label: words(say`Received data`), accelerator: 'CmdOrCtrl+5', click: () => command('received') },
-          { label: words(say`Coins and history`), accelerator: 'CmdOrCtrl+6', click: () => command('activity') },
+          { label: words(say`Home`), click: () => command('home') },
+          { label: words(say`My data`), click: () => command('datasets') },
+          { label: words(say`Requests`), click: () => command('open-requirements') },
+          { label: words(say`My requests`), click: () => command('requirements') },
+          { label: words(say`Received data`), click: () => command('received') },
+          { label: words(say`Coins and history`), click: () => command('activity') },
         ],
       },
       {
