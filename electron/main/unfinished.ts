@@ -12,20 +12,20 @@ const suffix = '.unfinished';
 /**
  * Runs `work`, which creates `folder` and adds it to the installation file.
  * If `work` fails, this function calls `undo`, and then removes the folder and its marker.
+ * If this clean-up fails too, the marker stays, and the app removes the folder at its next start.
  */
 export async function whileMaking<Result>(folder: string, work: () => Promise<Result>, undo: () => Promise<unknown>): Promise<Result> {
   const mark = `${folder}${suffix}`;
   await mkdir(dirname(folder), { recursive: true });
   await writeFile(mark, '');
-  try {
-    return await work();
-  } catch (error) {
+  const result = await work().catch(async (error: unknown) => {
     await undo();
     await rm(folder, { recursive: true, force: true });
-    throw error;
-  } finally {
     await rm(mark, { force: true });
-  }
+    throw error;
+  });
+  await rm(mark, { force: true });
+  return result;
 }
 
 /**

@@ -41,3 +41,13 @@ test('at start-up, the app removes only folders that are marked as unfinished an
   expect(readdirSync(parent).sort()).toEqual(['known', 'old']);
   expect(readdirSync(join(parent, 'known'))).toEqual(['data']);
 });
+
+test('if both the set-up and its clean-up fail, the next start removes the folder', async () => {
+  const fail = async () => {
+    fill('failed');
+    throw new Error('the service does not stop');
+  };
+  await expect(whileMaking(join(parent, 'failed'), fail, fail)).rejects.toThrow('does not stop');
+  await clearUnfinished(parent, []);
+  expect(readdirSync(parent)).toEqual([]);
+});
