@@ -43,7 +43,10 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
     tables.set(path, table);
     for (const [oldest, old] of [...tables].slice(0, -TABLES_MAX)) {
       tables.delete(oldest);
-      await old.then((opened) => opened.close());
+      await old.then(
+        (opened) => opened.close(),
+        () => undefined, // the call that opened this table reports the error
+      );
     }
     try {
       return await table;
