@@ -42,6 +42,7 @@ export async function makeMissingCircuits(
 ): Promise<void> {
   if (builtArtifacts.packaged) return;
   const { twoAtATime } = await import('../../../circuits/prepared-keys.ts');
+  signal?.throwIfAborted();
   const done = new Map<string, number>();
   const making = twoAtATime(circuits, async (circuit) => {
     await madeHere(circuit, (text) => {
