@@ -99,13 +99,10 @@ export class AttackedCircuit {
     return this.#simplified.count;
   }
 
-  /**
-   * Returns the constraints to attack in the unsimplified circuit. These are all constraints that multiply wires. If the circuit has a
-   * public signal R, the linear constraint that checks R is included too.
-   */
+  /** Returns the constraints to attack in the unsimplified circuit. These are all constraints that multiply wires. */
   targets(): number[] {
-    return Array.from({ length: this.#plain.count }, (_, constraint) => constraint).filter(
-      (constraint) => this.#plain.isProduct(constraint) || this.signalsOf(constraint).join() === 'R',
+    return Array.from({ length: this.#plain.count }, (_, constraint) => constraint).filter((constraint) =>
+      this.#plain.isProduct(constraint),
     );
   }
 

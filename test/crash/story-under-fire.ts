@@ -90,11 +90,7 @@ export class StoryUnderFire {
   }
 
   #fail(code: string, text: string): void {
-    // The story's check of the fragments fails if the buyer is still waiting for proxies that are down. The purchase itself has not failed,
-    // but the story must run again.
-    const waiting = code === 'STORY_CHECK_FAILED' && text.startsWith('fragments proved');
-    if (!this.#options.underFire() || !(interruptions.has(code) || waiting))
-      this.#options.onViolation(`the story failed: ${code}: ${text}`);
+    if (!this.#options.underFire() || !interruptions.has(code)) this.#options.onViolation(`the story failed: ${code}: ${text}`);
     this.interrupted.set(code, (this.interrupted.get(code) ?? 0) + 1);
   }
 
