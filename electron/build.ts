@@ -1,7 +1,8 @@
 /**
- * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md). A build
- * does not break a running app: the build replaces a folder only when the new version is complete. Old chunks are kept for a day, because a
- * running app may still load them. `--package` removes them at once.
+ * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md).
+ * A build does not break a running app, because it replaces an output folder only when the new folder is complete.
+ * The build also keeps the chunks of earlier builds for a day, because a running app may still load them.
+ * With `--package`, the build removes the old chunks at once.
  */
 import { cpSync, existsSync, linkSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +13,7 @@ import { build, type Plugin } from 'vite';
 import { contract, events, secretContract } from './ipc-contract.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-/** build/main has the same depth as electron/main, so places.ts finds the project root from both. */
+/** build/main and electron/main are both two levels below the project root, so places.ts finds the root from either folder. */
 const folders = {
   main: join(root, 'build', 'main'),
   icons: join(root, 'build', 'app', 'icons'),
@@ -31,7 +32,7 @@ if (import.meta.main) {
   writeFileSync(join(root, 'build', 'window-modules.json'), JSON.stringify(await buildPages()));
 }
 
-/** Bundles the main process and returns its source files. `debugging` adds source maps. */
+/** Bundles the main process, and returns the paths of the bundled source files. `debugging` adds source maps. */
 export async function buildMain({ debugging = false } = {}): Promise<string[]> {
   const dir = begin(folders.main);
   const bundle = await rolldown({
@@ -86,7 +87,7 @@ export async function buildPreloadScripts(): Promise<void> {
   settle(folders.preload);
 }
 
-/** Builds the pages with additional Vite `plugins` and returns their source files. */
+/** Builds the pages and returns the paths of the bundled source files. `plugins` are additional Vite plugins. */
 export async function buildPages(plugins: readonly Plugin[] = []): Promise<string[]> {
   const built = await build({
     root: join(root, 'renderer'),
@@ -98,13 +99,13 @@ export async function buildPages(plugins: readonly Plugin[] = []): Promise<strin
       outDir: begin(folders.pages),
       emptyOutDir: true,
       target: 'chrome148',
-      // Inlined assets would need a content policy that allows data: URLs.
+      // Do not inline assets, because the Content Security Policy would then have to allow `data:` URLs.
       assetsInlineLimit: 0,
-      // Chunks come from the disk, so their number and size matter less than over a network.
+      // The app loads chunks from the disk, not over a network, so their number and size matter little.
       chunkSizeWarningLimit: 2048,
       rolldownOptions: {
         input: { main: join(root, 'renderer', 'index.html'), secret: join(root, 'renderer', 'secret.html') },
-        // Icons are tiny, so one request for each would dominate the load time.
+        // Put all icons into one chunk. Icons are tiny, so separate requests for them would take up most of the load time.
         output: { codeSplitting: { groups: [{ name: 'icons', test: /lucide-react/ }] } },
       },
     },
@@ -124,8 +125,8 @@ function begin(folder: string): string {
 }
 
 /**
- * Replaces `folder` with its staged version. Old files in the subfolder `parts` are kept.
- * Their names must include a content hash, so that an old and a new file never have the same name.
+ * Replaces `folder` with its staging folder (see `begin`). Old files in the subfolder `parts` are kept for a day.
+ * The file names in that subfolder must include a hash of the content, so that two different files never have the same name.
  */
 function settle(folder: string, parts?: string): void {
   const earlier = parts === undefined ? undefined : join(folder, parts);
@@ -141,7 +142,7 @@ function settle(folder: string, parts?: string): void {
 }
 
 /**
- * Checks that the set-up script lists every source file of the main process.
+ * Checks that the set-up script lists every source file of the main process as an input of this build.
  * A change to an unlisted file would not trigger a rebuild.
  */
 async function requireKnownInputs(modules: readonly string[]): Promise<void> {

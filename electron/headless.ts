@@ -1,6 +1,6 @@
 /**
- * `vouchsafe --headless COMMAND ...` runs the command line in this process, without a display. Servers need this mode, because the
- * packaged app cannot run as plain Node.
+ * `vouchsafe --headless COMMAND ...` runs the command line inside Electron's main process, without a display.
+ * Servers need this mode, because the packaged app cannot run as plain Node.
  */
 import { constants } from 'node:os';
 import { join } from 'node:path';
@@ -12,11 +12,11 @@ export function isHeadless(argv: readonly string[]): boolean {
 }
 
 /**
- * Runs the command after `--headless` and exits. Call this function before Electron is ready, and do not start the windowed app
- * afterwards.
+ * Runs the command that follows `--headless` in `argv`, then exits.
+ * Call this function before Electron's `ready` event, and do not start the windowed app afterwards.
  */
 export function runHeadless(argv: readonly string[]): void {
-  // Set this switch before Electron is ready, because Electron then connects to the display.
+  // Set this switch before the `ready` event, because Electron connects to the display at that moment.
   if (process.platform === 'linux') app.commandLine.appendSwitch('ozone-platform', 'headless');
   // Keep Chromium's non-fatal messages (no message bus, no GPU) out of the command's output.
   app.commandLine.appendSwitch('log-level', '3');
@@ -26,11 +26,11 @@ export function runHeadless(argv: readonly string[]): void {
 
   const args = argv.slice(argv.indexOf(headlessSwitch) + 1).filter((word) => !isChromiumSwitch(word));
   let done = false;
-  // Electron quits on a signal, but the command must clean up first.
+  // Electron normally quits when it receives a signal. Prevent that, because the command must clean up first.
   app.on('before-quit', (event) => {
     if (done) return;
     event.preventDefault();
-    // A command without a signal handler exits at once, as on Node.
+    // If the command has no signal handler, exit at once, as Node would.
     if (!process.emit('SIGTERM', 'SIGTERM')) app.exit(128 + constants.signals.SIGTERM);
   });
   void app
@@ -49,7 +49,10 @@ const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.keeper, () => import('../core/services/authority/keeper-process.ts')],
 ]);
 
-/** Resolves to the command's exit status. Never resolves for one of `ownPrograms`, which run until their parent stops them. */
+/**
+ * Resolves to the command's exit status.
+ * If `args` selects one of `ownPrograms`, the promise never resolves. Those programs run until their parent process stops them.
+ */
 async function run(args: readonly string[]): Promise<number> {
   const program = ownPrograms.get(args[0]);
   if (program !== undefined) {

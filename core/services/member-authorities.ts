@@ -1,6 +1,6 @@
 /**
- * The client through which a member applies, enrols pseudonyms and gets identity keys from the authorities.
- * The client follows changes of the list of authorities.
+ * The client through which a person applies for membership, enrols pseudonyms and gets identity keys from the authorities.
+ * If the list of authorities changes, the client switches to the new list.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -47,9 +47,9 @@ const RETRIES_MAX = 2;
 const RETRY_MS = 500;
 
 const reportedDocument = 'pseudonyms-reported';
-/** `counts` holds the number of pseudonyms that each authority has confirmed, by account. */
+/** `counts` maps each authority's account to the number of this member's pseudonyms that the authority has confirmed. */
 const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(), counts: z.record(z.string(), z.int()) });
-/** These limits keep an offline authority from delaying every command. */
+/** The timeout and the minimum interval for `report`. Without these limits, an offline authority would delay every command. */
 const REPORT_MS = 3000;
 const REPORT_INTERVAL_MS = 10 * 60_000;
 
@@ -78,7 +78,7 @@ export class MemberAuthorities implements TradePkg {
     return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: offerId.toString() }));
   }
 
-  /** Returns whether a majority is reachable. */
+  /** Returns whether a majority of the authorities is reachable. */
   async isReachable(): Promise<boolean> {
     const authorities = this.#listed();
     return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
@@ -97,7 +97,11 @@ export class MemberAuthorities implements TradePkg {
     return admissionAt(this.#listed(), this.#statusRequest(applicationId));
   }
 
-  /** Returns enrolments with the approved roles, signed by a majority. @throws AppError `PKG_NOT_APPROVED` */
+  /**
+   * Returns an enrolment for each pseudonym, with the roles that the operators approved.
+   * A majority of the authorities signs each enrolment.
+   * @throws AppError `PKG_NOT_APPROVED`
+   */
   enrol(applicationId: Hex, pseudonyms: readonly PseudonymKeys[]): Promise<SignedEnrolment[]> {
     const statusAt = this.#statusRequest(applicationId);
     return this.#withCurrent(async (authorities) => {
@@ -109,7 +113,10 @@ export class MemberAuthorities implements TradePkg {
     });
   }
 
-  /** Sends the first `count` pseudonyms to each authority that may lack some. If an authority fails, a later call tries it again. */
+  /**
+   * Sends the member's first `count` pseudonyms to each authority that has not confirmed all of them yet.
+   * If the request to an authority fails, a later call of this method repeats the request.
+   */
   async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
     const { applicant, documents } = this.#options;
     const authorities = this.#listed();
@@ -158,7 +165,7 @@ export class MemberAuthorities implements TradePkg {
 
   /**
    * Returns the applicant's details. The first release did not store them in the member's home.
-   * If the details are missing there, they are fetched from the authority that was originally the network's only PKG.
+   * If the home lacks the details, this method fetches them from the authority that was originally the network's only PKG.
    */
   async #details(): Promise<Applicant | undefined> {
     const { applicant, documents } = this.#options;
@@ -171,7 +178,10 @@ export class MemberAuthorities implements TradePkg {
     return person;
   }
 
-  /** Returns the authorities that the network file lists. With this list, a person can apply even while the chain is offline. */
+  /**
+   * Returns the authorities that the network file lists.
+   * This method does not read the chain, so a person can apply even while the chain is offline.
+   */
   #listed(): PanelClient {
     return new PanelClient(this.#network, panelOf(this.#network, null));
   }

@@ -1,4 +1,4 @@
-/** Deploys the contracts of a new network, and signs its first network file. */
+/** Deploys the contracts of a new network, and signs the network's first network file. */
 import { Wallet } from 'ethers';
 import { deployContracts } from '../adapters/chain/contract-deployment.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
@@ -19,7 +19,7 @@ import type { OperatorKeys } from './network-operator.ts';
 /** Funds for an authority's account, which pays the fees of verdicts and other calls. */
 export const JUDGE_WEI = 10n ** 18n;
 
-/** The parts of a new network that exist before its contracts. */
+/** The parts of a new network that already exist before its contracts are deployed. */
 export interface NetworkSite {
   readonly network: Pick<Network, 'name' | 'chain' | 'authority'>;
   readonly market: Pick<TradeMarket, 'circuits' | 'threshold' | 'proxies'>;
@@ -28,7 +28,7 @@ export interface NetworkSite {
   readonly pkg: HomeStore;
   readonly validators: readonly HomeStore[];
   readonly provider: ChainProvider;
-  /** Called for each contract and each verifying key. */
+  /** Reports progress: called once for each contract and each verifying key that is deployed. */
   readonly onDeployed: (step: Sentence) => void;
 }
 
@@ -43,7 +43,7 @@ export const finalHeight = asking(async ({ provider, network }: NetworkSite) =>
 /** Deploys a network whose only authority runs at `url`. Returns the network file. */
 export async function deployAlone(site: NetworkSite, url: string): Promise<string> {
   const documents = homeDocuments(site.pkg);
-  // The authority has the network's name, with spaces in place of characters that an authority's name must not contain.
+  // The authority is named after the network. Characters that are forbidden in an authority's name are replaced with spaces.
   const name = site.network.name.replaceAll(/[\p{C}\p{Z}]/gu, ' ');
   const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
   const firstBlock = await finalHeight(site);

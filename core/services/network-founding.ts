@@ -1,6 +1,6 @@
 /**
  * Founds a network together with other companies (docs/authorities.md). The company that runs this module is the first founder.
- * Invariant: the founders get control of the treasury and the validators only after the network file's hash is on the chain.
+ * Invariant: the founders get joint control of the treasury and the validators only after the chain stores the network file's hash.
  * Until then, the list of founders can still change.
  */
 
@@ -46,11 +46,17 @@ const draftDocument = 'founding';
 const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
 
 export interface Founding {
-  /** The name of the first founder. The default is the name of its authority if one exists, and otherwise the network's name. */
+  /**
+   * The company name of the first founder.
+   * If that company already has an authority, the default is the authority's name. Otherwise the default is the network's name.
+   */
   readonly company?: string | undefined;
   /** The addresses of the other founders' authorities. */
   readonly founders: readonly string[];
-  /** Called when the list of missing approvals changes. Before they approve, the operators check that they all see the same `code`. */
+  /**
+   * Called when the list of companies that have not approved yet changes.
+   * `code` is a short fingerprint of the proposal. Before approving, the operators check that they all see the same code.
+   */
   readonly onWaiting?: (names: readonly string[], code: string) => void;
 }
 
@@ -86,7 +92,7 @@ export async function gatherFounders(plan: FoundingPlan, founding: Founding, por
 
 /**
  * Founds the network and returns its file. The chain and the first founder's authority must be running.
- * Waits for the founders' approvals until the plan's signal aborts. Safe to repeat.
+ * Waits for the founders' approvals without a time limit, unless `plan.signal` cancels the wait. Safe to repeat.
  */
 export async function foundTogether(site: NetworkSite, founders: AuthorityCard[], plan: FoundingPlan): Promise<string> {
   const proposal = await proposalOf(site, founders, plan.home);
@@ -102,7 +108,10 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
   return text;
 }
 
-/** Reuses the proposal of an interrupted run, so its approvals stay valid. If the settings have changed, deploys a new contract. */
+/**
+ * Returns the proposal for the founding. The proposal of an interrupted run is reused, so the approvals already given stay valid.
+ * If there is no such proposal or the settings have changed, deploys a new contract `Authorities` and creates a new proposal.
+ */
 async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
   const { provider, network } = site;
   const documents = homeDocuments(site.operator);
@@ -170,7 +179,10 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
   await sendAndWait(provider, new Wallet(keys.treasuryKey, provider), { to: contract, data }, network.chain.confirmations);
 }
 
-/** Gives a founder time to read the chain before the validators stop. A slower founder joins when the network starts. */
+/**
+ * Waits up to `JOIN_MS` until a founder's authority has read the chain and joined the network.
+ * The validators stop when the founding ends. An authority that has not joined by then joins when the network is started again.
+ */
 async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
   for (const untilMs = performance.now() + JOIN_MS; performance.now() < untilMs; await delay(JOIN_POLL_MS)) {
     try {

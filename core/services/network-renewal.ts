@@ -1,8 +1,8 @@
 /**
  * Fetches a newer network file from the network's services.
- * Invariant: once the contract `Authorities` holds the hash of an approved file, no other file is accepted.
- * Until then, a new file must have the same signer as the known file.
- * New contracts must have bytecode that this program knows.
+ * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only the file with that hash.
+ * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the file that is in use.
+ * Each contract that a new file adds must have bytecode that this program knows.
  */
 
 import { addAbortListener } from 'node:events';
@@ -28,7 +28,7 @@ import { networkAnswerSchema } from '../sharing/trade/messages.ts';
 import { storedNetworkFile } from './authority/network-files.ts';
 import { networkFileName } from './person-home.ts';
 
-/** How long to wait for the known chain nodes before looking for other nodes in a newer network file. */
+/** If the chain nodes in the known file do not answer within this time, this module looks for a newer file that lists other nodes. */
 const KNOWN_NODES_MS = 1000;
 
 /** A network with the text of its file. */
@@ -46,19 +46,19 @@ interface Asking {
   /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
   readonly isPkg?: boolean;
   /**
-   * Asks the chain even if the known file lists only one authority.
-   * Asking that authority is not always enough, because it may serve an outdated file for some seconds.
+   * If true, the approved file's hash is read from the chain even if the known file lists only one authority.
+   * Asking that authority is not always enough, because the authority may still serve the old file for some seconds after a change.
    */
   readonly asksChain?: boolean;
   /** Cancels the wait for services. */
   readonly signal?: AbortSignal | undefined;
-  /** A further candidate for the newer file: a file that the operator has put into the home of a running service. */
+  /** A file that the operator has put into the home of a running service. It is checked like a file fetched from a service. */
   readonly stored?: HeldNetwork;
   /** Runs before the new file is written. */
   readonly onAccepted?: (next: HeldNetwork) => Promise<void>;
 }
 
-/** Updates the network file in `home` if possible, and returns it. */
+/** Replaces the network file in `home` if a newer file is available. Returns the file that is in the home afterwards. */
 export async function renewedNetwork(home: string, rpcUrl?: string): Promise<HeldNetwork> {
   const known = await networkIn(home);
   return (await renewNetworkFile(home, known, { asksChain: true, rpcUrl })) ?? known;
@@ -82,7 +82,8 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   const { stored = known } = asking;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
   let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
-  // A lagging node may report that no file is approved yet. With several authorities, one operator's signature is still not enough.
+  // With several authorities, the chain always stores a file's hash, but a node that lags behind may report none.
+  // Do not fall back to checking the file's signer, because one operator's signature is not enough in such a network.
   if (named === null && hasSeveral) return undefined;
   let files = [stored];
   if (named === null) {
@@ -90,13 +91,14 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     files = files.filter((file) => file.network.serial > network.serial && keepsContracts(known, file.network));
     if (files.length === 0) return undefined;
     files.sort((left, right) => right.network.serial - left.network.serial);
-    // Only the contract's address comes from the unverified file. `keepsContracts` has checked that address.
+    // The files are not verified yet. Only the address of the contract `Authorities` is taken from them,
+    // and `keepsContracts` has checked that address.
     const authorities = files.find((file) => file.network.authorities)?.network.authorities;
     named = await currentHash(known, { ...network, authorities }, asking);
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
-  // If our own authority signed the approval, it has a copy of the file in its home.
+  // If this company's authority signed the new file's hash, the authority has stored a copy of that file in its home.
   const pkgHome = asking.isPkg ? home : join(home, 'pkg');
   const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(pkgHome, named));
   const services = [...(network.authorities?.members ?? []), ...network.proxies];
@@ -110,8 +112,8 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
 }
 
 /**
- * Fetches the PKG's network file, or the proxies' files if the PKG supplies none.
- * The PKG comes first, because a new market is unusable until the PKG knows that market.
+ * Fetches the network file from the PKG. If the PKG supplies no file, fetches the file from every proxy.
+ * The PKG is asked first, because a new market is unusable until the PKG knows that market.
  */
 async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise<HeldNetwork[]> {
   const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
@@ -119,7 +121,10 @@ async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise
   return files.filter((file) => file !== null);
 }
 
-/** Reads the hash of the approved file from the known chain nodes. If they do not answer, also asks the nodes that a newer file lists. */
+/**
+ * Reads the approved file's hash from the chain nodes that the known file lists.
+ * If those nodes do not answer, also asks the nodes that a newer file lists.
+ */
 async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
   if (asking.rpcUrl !== undefined) return namedHash(network, asking);
   const done = new AbortController();
@@ -141,8 +146,8 @@ async function currentHash(known: HeldNetwork, network: Network, asking: Asking)
 }
 
 /**
- * Returns a newer file that a majority of the known authorities serves.
- * With one authority, the newer file must have the same signer as the known file.
+ * Returns a newer file if a majority of the authorities in the known file serve that same file.
+ * If there is only one authority, the newer file must instead have the same signer as the known file.
  */
 async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
   const { network } = known;
@@ -180,7 +185,7 @@ async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<
   }
 }
 
-/** Asks all services at once and returns the first file with this hash, or undefined if no service has it. */
+/** Asks all services at once and returns the first file whose hash is `hash`. Returns undefined if no service has that file. */
 async function fileNamed(
   hash: Hex,
   services: readonly Destination[],

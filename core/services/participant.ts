@@ -1,6 +1,6 @@
 /**
- * A person's open home on one network: identity, keys, and the clients that the workflows need. The command line and the app both use
- * it.
+ * A person's open home on one network. The command line and the app both use this class.
+ * It provides the person's identity, the person's keys, and the clients that the workflows need.
  * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
  */
 
@@ -85,7 +85,7 @@ export interface ParticipantConfig {
 /** Runs the heavy work: reading large files, parsing untrusted data, and proving. */
 export interface Workplace {
   prover(filesOf: FilesOfCircuit): Prover;
-  /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` are the datasets that have a document. */
+  /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` lists the datasets whose document is in the home. */
   openTables(home: string, datasetIds: readonly Hex[]): Promise<TableWorkshop>;
   /** Opens a home's version 1 datasets. Call {@link openTables} first. */
   openFirstFiles(home: string): Promise<FirstWorkshop>;
@@ -122,7 +122,7 @@ export class Participant {
   readonly blockClock: BlockClock;
   readonly outbox: Outbox;
   readonly prover: Prover;
-  /** Creates clients for the `listed` proxies. Defaults to the proxies of the newest market. */
+  /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
   readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: MemberAuthorities;
   readonly transfer: TransferOptions;
@@ -198,7 +198,10 @@ export class Participant {
     });
   }
 
-  /** Whether this home was created from this network file and phrase, and has not applied at the PKG yet. */
+  /**
+   * Returns true if this home's user has not applied for membership yet, and the home matches both arguments.
+   * `networkFile` must have the same signer as the home's network file. `phrase`, if given, must be the home's recovery phrase.
+   */
   isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
     const { applicationId, networkSigner } = this.#identity;
     const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
@@ -206,8 +209,8 @@ export class Participant {
   }
 
   /**
-   * Looks for a newer network file and stores it. If this returns true, the caller must reopen the home.
-   * @param isNeeded If false, gives up after a short timeout, so that slow services do not delay offline work.
+   * Looks for a newer network file and stores it. If this method returns true, the caller must reopen the home.
+   * @param isNeeded If false, the method gives up after a short timeout. Slow services then cannot delay work that needs no network.
    * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
    */
   async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
@@ -230,7 +233,10 @@ export class Participant {
     }
   }
 
-  /** Checks the contributions to a market's proving keys. Defaults to the newest market. @throws AppError `CEREMONY_*` */
+  /**
+   * Checks the ceremony's contributions to a market's proving keys. By default, `market` is the newest market.
+   * @throws AppError `CEREMONY_*`
+   */
   checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
     return this.#checkingKeys(() => checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch));
   }
@@ -266,7 +272,7 @@ export class Participant {
     for (const circuit of Object.keys(this.network.markets.at(-1)?.circuits ?? {})) await this.#filesOf(circuit, transfer);
   }
 
-  /** Returns the proving files of the readings circuit, or undefined if they are not available within a second. */
+  /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */
   async filesForReadings(): Promise<ProvingFiles | undefined> {
     const here = { signal: AbortSignal.timeout(1000) };
     return this.#filesOf('readings', here).catch((error: unknown) => {
@@ -356,8 +362,8 @@ export class Participant {
   }
 
   /**
-   * Sends the pseudonyms to each authority that took no part in enrolling them.
-   * An authority can revoke only the pseudonyms that it knows.
+   * Sends the user's pseudonyms to each authority that did not sign their enrolments.
+   * When an authority revokes a member, it can revoke only those of the member's pseudonyms that it knows.
    */
   async reportPseudonyms(): Promise<void> {
     const { applicationId, pseudonyms } = this.#identity;
@@ -365,7 +371,7 @@ export class Participant {
       await this.#enrolling(() => this.pkg.report(applicationId, pseudonyms.length, (index) => this.keysOf(index), this.clock.nowMs()));
   }
 
-  /** Enrols the first batch. Returns false if there are pseudonyms already. */
+  /** Enrols the user's first pseudonyms. If the user already has pseudonyms, does nothing and returns false. */
   enrolFirst(): Promise<boolean> {
     return this.#enrolling(async () => {
       if (this.pseudonyms.length > 0) return false;
@@ -390,7 +396,7 @@ export class Participant {
     const enrolments = await this.pkg.enrol(this.#applicationId(), keys);
     for (const [position, { enrolment, signature }] of enrolments.entries()) {
       const { account, index } = keys[position] as PseudonymKeys;
-      // Skip the transaction if the pseudonym is already enrolled, as it is after a restore from the recovery phrase.
+      // Skip the transaction if the pseudonym is already enrolled. This happens after a restore from the recovery phrase.
       await bring(
         async () => ((await this.chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
         () =>
@@ -404,7 +410,11 @@ export class Participant {
     }
   }
 
-  /** Checks the enrolment early, so no time is spent on a proof that the contracts would refuse. @throws AppError `IDENTITY_NOT_LIVE` */
+  /**
+   * Checks that the pseudonym has a valid enrolment for `role`.
+   * Call this method before proving, to avoid making a proof that the contracts would refuse.
+   * @throws AppError `IDENTITY_NOT_LIVE`
+   */
   async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
     const { address } = this.keysOf(pseudonymIndex).account;
     const entity = await this.chain.entity(address);
@@ -426,12 +436,15 @@ export class Participant {
     return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
   }
 
-  /** Withdraws the balance of `account` from all markets to the address `to`. Each call is a new payment. Returns the last transaction. */
+  /**
+   * Withdraws the balance of `account` from all markets, and sends it to the address `to`. Returns the last transaction.
+   * Calling this method again makes a new withdrawal.
+   */
   async withdraw(account: ChainAccount, to: string): Promise<FinalTransaction> {
     const credits = await this.#credits(account.address);
     const held = credits.filter(({ wei }) => wei > 0n);
     const payments = [];
-    // If there is no balance, call the newest market anyway, so that the user gets the contract's error.
+    // If there is no balance, call the newest market anyway, so that the contract reports the missing balance to the user.
     for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
         await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
@@ -439,7 +452,10 @@ export class Participant {
     return payments.at(-1) as FinalTransaction;
   }
 
-  /** Returns an account's balance on each market, newest market first. The version 1 market may hold a balance from before the upgrade. */
+  /**
+   * Returns an account's balance on each market, newest market first.
+   * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
+   */
   async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
     const { markets, contracts } = this.network;
     const credits = [];
@@ -450,7 +466,7 @@ export class Participant {
     return credits;
   }
 
-  /** Forgets the keys, stops the prover and releases the home's lock. */
+  /** Stops the prover, erases the home's encryption key from memory, and releases the home's lock. */
   async close(): Promise<void> {
     await this.prover.close();
     this.#sender.provider.destroy();

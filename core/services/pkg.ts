@@ -1,7 +1,7 @@
 /**
  * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md).
  * If a network has only one authority, that authority is the PKG.
- * This file builds the context and connects the modules.
+ * This file creates the service's modules and connects them through a shared `AuthorityContext`.
  */
 
 import type { FastifyInstance } from 'fastify';
@@ -33,7 +33,10 @@ export interface PkgConfig extends ServerConfig, Pick<AuthorityContext, 'followe
   readonly limits?: Partial<EnrolmentLimits>;
 }
 
-/** Starts the service. @throws AppError if the port or the home is unusable, or the chain records different public parameters */
+/**
+ * Starts the service.
+ * @throws AppError if the port or the home is unusable, or if the public parameters on the chain are not those of this authority
+ */
 export async function startPkg(config: PkgConfig): Promise<RunningService> {
   const { followed, provider, chain, trade, authorities, documents, sender } = config;
   return startAuthorityServer(config, async (app, base) => {

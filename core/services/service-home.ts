@@ -1,6 +1,6 @@
 /**
- * Starts a service from its home folder. `service.json` holds the kind of service and the listen address. The network is described by
- * `network.json`, or by `genesis.json` for a validator. Keys are in sealed documents.
+ * Starts a service from its home folder. In that folder, `service.json` specifies the kind of service and the listen address.
+ * `network.json` describes the network. A validator has `genesis.json` instead. The service's keys are stored in sealed documents.
  */
 
 import { existsSync } from 'node:fs';
@@ -48,7 +48,10 @@ const listen = z.strictObject({
   port: z.int().min(0).max(65535),
   /** Names under which clients reach the service, for example behind a reverse proxy that speaks TLS. */
   publicHosts: z.array(z.string().max(261)).max(16).readonly().optional(),
-  /** The TLS certificate for serving other machines. Either the paths of two files, or `sealed` for the certificate stored in the home. */
+  /**
+   * The TLS certificate for serving other machines.
+   * The value is either the paths of the certificate and its private key, or `sealed` for the certificate that is stored in the home.
+   */
   tls: z
     .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
     .or(z.literal('sealed'))
@@ -61,7 +64,7 @@ const serviceSchema = z.discriminatedUnion('service', [
     version: z.literal(1),
     service: z.literal('validator'),
     listen,
-    /** The listen address for other validators. The public address is in the genesis document. */
+    /** The local address on which this validator listens for other validators. They find its public address in `genesis.json`. */
     listenForPeers: z.strictObject({ host: z.string().max(255), port: z.int().min(0).max(65535) }),
   }),
   z.strictObject({
@@ -69,9 +72,9 @@ const serviceSchema = z.discriminatedUnion('service', [
     service: z.literal('pkg'),
     listen,
     operatorKey: hexOfLength(32),
-    /** Set if the authority was created without a network. */
+    /** The authority's name, URL and public keys. Set only if the authority was created on its own, before it joined a network. */
     card: authorityCard.optional(),
-    /** The only chain node that the authority reads. The default is the nodes in the network file. */
+    /** If set, the authority reads the chain only through this node. Otherwise it uses the nodes that the network file lists. */
     rpcUrl: serviceUrl.optional(),
   }),
   z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
@@ -115,7 +118,7 @@ export async function readServiceDescription(home: string): Promise<ServiceDescr
   );
 }
 
-/** Starts the service in `home`. `onFailure` receives an error that ends the running service. */
+/** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
 export async function startService(
   home: string,
   lock: DocumentLock,
@@ -127,8 +130,9 @@ export async function startService(
 }
 
 /**
- * Starts a service from an open home, which avoids a second slow unlock. The home is closed when the service stops.
- * @param blockClock The clock for a validator's block times.
+ * Starts a service from a home that is already open. This avoids unlocking the home again, which is slow.
+ * The home is closed when the service stops.
+ * @param blockClock The clock from which a validator takes the timestamps of its blocks.
  */
 export async function startOpened(
   store: HomeStore,

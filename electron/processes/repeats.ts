@@ -1,12 +1,12 @@
-/** Repeats a check after an event, in case the check came too early. */
+/** Runs a check when an event occurs, and repeats the check later, because the first check may have run too early. */
 
 const FIRST_WAIT_MS = 5000;
 const WAIT_MS_MAX = 10 * 60_000;
 
 /**
- * Returns a function that runs `check` at once, and then again after each of a series of waits.
- * The first wait is 5 seconds, and each further wait is twice as long, up to 10 minutes.
- * Each call of the function starts again with the shortest wait. All checks end when `stopped` aborts.
+ * Returns a function that runs `check` at once, and then keeps repeating `check` at growing intervals.
+ * The first interval is 5 seconds. Each further interval is twice as long as the previous one, up to 10 minutes.
+ * Calling the returned function again resets the interval to 5 seconds. No check runs after the signal `stopped` has fired.
  */
 export function withRepeats(check: () => void, stopped: AbortSignal): () => void {
   let timer: NodeJS.Timeout | undefined;

@@ -1,8 +1,8 @@
 /**
- * The vault holds one profile's keys and runs its workflows, also in the background. The data process handles heavy work and untrusted
- * files.
- * Invariant: no answer contains a key. Only the main process ("main") can ask for the recovery phrase.
- * Main shows the phrase in a separate window for secrets.
+ * The vault is the process that holds one profile's keys and runs the profile's workflows, including those in the background.
+ * The vault leaves heavy work and untrusted files to another process, the data process.
+ * Invariant: no answer from the vault contains a key. Only Electron's main process can ask for the recovery phrase.
+ * The main process shows the phrase in a separate window for secrets.
  */
 
 import { z } from 'zod';
@@ -58,10 +58,13 @@ const configShape = z.strictObject({
   create: z.strictObject({ networkFile: z.string().max(1 << 20), phrase: z.string().max(1024).exactOptional() }).exactOptional(),
 });
 
-/** Milliseconds that a step waits for a process that is being started again. */
+/** How long a step waits for the data process or the prover while that process restarts. */
 const PEER_WAIT_MS = 30_000;
 
-/** On these channels, main adds a path to the request. Main gets the path from a file token or from a file dialog. */
+/**
+ * On these channels, the main process adds a file path to the request.
+ * The path comes from a file dialog, or from a file token. A window uses such a token to refer to a file without knowing its path.
+ */
 const withPath: readonly ChannelName[] = ['dataset.import', 'watch.begin', 'received.save', 'received.export', 'activity.export'];
 
 /** The name prefixes of the channels that the vault does not answer. */
@@ -74,7 +77,7 @@ export type Answers = {
   ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 };
 
-/** Creates the home first if the configuration has `create`. */
+/** Starts the vault. If `config` has the field `create`, creates the home first. */
 export async function startVault(config: unknown, surroundings: Surroundings): Promise<StartedService> {
   const { home, key, artifactFolder, create } = configShape.parse(config);
   const { main, log } = surroundings;
@@ -113,8 +116,8 @@ async function renewed(participant: Participant, log: (line: string) => void): P
 }
 
 /**
- * Looks for a newer network file. Call this function several times after a new block.
- * The authorities may need some seconds before they serve a newly approved file.
+ * Looks for a newer network file. After a new block, call this function repeatedly.
+ * One call is not enough, because the authorities may need some seconds before they serve a newly approved file.
  */
 async function followNetwork(participant: Participant, { main, log }: Surroundings): Promise<void> {
   if (await renewed(participant, log)) main.tell('renewed', {});
@@ -134,7 +137,8 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
   const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
   const closing = new AbortController();
   let [wasOnline, finishing] = [false, Promise.resolve()];
-  // The agenda resumes the interrupted transactions of its own steps. A payment has no step on the agenda, so it is resumed here.
+  // The agenda is the list of background work, and resumes the interrupted transactions of that work.
+  // Payments are not on the agenda, so this function resumes their transactions.
   const finishOutbox = async (): Promise<void> => {
     try {
       await participant.outbox.finish(closing.signal);
@@ -175,7 +179,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
       return known;
     },
   };
-  // Opening the tables cleans up after a crash, so it must finish before anything uses the files.
+  // Opening the tables also cleans up the dataset folders after a crash. This clean-up must finish before anything uses those folders.
   await participant.tables;
   agenda.begin();
   await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
@@ -214,7 +218,7 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
 
 /**
  * Before the vault stops, asks the data process to prove the readings of the datasets that wait to be recorded.
- * Returns whether the data process got any such work.
+ * In the result, `left` is true if the vault gave the data process any such work.
  */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
   const asked = new Set(agenda.views().flatMap(({ entry }) => (entry.kind === 'dataset' && !entry.paused ? [entry.id] : [])));
@@ -226,7 +230,7 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
   return { left: true };
 }
 
-/** Handlers that change data notify the windows afterwards, even on failure. */
+/** Creates the handlers of the vault's channels. The handlers listed in `sending` notify the windows of changes even if they fail. */
 function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
   const { changed } = vault;
   const answers = { ...answersOf(vault, watched), ...watched.answers };
@@ -291,11 +295,11 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
   };
 }
 
-/** Validates a request against its schema in ipc-contract.ts, and also accepts the paths that main adds. */
+/** Validates a request against its schema in ipc-contract.ts, and also accepts the paths that the main process adds. */
 function requestOf(name: VaultChannel, value: unknown): unknown {
   const request: z.ZodObject = contract[name].request;
   if (!withPath.includes(name)) return request.parse(value);
-  // Main has checked the file tokens and replaced them with paths.
+  // The main process has checked the file tokens and replaced them with paths.
   return ('file' in request.shape ? request.omit({ file: true, more: true }).extend({ morePaths }) : request).extend({ path }).parse(value);
 }
 

@@ -1,6 +1,6 @@
 /**
- * Builds the contracts, the circuits with their development keys, and the windows. A step is skipped if its inputs and outputs are
- * unchanged.
+ * Runs the three build steps: the contracts, the circuits with their development keys, and the app's windows.
+ * A step is skipped if its inputs and outputs have not changed since the last build.
  * Invariant: a step's inputs are package-lock.json and every file that the step's program reads or imports, directly or indirectly.
  */
 import { createHash } from 'node:crypto';
@@ -13,7 +13,7 @@ import { step } from './progress.mjs';
 
 /** @typedef {'contracts' | 'circuits' | 'windows'} BuildStep */
 
-/** `reads` lists the paths that the program reads without importing them. `writes` lists its outputs. */
+/** In each step, `reads` lists the paths that the step's program reads without importing them. `writes` lists the program's outputs. */
 const buildSteps = {
   contracts: {
     text: 'compiling the contracts',
@@ -31,8 +31,8 @@ const buildSteps = {
     text: 'building the windows',
     program: 'electron/build.ts',
     reads: ['electron/main/main.ts', 'electron/preload', 'renderer', 'resources/icons', 'tsconfig.json'],
-    // These files are not inputs, because the main process loads them from source instead of bundling them (`runFromSource` in
-    // electron/build.ts).
+    // These files are not inputs of this step, because they are not bundled.
+    // The main process loads them from source (`runFromSource` in electron/build.ts).
     leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts'],
     writes: ['build/app', 'build/main', 'build/window-modules.json'],
   },
@@ -82,7 +82,7 @@ export function forgetBuild(name) {
 export function inputsOf(name) {
   const { program, reads, leavesOut = [] } = buildSteps[name];
   const inputs = new Set(['package-lock.json', program, ...reads].flatMap(filesUnder));
-  // The loop also visits the entries that it adds.
+  // The loop also visits the files that it adds to `inputs`, so it finds indirect imports too.
   for (const file of inputs) for (const imported of importsOf(file)) if (!leavesOut.includes(path.basename(imported))) inputs.add(imported);
   return [...inputs].sort();
 }
@@ -104,7 +104,10 @@ function hashInputs(name) {
   return hash.digest('hex');
 }
 
-/** Lists the files at or below `place`, following links. Paths are relative to the project. A missing path gives an empty list. */
+/**
+ * Lists the files at or below `place`, and follows symbolic links. All paths are relative to the project.
+ * Returns an empty list if `place` does not exist.
+ */
 export function filesUnder(place) {
   const status = statSync(inProject(place), { throwIfNoEntry: false });
   if (status === undefined) return [];

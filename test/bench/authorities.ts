@@ -1,6 +1,8 @@
 /**
- * Measures the time to get an identity key from 3 of 5 authorities. Each authority has its own process, and the chain is anvil.
- * In the second measurement, one authority's process is suspended. The third measurement times the replacement of an authority.
+ * Measures the time to get an identity key from five authorities, of which three are needed.
+ * Each authority runs in its own process, and the chain runs on anvil, a local Ethereum node.
+ * The first measurement has all authorities running. In the second measurement, one authority's process is suspended.
+ * The third measurement is the time to replace one authority with a new one.
  */
 
 import assert from 'node:assert/strict';
@@ -27,7 +29,7 @@ try {
     units: new Map(),
   });
   await advanceTable(owner, datasetId);
-  // Only the requester stays in this process, so `process.cpuUsage` measures only the requester's work.
+  // Remove all services from this process, so that `process.cpuUsage` measures only the work of the member who requests the key.
   for (const proxy of net.services.proxies) await net.stop(proxy);
   for (const { pkg } of net.companies) {
     await net.stop(pkg);

@@ -1,4 +1,7 @@
-/** The operator of a network with one authority invites a company, removes it again, and holds a ceremony with the real circuits. */
+/**
+ * The operator of a network with one authority invites a second company, and later removes that company.
+ * The operator then holds a ceremony with the real circuits.
+ */
 
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';

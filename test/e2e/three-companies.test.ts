@@ -1,4 +1,4 @@
-/** Three companies create a shared network in the app. A fourth person joins and buys data. Then one company fails and is replaced. */
+/** Three companies create a shared network in the app. A buyer joins and buys data. Then one company fails and is replaced. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { newFolder, type RunningApp } from './app.ts';
@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([alder, birch, cedar, buyer].map((running) => running.close())));
 
-test('a company invites two others to found a network, and a wrong address leaves nothing behind', async () => {
+test('an invalid address creates no network, and valid addresses invite two companies to found a network', async () => {
   const addresses = await Promise.all([runAuthority(birch, 'Birch', host), runAuthority(cedar, 'Cedar', host)]);
   const { window } = alder;
   const { type, press } = handsAt(window);
@@ -55,7 +55,7 @@ test('a company invites two others to found a network, and a wrong address leave
   await looksRight(birch, 'founding-invitation');
 });
 
-test('the founding resumes after the app was locked, and finishes when both companies have checked its short code and approved', async () => {
+test('the founding resumes after the app was locked, and finishes when both invited companies check the code and approve', async () => {
   await approveProposal(birch, code);
   await says(alder, /^These companies have not approved yet: Cedar\./);
   await ask(alder.window, 'lock.lock', {});
@@ -102,7 +102,7 @@ test('members join and get their coins once two companies have approved them', a
   for (const member of [buyer, cedar]) await hasCoins(member, 100n);
 });
 
-test('the buyer reads who may check the data, and buys while one company is offline', async () => {
+test('the buyer sees which companies may check the data, and buys while one company is offline', async () => {
   const requestId = await requireFewRows(buyer.window);
   const datasetId = await importFewRows(cedar, 'Pump 7');
   await record(cedar.window, datasetId);
@@ -126,7 +126,7 @@ test('the buyer reads who may check the data, and buys while one company is offl
   await buyer.window.getByText(/^Cedar did not send/).waitFor({ state: 'detached' });
 });
 
-test('a payment waits for a second company, which can refuse it and approve it later', async () => {
+test('a payment needs the approval of a second company, which can first refuse the payment and later approve it', async () => {
   const { open, choose, type, press } = handsAt(alder.window);
   await open('Members');
   await choose(/Carl Analytics/);

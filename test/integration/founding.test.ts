@@ -1,6 +1,6 @@
 /**
- * Tests the founding of a network by three companies over HTTPS, with bad input and interruptions. The tests run in order on the same
- * network.
+ * Tests how three companies found a network over HTTPS, including bad input and interruptions.
+ * The tests run in order on the same network.
  */
 
 import { existsSync, rmSync } from 'node:fs';
@@ -79,7 +79,7 @@ async function save({ home }: Company): Promise<string> {
   return file;
 }
 
-test('returns the same address for a repeated init, and refuses other settings', async () => {
+test('returns the same address if an authority is created again, and refuses changed or invalid settings', async () => {
   const plan = { ...site.plan, home: birch.home, name: 'Birch', port: 0 };
   expect((await createAuthorityHome(plan)).address).toBe(birch.address);
   const home = join(site.folder, 'unused');
@@ -88,7 +88,7 @@ test('returns the same address for a repeated init, and refuses other settings',
   expect(existsSync(home)).toBe(false);
 });
 
-test('accepts a private certificate only with the right fingerprint', async () => {
+test('trusts the private certificate of an authority only if the address has the right fingerprint', async () => {
   expect(await cardAt(birch.address)).toEqual(birch.card);
   await expect(cardAt(birch.card.url)).rejects.toMatchObject({ code: 'SERVICE_UNREACHABLE' });
   for (const address of [birch.card.url + new URL(cedar.address).hash, birch.address.slice(0, -1), `${birch.card.url}/path`, 'Birch'])
@@ -105,7 +105,7 @@ test('refuses invalid founders before it creates a folder', async () => {
   expect(existsSync(local.home)).toBe(false);
 });
 
-test('does not let a company that waits for an invitation create a network alone or save a backup', async () => {
+test('while a company waits for an invitation, it can neither create a network alone nor save a backup', async () => {
   await expect(createNetwork(site.plan)).rejects.toThrow('needs other founders');
   await expect(save(birch)).rejects.toMatchObject({ code: 'BACKUP_BEFORE_JOINING' });
 });
@@ -157,7 +157,7 @@ test('completes an interrupted founding, and gives the treasury to the founders'
   expect(await provider.getBalance(network.pkg.enrolmentAddress).finally(() => provider.destroy())).toBeGreaterThan(990n * 10n ** 18n);
 });
 
-test('deploys nothing again after an interruption in the last step', async () => {
+test('does not deploy the contracts again if the founding was interrupted in its last step', async () => {
   const { network } = await networkIn(alder.home);
   for (const file of ['network.json', 'proxy-4/network.json', 'proxy-4/service.json']) rmSync(join(alder.home, file));
   await expect(found(site, [birch])).rejects.toThrow('settings cannot change');
@@ -166,7 +166,7 @@ test('deploys nothing again after an interruption in the last step', async () =>
   expect(await surveyAuthorities(cedar.home)).toMatchObject({ threshold: 2, mayFail: 1, handOverPending: false });
 });
 
-test('lets an authority use its own node only if that node is on the same chain', async () => {
+test('lets an authority use its own node only if that node serves the chain of this network', async () => {
   await expect(setOwnNode(cedar.home, 'my node')).rejects.toMatchObject({ code: 'AUTHORITY_NODE_INVALID' });
   const other = await startAnvil();
   await expect(setOwnNode(cedar.home, other.url).finally(() => other.stop())).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
@@ -174,7 +174,7 @@ test('lets an authority use its own node only if that node is on the same chain'
   expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
 });
 
-test('issues an identity key with the help of a restored company while the first founder is offline', async () => {
+test('a company that was restored from a backup helps to issue an identity key while the first founder is offline', async () => {
   assert(world !== undefined, 'the network must be running');
   const backup = await save(cedar);
   await site.stop(cedar.pkg);

@@ -1,4 +1,4 @@
-/** Tests verdicts, dataset comparisons and false key parts in a network of five authorities. */
+/** Tests verdicts, dataset comparisons and invalid key parts in a network of five authorities. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
@@ -39,7 +39,7 @@ beforeAll(async () => {
 }, 600_000);
 afterAll(() => net.end());
 
-/** Records a dataset. A bad dataset is encrypted with a key that differs from the one in its header. */
+/** Records a dataset. If `quality` is 'bad', the file is encrypted with a different key than the key in the dataset's header. */
 async function recorded(quality: 'good' | 'bad'): Promise<Hex> {
   const { owner } = net;
   const { datasetId } = await importTable(owner, writeReadings(join(net.folder, 'readings.csv'), 50), {
@@ -67,7 +67,7 @@ async function offered(quality: 'good' | 'bad'): Promise<bigint> {
   return BigInt(offerId);
 }
 
-/** Makes a sale that the buyer does not confirm. `judges` lists the companies in the order in which they may judge it. */
+/** Makes a sale that the buyer does not confirm. `judges` lists the companies in the order of their turns to judge the sale. */
 async function sold(quality: 'good' | 'bad') {
   const offerId = await offered(quality);
   await advanceBuying(net.buyer, offerId, { buy: true, confirm: false });
@@ -87,7 +87,7 @@ async function tamper({ pkg }: Company, change: (documents: Documents) => Promis
   await net.start(pkg);
 }
 
-test('the fourth judge replaces a judge that cannot get the file, and the fifth never gets the key', async () => {
+test('the fourth judge replaces a judge that cannot download the dataset, and the fifth judge never gets its key', async () => {
   const { offer, judges, decide } = await sold('good');
   expect(await decide(judges[0])).toBe('JUDGE_NOT_IN_TURN');
   await net.wait(73 * HOUR);
@@ -108,7 +108,7 @@ test('the fourth judge replaces a judge that cannot get the file, and the fifth 
 test.each<[string, 'good' | 'bad', Judgement, string]>([
   ['buyer', 'good', { ok: false, step: 4, reason: 'a lie' }, 'paid'],
   ['owner', 'bad', { ok: true }, 'at-fault'],
-])('two judges that lie for the %s are outvoted and logged', async (_, quality, lie, state) => {
+])('two judges that lie in favour of the %s are outvoted and logged', async (_, quality, lie, state) => {
   const { offerId, offer, judges, decide } = await sold(quality);
   const liars = judges.slice(0, 2);
   for (const liar of liars) await tamper(liar, (documents) => documents.save(`verdict-${offerId.toString(16)}`, judgementSchema, lie));

@@ -1,4 +1,4 @@
-/** Tests the PKG against the real contracts on anvil, from a membership application to the key of a recorded dataset. */
+/** Tests the PKG against the real contracts on anvil. A person applies, enrols, records a dataset and gets the dataset's key. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -66,7 +66,7 @@ describe('the PKG on a real chain', () => {
     rmSync(folder, { recursive: true, force: true });
   });
 
-  it('enrols, issues the key of a recorded dataset, refuses after revocation, and waits while the chain is down', async () => {
+  it('enrols a member and issues the key of a recorded dataset, but not after a revocation or while the chain is down', async () => {
     const engine = await sharedEngine();
     const documents = new MemoryDocuments();
     const deployerKey = fromHex(HDNodeWallet.fromPhrase(mnemonic).privateKey);

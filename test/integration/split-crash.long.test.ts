@@ -1,6 +1,6 @@
 /**
  * Kills the command `authorities split` and the PKG at each step of a split. The tests run in order, and each test repeats the command.
- * After each kill, the PKG must hold the master secret, or every authority must hold its share.
+ * After each kill, the network's secret must not be lost. Either the PKG still has the master secret, or every authority has its share.
  */
 
 import { join } from 'node:path';
@@ -46,14 +46,14 @@ async function startPkg() {
   return pkg;
 }
 
-/** Returns the published shares, or null until the split is final. */
+/** Returns the encrypted shares that the chain stores. Returns null if the split is not final yet. */
 async function finalShares() {
   const { authorities } = await networkNow();
   const state = authorities && (await createAuthoritiesReader(net.provider, authorities.contract, 0).state());
   return state?.changes ? state.shares : null;
 }
 
-/** Runs the command until `isDue` holds. Then kills the command and the PKG, and checks the stored secrets. */
+/** Runs the command until `isDue` returns true. Then kills the command and the PKG, and checks the stored secrets. */
 async function killWhen(isDue: () => boolean | Promise<boolean>, polling = closely): Promise<void> {
   const command = start(split);
   await vi.waitUntil(async () => command.exitCode() !== null || isDue(), polling);
@@ -86,7 +86,7 @@ test.each([1, 2, 3, 4, 5])('survives a kill after transaction %i of the deployme
   await killWhen(async () => (await height()) >= before + count);
 });
 
-test('survives a kill after the first copy of the new network file', async () => {
+test('survives a kill after the first copy of the new network file is written', async () => {
   await startPkg();
   await killWhen(async () => (await networkNow()).authorities !== undefined);
 });
@@ -106,14 +106,15 @@ test.each(['sealing-key', 'deal', 'part', 'signature'])('survives a kill in the 
   await killWhen(() => pkg.said().includes(`"round":"${round}"`));
 });
 
-test('after a kill at the final call, the other companies make keys and see the incomplete hand-over', async () => {
+test('if the PKG is killed once the split is final, the other companies issue keys and see that the hand-over is incomplete', async () => {
   await startPkg();
   await vi.waitUntil(finalShares, closely);
   await killAll();
   for (const name of joining)
     await expect.poll(() => surveyAuthorities(at(name)), patiently).toMatchObject({ mayFail: 0, handOverPending: true });
   expect((await vouchsafe(['authorities', 'list', '--home', at('Birch')])).errors).toContain('The hand-over is incomplete');
-  // The old network file lists only the stopped PKG, so this home gets the new network file from a company that has joined.
+  // The owner's old network file lists only the PKG, which is stopped.
+  // So create another home for the owner, with the new network file from a company that has joined.
   const networkFile = (await networkIn(at('Birch'))).text;
   const { participant } = await createParticipant({ home: at('informed'), lock, networkFile, phrase: owner.phrase });
   await expectKey(participant).finally(() => participant.close());
@@ -130,7 +131,7 @@ test('survives a kill after the transfer of the treasury', async () => {
   await killWhen(async () => (await net.provider.getBalance((await networkNow()).pkg.enrolmentAddress)) > 0n);
 });
 
-test('the same command completes the split, and only the current shares remain', async () => {
+test('repeating the command completes the split, and only the current shares remain', async () => {
   await startPkg();
   const { code, errors } = await vouchsafe(split, lock);
   expect(code, errors).toBe(0);

@@ -1,5 +1,6 @@
 /**
- * Tests the split: the single PKG of a version 1 network becomes three authorities, while trades of both versions are open.
+ * Tests the split, in which the single PKG of a version 1 network becomes three authorities.
+ * Trades of version 1 and version 2 are in progress during the split.
  * The tests run in order. In the end the old PKG's home is deleted, and the stored data must still be readable and sellable.
  */
 
@@ -50,7 +51,8 @@ const textOf = (name: string) => readFileSync(at(name), 'utf8');
 
 beforeAll(async () => {
   net = await startFirstNetwork();
-  // Set the services' clock to the archived chain's time. Otherwise the judge would treat every new sale as overdue.
+  // The chain comes from an archive, so its time is in the past. Set the services' clock back to the chain's time.
+  // Otherwise the judge would treat every new sale as overdue.
   const lagMs = Date.now() - net.contents.endedAt * 1000;
   vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now() - lagMs);
   firstFile = (await networkIn(net.home)).text;
@@ -138,7 +140,7 @@ test('an invalid plan deploys nothing', async () => {
   expect(await net.provider.getBlockNumber()).toBe(height);
 });
 
-test('the split waits for approvals, and members keep enrolling and trading', async () => {
+test('while the split waits for approvals, members can still enrol and trade', async () => {
   await saveBackup(await openForBackup(join(net.home, 'pkg'), lock), at('pkg.backup'), lock.passphrase, { cost: lock.cost });
   await expect(splitPkg(net.home, lock, plan)).rejects.toMatchObject({ code: 'AUTHORITIES_WAITING' });
   await renewHomes();
@@ -153,7 +155,7 @@ test('a repeated split sends no transaction', async () => {
   expect(await net.provider.getBlockNumber()).toBe(height);
 });
 
-test('after the approvals, the split passes the treasury to the majority and lists the backups', async () => {
+test('after the approvals, the split gives the authorities control of the treasury, and lists the old backups', async () => {
   for (const name of companies) {
     const authority = await openOwnAuthority(at(name), lock);
     for (const { id } of await authority.approvals()) await authority.decide(id, 'approved');
@@ -168,13 +170,13 @@ test('after the approvals, the split passes the treasury to the majority and lis
   await renewHomes();
 });
 
-test('the old PKG cannot be removed while it judges an open sale', async () => {
+test('the old PKG cannot be removed while it is the judge of an unfinished sale', async () => {
   const dueAt = new Date(Number((await owner.trade.offer(before.sold.offerId))?.dueAt) * 1000);
   const error = { code: 'CHANGE_SALES_OPEN', text: { remedy: expect.stringContaining(english(say`${dueAt}`)) } };
   await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject(error);
 });
 
-test('open trades of both versions end on their old markets', async () => {
+test('trades of versions 1 and 2 that began before the split finish on their old markets', async () => {
   for (const offerId of [net.contents.offers.verified, net.contents.offers.accepted]) await expectFirstSale(offerId);
   await expectDelivery(before.open);
   await net.wait(DAY + 1);
@@ -200,7 +202,7 @@ test("the old PKG has no master secret, and its enrolment key cannot replace an 
   expect(await owner.chain.entity(pseudonym)).toEqual(entity);
 });
 
-test("without the old PKG's home, an old dataset stays listed and sells on the new market", async () => {
+test("after the old PKG's home is deleted, an old dataset stays in the catalogue and can be sold on the new market", async () => {
   rmSync(join(net.home, 'pkg'), { recursive: true });
   const { datasetId } = before;
   expect(await readCatalogue(buyer)).toMatchObject([{ datasetId }]);
@@ -214,7 +216,7 @@ test('a dataset that was encrypted before the split is recorded in the old contr
   expect(await owner.chain.dataRecord(before.unrecorded)).toMatchObject({ holder: before.contracts.dataRecords });
 });
 
-test('a new dataset sells only on the new market', async () => {
+test('a new dataset can be sold only on the new market', async () => {
   const datasetId = await importCopy();
   await advanceTable(owner, datasetId);
   expect(await owner.chain.dataRecord(datasetId)).toMatchObject({ holder: owner.network.contracts.dataRecords });
@@ -222,7 +224,7 @@ test('a new dataset sells only on the new market', async () => {
   await expectDelivery(await offer(datasetId));
 });
 
-test('the buyer sees which requests get no more offers', async () => {
+test('the buyer sees which of its requests can no longer receive offers', async () => {
   const closed = (await requests(buyer)).filter((work) => isMarketClosed(buyer, work));
   expect(closed.map(({ requestId }) => requestId).sort()).toEqual([before.open.requestId, before.sold.requestId].sort());
 });

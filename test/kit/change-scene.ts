@@ -92,7 +92,7 @@ export class ChangeScene {
     return driveAttempt(this.begin(next), ask);
   }
 
-  /** Answers as an honest authority whose operator has approved. */
+  /** Returns the answer that an honest authority gives in the current round if its operator has approved the proposal. */
   readonly ask = async (account: Hex, document: ChangeDocument): Promise<Piece> =>
     makePiece({ ...this.company(account), engine, clock: this.#clock }, new ChangeRounds(engine, this.state, document), false);
 
@@ -113,7 +113,7 @@ export class ChangeScene {
     this.state = { ...this.state, blockSeconds: this.state.blockSeconds + seconds };
   }
 
-  /** Returns whether the current shares of these companies give a valid identity key. */
+  /** Returns whether the current shares of these companies are enough to make a valid identity key. */
   async canMakeKey(companies: readonly Company[]): Promise<boolean> {
     const parts = [];
     for (const { keeper, card } of companies) {
@@ -130,7 +130,7 @@ export class ChangeScene {
   }
 }
 
-/** For each share on a company's disk, returns which change of the authorities created the share, as the change's number. */
+/** Returns one number for each share on a company's disk: the number of the change that created the share. */
 export function storedShares({ documents }: Company): number[] {
   const { shares = [] } = JSON.parse(documents.texts.get('authority-shares') ?? '{}') as { shares?: { number: number }[] };
   return shares.map(({ number }) => number);

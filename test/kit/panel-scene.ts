@@ -1,4 +1,4 @@
-/** Five authorities on an in-memory chain. Their shares, services and HTTP are real. */
+/** A test network with five authorities. The chain is simulated in memory, but the shares, the services and HTTP are real. */
 import { join } from 'node:path';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { toHex } from '../../core/base/bytes.ts';
@@ -44,7 +44,7 @@ export async function startPanel(world: World) {
     card.url = (await world.startPkg({ ...configOf(card.name), documents, trade: trade.readerOf(market), authorities: reader })).url;
   const { network } = configOf('member').followed;
 
-  /** Creates the client of a new person. */
+  /** Creates the client through which a new person contacts the authorities. */
   function member(change: Partial<ConstructorParameters<typeof MemberAuthorities>[0]> = {}) {
     const warnings: string[] = [];
     const client = new MemberAuthorities({

@@ -34,7 +34,7 @@ export function pkgNetwork(home: string, contracts: Partial<Network['contracts']
   return { home, followed, provider, sender, trade: createEthersMarkets(provider, followed), authorities: null };
 }
 
-/** Stores the secrets of a PKG of version 1, unless they exist. Returns the PKG's entry in the network file. */
+/** Stores the secrets of a version 1 PKG, unless they are already stored. Returns the PKG's entry for the network file. */
 export async function firstPkg(
   documents: Documents,
   engine: PairingEngine,

@@ -1,6 +1,6 @@
 /**
- * Runs a proxy or PKG in its own process, for tests that kill it. Reads the chain state from `chain.json` in the folder, and prints the
- * service's URL as one line of JSON.
+ * Runs a proxy or PKG in its own process, for tests that kill the process.
+ * The process reads the chain's state from `<folder>/chain.json`, and prints the service's URL as one line of JSON.
  * Usage: service-process.ts <pkg|proxy> <folder> <port>
  */
 

@@ -47,7 +47,7 @@ export const network = {
   sharingMarket: `0x${'33'.repeat(20)}` as Hex,
 };
 
-/** Unencrypted documents in memory. They survive a restart of the service under test. Encryption has its own tests. */
+/** Stores documents in memory, where they survive a restart of the service under test. Encryption is left out, and tested elsewhere. */
 export class MemoryDocuments implements Documents {
   readonly texts = new Map<string, string>();
 
@@ -88,7 +88,7 @@ export class MemoryChain implements ChainReader {
 }
 
 class TestClock {
-  /** Added to the machine's time. */
+  /** The clock adds this offset to the machine's time. */
   offsetMs = 0;
   nowMs = () => Date.now() + this.offsetMs;
 }
@@ -103,7 +103,7 @@ export function freshPseudonym(index = 0): PseudonymKeys {
   } as PseudonymKeys;
 }
 
-/** Creates a signer without a pseudonym, as used by an applicant or the operator. */
+/** Creates a request signer that has no pseudonym. Applicants and operators sign their requests in this way. */
 export function freshKeySigner(): RequestSigner {
   return keySigner(requestKeyFrom(systemRandom.bytes(32)));
 }

@@ -1,4 +1,4 @@
-/** Reads the secrets in an authority's home, also while the authority runs. */
+/** Reads the secrets in an authority's home. This works even while the authority is running. */
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../core/base/bytes.ts';

@@ -1,12 +1,12 @@
 /** Lists where each secret is allowed, and why. A secret found anywhere else is a leak. */
 import type { Hit } from './search.ts';
 
-/** `file` matches the path relative to the run's folder, and `secret` matches the secret's name. */
+/** Allows secrets in files. `file` matches a file's path relative to the test run's folder, and `secret` matches a secret's name. */
 export interface AllowedPlace {
   readonly file: RegExp;
   readonly secret: RegExp;
   readonly reason: string;
-  /** The search must find a secret here. Otherwise the search or the recording is broken. */
+  /** If set, the search must find a matching secret in this place. If it finds none, the search or the recording is broken. */
   readonly mustHold?: true;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The part `app` of `npm run check:secrets`. Runs the app with planted secrets and searches for them. Needs a desktop
- * (scripts/secrets.mjs).
+ * The part `app` of `npm run check:secrets`. Runs the app with known secrets, and then searches for leaks of those secrets.
+ * This part needs a desktop session (see scripts/secrets.mjs).
  */
 import { checkAppSecrets } from './app-run.ts';
 import { noteSince, printFindings } from './report.ts';

@@ -1,16 +1,16 @@
 /**
- * Lists where each secret is allowed in the app, and why. The searched files are recorded messages (message-recorder.ts), memory dumps
- * and the user's data folder.
- * No entry may allow a phrase, passphrase or key in the main window, in its messages or on disk. No entry may allow any secret in a
- * crash dump.
+ * Lists where each secret is allowed in the app, and why.
+ * The search reads the recorded messages (message-recorder.ts), the memory dumps and the user's data folder.
+ * No entry may allow a recovery phrase, passphrase or key in the main window, in that window's messages or on disk.
+ * No entry may allow a secret in a crash dump, except for a sensor reading that is left in the processor's registers.
  */
 import type { AllowedPlace } from './allowed-places.ts';
 
-/** A reading, or several in a row, in any form. */
+/** Matches one sensor reading or several consecutive readings, in any encoding. */
 const readings = /^(a reading|readings) as /;
 const realNames = /^the (real name|contact) of the (owner|consumer)$/;
 const wordsOf = (who: string) => new RegExp(`^words of the phrase of the ${who}$`);
-/** Matches every secret derived from a person's phrase, and the key of that person's home. */
+/** Matches a person's recovery phrase, every secret derived from that phrase, and the key of that person's home. */
 const keysOf = (who: string) =>
   `words of the phrase of the ${who}|the (entropy|seed) of the phrase of the ${who}|the (applicant|chain|request|message|home) key of the ${who}`;
 
@@ -32,7 +32,7 @@ const groups = [1, 2, 3, 4].map(
 );
 
 export const appPlaces: readonly AllowedPlace[] = [
-  // Control values. The search must find them, which proves that it works.
+  // The test puts a control value into the main window. The search must find that value, which proves that the search works.
   {
     file: /^memory\/[^/]+\/main window$/,
     secret: /^the control value$/,
@@ -45,7 +45,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     reason: 'the harness sent the control value through the main process',
   },
 
-  // Phrases and passphrases are allowed in the secret window and on their way to and from it.
+  // Phrases and passphrases are allowed in the window for secrets, and in the messages and processes that pass them on.
   {
     file: /^memory\/the phrase is shown\/secret window$/,
     secret: wordsOf('owner'),
@@ -89,7 +89,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
-  // The sealing key is allowed in the main process and in the services that open a home.
+  // The sealing key unlocks the app's homes. It is allowed in the main process and in the services that open a home.
   {
     file: /^recorded\/ports\/main--(vault|operator|validator|pkg|proxy)-[a-z0-9-]+\/start\/request$/,
     secret: /^the sealing key$/,
@@ -108,7 +108,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     mustHold: true,
   },
 
-  // People type their names in the main window, and the PKG's operator reads them.
+  // People type their names in the main window, and the PKG's operator reads those names.
   {
     file: /^recorded\/(bridge\/call\/(profile\.create\/request|ownNetwork\.(applications|decide)\/answer)|ports\/main--(vault-(owner|consumer)\/identity\.apply\/request|operator-network\/ownNetwork\.(applications|decide)\/answer))$/,
     secret: realNames,
@@ -163,7 +163,7 @@ export const appPlaces: readonly AllowedPlace[] = [
     reason: 'every grant publishes A1 as K1; only A2, the other half of the key, must stay secret',
   },
 
-  // A dataset's readings, key and seed are allowed where they are processed.
+  // A dataset's readings, key and seed are allowed in the processes and messages that work with the dataset.
   {
     file: /^recorded\/ports\/(vault-(owner|consumer|[a-z0-9]+)--data|data--vault)\/tables\.work\/(request|answer)$/,
     secret: /^(the seed of the dataset|the data-encryption key|a reading as text)$/,

@@ -1,6 +1,6 @@
 /**
- * Runs the app with planted secrets, from the first start through a trade to forced crashes. Then searches IPC messages, files, logs,
- * crash dumps and three memory dumps of each process.
+ * Runs the app with known ("planted") secrets. The run includes the app's first start, a trade and forced crashes.
+ * Then searches for the secrets in IPC messages, files, logs, crash dumps and three memory dumps of each process.
  * Linux only, because it reads the memory of other processes.
  */
 import { execFileSync } from 'node:child_process';
@@ -35,7 +35,7 @@ const patienceMs = 300_000;
 const coins = (10n ** 20n).toString();
 const names = { owner: 'Theodora Planted-Suomalainen', consumer: 'Casimir Planted-Okonkwo' } as const;
 
-/** Runs the check. On failure it keeps the folder and reports the path through `onNote`. */
+/** Runs the check. If the check fails, keeps the run's folder and reports its path through `onNote`. */
 export async function checkAppSecrets(onNote: (text: string) => void): Promise<SecretsReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-secrets-app-'));
   const run = new AppRun(folder, onNote);
@@ -54,7 +54,7 @@ export async function checkAppSecrets(onNote: (text: string) => void): Promise<S
 class AppRun {
   readonly #folder: string;
   readonly #onNote: (text: string) => void;
-  /** Maps the app's random ids to the role names used in file names. */
+  /** Maps the app's random ids to roles, such as `owner`. The files that the run records are renamed after these roles. */
   readonly #roles = new Map<string, string>();
   #running: RunningApp | undefined;
   #coresMissing: string | undefined;
@@ -181,7 +181,7 @@ class AppRun {
     return { id: profileId, phrase: words.join(' ') };
   }
 
-  /** Creates a profile from a typed phrase, like a returning user. The PKG's operator approves it. */
+  /** Creates a profile by typing a recovery phrase, as a returning user would. The PKG's operator then approves the application. */
   async #consumerWithTypedPhrase(networkId: string) {
     const { window } = this.#app;
     const phrase = createPhrase(systemRandom);
@@ -235,7 +235,7 @@ class AppRun {
     this.#onNote(`${moment}: the memory of ${processes.length} processes, ${Math.round(bytes / 2 ** 20)} MiB`);
   }
 
-  /** Lists the app's processes with unique names. Services are named by id, and pages by window. */
+  /** Lists the app's processes, each with a unique name. A service is named after its id, and a page's process after its window. */
   async #processes(): Promise<{ readonly pid: number; readonly name: string }[]> {
     const { metrics, pages } = await this.#app.app.evaluate(({ app, webContents }) => ({
       metrics: app.getAppMetrics().map(({ pid, type, name, serviceName }) => ({ pid, type, name, serviceName })),
@@ -258,7 +258,7 @@ class AppRun {
     });
   }
 
-  /** Crashes a service, saves its crash files, and waits until the app has restarted it. */
+  /** Crashes a service, waits until the app has restarted the service, and saves the core dumps. */
   async #crash(service: string): Promise<void> {
     const { window } = this.#app;
     const before = (await ask(window, 'app.services', {})).find(({ id }) => id === service);
@@ -297,7 +297,10 @@ class AppRun {
     return cores.length > 0;
   }
 
-  /** Opens the sealing key like the app does, with the passphrase and the system keychain. Only the main process can use the keychain. */
+  /**
+   * Decrypts the sealing key as the app does, with the passphrase and the system's keychain.
+   * The keychain step runs inside the app's main process, because only that process can use the keychain.
+   */
   async #sealingKey(): Promise<Uint8Array> {
     const { state } = z
       .object({ state: z.object({ keychain: z.object({ mode: z.literal('keychain-and-passphrase'), sealed: z.string() }) }) })
@@ -335,13 +338,13 @@ function submit(page: Page): Promise<void> {
   return page.locator('button[type=submit]').click();
 }
 
-/** Writes real readings with six decimals, so they look the same in the file and in a table. */
+/** Writes a file of real readings. Each reading has six decimals, so its text is the same in the file and in the app's table. */
 async function plantedData(path: string): Promise<void> {
   const sample = await readFile(new URL('../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8');
   const [header, ...lines] = sample.split('\n', rows + 1);
   const planted = lines.map((line) => {
     const [time, value] = line.split(',');
-    // The last digit is 7, because a table would drop a trailing zero.
+    // The last digit is 7, because the app's table would drop a trailing zero.
     return `${time},${Number(value).toFixed(5)}7`;
   });
   await writeFile(path, `${[header, ...planted].join('\n')}\n`);

@@ -1,4 +1,4 @@
-/** The part `authorities` of `npm run check:secrets`. Searches for shares, sealing keys and the secrets of contributions. */
+/** The part `authorities` of `npm run check:secrets`. Searches for leaks of shares, sealing secrets and ceremony secrets. */
 import { checkAuthoritiesSecrets } from './authorities-run.ts';
 import { noteSince, printFindings } from './report.ts';
 

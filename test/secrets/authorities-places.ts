@@ -1,7 +1,7 @@
 /**
- * Lists where and when the secrets of authorities-run.ts are allowed. The first matching entry counts.
- * A, B and C found the network, and then D replaces C. During the founding, A's authority runs in the process `A-create`.
- * No entry may allow the network's secret, or any secret in traffic, a log or an unencrypted file.
+ * Lists where and when the secrets of authorities-run.ts are allowed. If several entries match, the first one applies.
+ * The companies A, B and C are the founders. D later replaces C. During the founding, A's authority runs in the process `A-create`.
+ * No entry may allow the network's secret anywhere. No entry may allow any secret in network traffic, a log or an unencrypted file.
  */
 import type { AllowedPlace } from './allowed-places.ts';
 
@@ -16,7 +16,11 @@ function must(...place: Parameters<typeof may>): AllowedPlace {
 
 const orItsBytes = '( \\(random bytes\\))?';
 
-/** `lifetime` matches the moments in which the share is pending or current. `process` runs the authority during the change. */
+/**
+ * Returns the allowed places of the secrets that `company` gets during `change`.
+ * @param lifetime A regular expression for the stages of the run (`Moment`) in which the company's share is pending or current.
+ * @param process The name of the process that runs the company's authority during `change`.
+ */
 function placesOf(change: 'founding' | 'change', lifetime: string, company: string, process = company): AllowedPlace[] {
   const [share, keeper] = [`${change}: share of ${company}`, `${process}-keeper`];
   return [

@@ -1,6 +1,6 @@
 /**
- * Founds a network of three authorities on anvil, replaces one, and rehearses both phases of a ceremony.
- * Then searches files, decrypted documents, logs, traffic, memory and a core dump. Linux only.
+ * Founds a network of three authorities on anvil, replaces one authority, and rehearses both phases of a ceremony.
+ * Then searches for leaked secrets in files, decrypted documents, logs, traffic, memory and a core dump. Linux only.
  */
 import assert from 'node:assert/strict';
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -26,7 +26,7 @@ import { type Moment, Watcher } from './watcher.ts';
 
 const WAIT_MS_MAX = 300_000;
 
-/** Runs the check. On failure it keeps the folder and reports the path through `onNote`. */
+/** Runs the check. If the check fails, keeps the run's folder and reports its path through `onNote`. */
 export async function checkAuthoritiesSecrets(onNote: (text: string) => void): Promise<SecretsReport> {
   const site = await startSite(() => undefined);
   let good = false;
@@ -76,7 +76,7 @@ class AuthoritiesRun {
     await this.#keepShares('founding', [a, b, c]);
     await this.#copyAll('founded');
     const { network } = await networkIn(a.home);
-    // The authorities run already, and no step needs a storage node.
+    // Start no services here. The authorities are already running, and no step needs a storage node.
     const site = { ...this.#site, plan: { ...this.#site.plan, home: a.home }, start: async () => undefined, end: async () => undefined };
     const net = await runFounded(site, network, [a, b, c]);
     await net.end();
@@ -122,7 +122,7 @@ class AuthoritiesRun {
     await this.#startRecorded(first);
   }
 
-  /** Returns the host's files after each contribution. */
+  /** Rehearses a ceremony with one contribution in each phase. Returns the files that the host stored after each contribution. */
   async #rehearse({ withOperator, owner }: AuthoritiesNetwork, host: Company): Promise<Buffer[]> {
     const contribute = async (phase: Moment) => {
       this.#enter(phase);

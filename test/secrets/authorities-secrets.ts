@@ -1,6 +1,6 @@
 /**
  * Derives the secrets that the run in authorities-run.ts creates.
- * The shares, the sealing keys and the secrets of ceremony contributions are checked against public values.
+ * This file checks the shares, the sealing secrets and the ceremony's secrets against public values, to prove that they are correct.
  */
 import assert from 'node:assert/strict';
 import { invert } from '@noble/curves/abstract/modular.js';
@@ -16,7 +16,7 @@ import type { Secret } from './encodings.ts';
 import { shareForms } from './known-secrets.ts';
 import type { Draw } from './watcher.ts';
 
-/** An authority's stored share after the founding or the change. */
+/** The share that an authority stores after the founding, or after the change of the authorities. */
 export interface HeldShare {
   readonly company: string;
   readonly moment: 'founding' | 'change';
@@ -53,7 +53,7 @@ export async function authoritySecrets(draws: readonly Draw[], held: readonly He
 
 /**
  * Returns the ceremony's secrets tau, alpha, beta and delta.
- * Each phase has one contribution, and `hosted` holds the host's file after each of them.
+ * Each phase has one contribution. `hosted` contains the files that the ceremony's host stored after each contribution.
  */
 export async function contributionSecrets(draws: readonly Draw[], hosted: readonly Buffer[]): Promise<Secret[]> {
   const curve = await singleThreadedCurve();
@@ -70,7 +70,10 @@ export async function contributionSecrets(draws: readonly Draw[], hosted: readon
   });
 }
 
-/** Returns the random bytes, and each value in plain form and in the Montgomery form of the WebAssembly arithmetic. */
+/**
+ * Returns the forms in which a secret scalar can appear. One form is the random bytes from which the scalar was derived.
+ * The other forms are each of `values` as a plain number, and in the Montgomery form that the WebAssembly arithmetic uses.
+ */
 function scalarForms({ moment, kind, process, bytes }: Draw, values: readonly bigint[], order: bigint): Secret[] {
   const name = `${moment}: ${kind} of ${process}`;
   const numbers = values.flatMap((value) => [value, (value << 256n) % order]);

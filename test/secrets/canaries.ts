@@ -1,7 +1,7 @@
-/** Creates deliberate leaks that the search must find. This file uses none of the search's code. */
+/** Creates deliberate leaks that the search must find. This file uses none of the search's code, so it cannot share the search's bugs. */
 import type { Secret } from './encodings.ts';
 
-/** Returns the secret in each encoding that a program might leak, with a description. */
+/** Returns the secret in each encoding in which a program might leak it, together with the encoding's name. */
 export function leaksOf({ bytes, form }: Secret): [string, Buffer][] {
   const raw = Buffer.from(bytes);
   const leaks: [string, Buffer][] = [

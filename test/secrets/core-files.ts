@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /**
- * Changes to `folder` and enables core dumps for this process and its future children.
+ * Makes `folder` the working directory, and enables core dumps for this process and its future children.
  * If the machine does not allow core dumps, returns the reason.
  */
 export function allowCoreFiles(folder: string): string | undefined {

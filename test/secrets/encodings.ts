@@ -1,15 +1,15 @@
 /**
  * Lists the encodings in which a secret could appear in a file:
  * - raw bytes in both byte orders, because integers in memory are little-endian
- * - hexadecimal in both cases, and base64 and base64url at all three alignments
+ * - hexadecimal in lower and upper case, and base64 and base64url at all three alignments
  * - decimal for numbers, and JSON escapes and UTF-16 for text
  */
 
-/** A value that must not be found. */
+/** A value that the search must not find outside its allowed places. */
 export interface Secret {
   readonly name: string;
   readonly bytes: Uint8Array;
-  /** Selects the encodings. Text has no byte order, and only a number (big-endian) has a decimal form. */
+  /** Determines which encodings are searched. Text is not searched in reverse. Only a number (big-endian) is searched in decimal. */
   readonly form: 'text' | 'bytes' | 'number';
 }
 
@@ -39,7 +39,10 @@ export function patternsOf(secret: Secret): Pattern[] {
   return [...distinct.values()];
 }
 
-/** Returns the base64 digits that depend only on the secret, when `before` other bytes precede it. */
+/**
+ * Encodes the secret in base64 as if `before` other bytes preceded it.
+ * Returns only the digits that do not depend on the bytes before and after the secret.
+ */
 function innerBase64(bytes: Buffer, before: number, encoding: 'base64' | 'base64url'): string {
   const digits = Buffer.concat([Buffer.alloc(before), bytes])
     .toString(encoding)

@@ -1,4 +1,4 @@
-/** Searches a run's folder for secrets, after proving that the search can find each of them. */
+/** Searches a test run's folder for secrets. Before that, deliberate leaks prove that the search can find each secret. */
 import { open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import type { AllowedPlace } from './allowed-places.ts';
@@ -19,7 +19,7 @@ interface Findings {
 }
 
 export interface SecretsReport extends Findings {
-  /** The reason why the system wrote no core dumps. Not set if it wrote some. */
+  /** The reason why core dumps are missing. Undefined if the system wrote the core dumps. */
   readonly coresMissing: string | undefined;
 }
 
@@ -66,7 +66,7 @@ export async function findSecrets({ folder, secrets, places, leakInto }: SearchP
 
 /** For each encoding, writes all secrets into a copy of a file. Reports the secrets that the search fails to find there. */
 async function canaries(search: Search, secrets: readonly Secret[], { from, copy }: { from: string; copy: string }): Promise<string[]> {
-  // Pad the file so that the first leak crosses the boundary between two chunks that the search reads.
+  // The search reads a file in chunks. Pad the file so that the first leak crosses the boundary between two chunks.
   const before = Buffer.alloc(chunkBytes - 10, await beginningOf(from));
   const violations: string[] = [];
   const leaks = secrets.flatMap((secret) => leaksOf(secret).map(([encoding, leak]) => ({ secret, encoding, leak })));

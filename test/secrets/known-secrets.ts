@@ -1,4 +1,7 @@
-/** Collects the secrets to search for: the planted phrases, names and passphrase, and every generated secret in the sealed homes. */
+/**
+ * Collects the secrets to search for. The test itself chose ("planted") the recovery phrases, the names and the passphrase.
+ * The product generated all other secrets, so this file reads them from the sealed homes.
+ */
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -32,7 +35,7 @@ import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { Secret } from './encodings.ts';
 
-/** An owner or buyer, with the planted phrase. */
+/** An owner or buyer whose recovery phrase the test knows. */
 export interface Person {
   readonly name: string;
   readonly contact: string;
@@ -42,7 +45,7 @@ export interface Person {
 
 interface KnownPlaces {
   readonly passphrase: string;
-  /** The lock of all homes. */
+  /** The passphrase or key that opens all homes. */
   readonly lock: DocumentLock;
   readonly owner: Person;
   readonly consumer: Person;
@@ -50,7 +53,7 @@ interface KnownPlaces {
   readonly data: string;
 }
 
-/** This many consecutive words of a phrase count as a leak. Fewer could be ordinary text. */
+/** This many consecutive words of a phrase count as a leak. Fewer words could also occur in ordinary text. */
 const wordsInARow = 4;
 /** This many consecutive rows of the data count as a leak. */
 const rowsInARow = 3;
@@ -63,12 +66,15 @@ const key = (name: string, value: Hex | Uint8Array): Secret => ({
   form: 'number',
 });
 
-/** Uses the second half of a compressed G2 point. That half is a coordinate without flags, so every encoding of the point contains it. */
+/**
+ * Returns the second half of a compressed G2 point as the secret to search for.
+ * That half is a coordinate without flag bits, so every encoding of the point contains that half unchanged.
+ */
 function point(engine: PairingEngine, name: string, element: G2Element): Secret {
   return key(name, engine.encodeG2(element).subarray(g2Bytes / 2));
 }
 
-/** Returns a share as it is stored, and its first coordinate as mcl holds it after decoding. */
+/** Returns two forms of a share: the stored form, and the share's first coordinate as the library mcl keeps it in memory. */
 export function shareForms(engine: PairingEngine, name: string, share: G2Element): Secret[] {
   const decoded = engine.decodeG2(engine.encodeG2(share));
   assert(decoded instanceof Uint32Array, 'the share must come from the mcl engine');
@@ -128,7 +134,7 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
 }
 
 async function pkgSecrets(engine: PairingEngine, home: string, lock: DocumentLock): Promise<Secret[]> {
-  // The strict schema refuses a stored master secret.
+  // The schema is strict, so this line fails if the document also contains a master secret.
   const { enrolmentKey } = await documentOf(home, lock, 'pkg-authority', z.strictObject({ version: z.literal(1), enrolmentKey: hex }));
   const { requestKey, messageKey } = await documentOf(home, lock, 'judge-keys', z.object({ requestKey: hex, messageKey: hex }));
   const { shares } = await documentOf(home, lock, 'authority-shares', z.object({ shares: z.tuple([z.object({ share: hex })]) }));
@@ -141,7 +147,7 @@ async function pkgSecrets(engine: PairingEngine, home: string, lock: DocumentLoc
   ];
 }
 
-/** Returns the proxies' sealed shares of the re-encryption keys, and the secret that the shares combine to. */
+/** Decrypts and returns the proxies' shares of each re-encryption key. Also returns K2, the secret that the shares combine into. */
 async function grantSecrets(engine: PairingEngine, proxies: readonly string[], lock: DocumentLock): Promise<Secret[]> {
   const byOffer = new Map<string, ProxyShare[]>();
   for (const home of proxies) {
@@ -196,7 +202,7 @@ async function homeKey(who: string, home: string, lock: DocumentLock): Promise<S
   return key(`the home key of ${who}`, opened.key);
 }
 
-/** Returns the readings as rows of text, and as a column's integers in the form that they have in memory. */
+/** Returns the readings in two forms: as text from the CSV file, and as the integers with which a column is stored in memory. */
 async function readings(ownerHome: string, datasetId: Hex, data: string): Promise<Secret[]> {
   const lines = (await readFile(data, 'utf8')).trim().split('\n').slice(1);
   const rows = lines.slice(0, -rowsInARow).map((_, first) => lines.slice(first, first + rowsInARow));
@@ -213,7 +219,7 @@ async function readings(ownerHome: string, datasetId: Hex, data: string): Promis
   return secrets;
 }
 
-/** Reads the document with this name or unique name prefix, and parses it with `schema`. */
+/** Reads one document and parses it with `schema`. `start` is the document's name, or a prefix that matches only that document. */
 async function documentOf<Value>(home: string, lock: DocumentLock, start: string, schema: z.ZodType<Value>): Promise<Value> {
   const store = await HomeStore.open(home, lock);
   try {

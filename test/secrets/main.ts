@@ -1,6 +1,6 @@
 /**
- * The part `headless` of `npm run check:secrets`. Runs the demo trade with planted secrets and searches everything that a process writes or
- * sends.
+ * The part `headless` of `npm run check:secrets`. Runs the demo trade with known secrets.
+ * Then searches for those secrets in everything that a process wrote or sent.
  */
 import { parseArgs } from 'node:util';
 import { noteSince, printFindings } from './report.ts';

@@ -1,6 +1,6 @@
 /**
- * Records every IPC message of the app as a structured clone, the form in which it is sent.
- * recorded-app.ts imports this file first. This file wraps Electron's API, so the main process and the services run unchanged.
+ * Records every IPC message of the app in the form in which Electron sends it, a structured clone.
+ * recorded-app.ts imports this file first. This file wraps Electron's API, so the app's own code needs no changes for the recording.
  * Each kind of message has a file in the folder VOUCHSAFE_RECORDED: `bridge/<call|secret>/<channel>/<request|answer>`,
  * `bridge/event/<name>` or `ports/<one>--<other>/<method>/<request|answer|progress|event>`.
  */
@@ -27,7 +27,7 @@ interface LinkMessage {
   readonly name?: string;
 }
 
-/** Records both directions of a link. The call number links each answer to the other side's call. */
+/** Records the messages between two processes, in both directions. An answer is matched to its call by the call's `id`. */
 function linkRecorder(place: string) {
   const called = { one: new Map<number, string>(), other: new Map<number, string>() };
   return (from: 'one' | 'other', message: unknown): void => {
@@ -75,7 +75,7 @@ utilityProcess.fork = (path, args, options) => {
   return child;
 };
 
-/** Returns a replacement for `port` that relays messages through the main process and records them. */
+/** Returns a replacement for `port`. The replacement passes each message through the main process, which records the message. */
 function relayed(port: MessagePortMain, hear: ReturnType<typeof linkRecorder>): MessagePortMain {
   const { port1, port2 } = new MessageChannelMain();
   const pass = (from: MessagePortMain, to: MessagePortMain, name: 'one' | 'other') => {

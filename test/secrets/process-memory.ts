@@ -1,11 +1,14 @@
-/** Reads the memory of suspended processes through /proc. Linux only. */
+/** Reads the memory of a process through /proc, and suspends the process while reading. Linux only. */
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs';
 
 const pieceBytes = 1 << 20;
 const pageBytes = 4096;
 const zeroes = Buffer.alloc(pageBytes);
 
-/** Copies a process's readable memory to a file and returns the byte count. Skips read-only file mappings and zero pages. */
+/**
+ * Copies a process's readable memory to a file, and returns the number of bytes written.
+ * Skips read-only file mappings, and pages that contain only zeros.
+ */
 export function copyMemory(pid: number, target: string): number {
   process.kill(pid, 'SIGSTOP');
   const [memory, file] = [openSync(`/proc/${pid}/mem`, 'r'), openSync(target, 'w')];

@@ -6,7 +6,7 @@ export function noteSince(begun: number): (text: string) => void {
   return (text) => console.log(`${((performance.now() - begun) / 1000).toFixed(1).padStart(7)} s  ${text}`);
 }
 
-/** Prints the search results. `leakedInto` describes the file used for the deliberate leaks. */
+/** Prints the search results. `leakedInto` describes the file whose copies received the deliberate leaks that test the search. */
 export function printFindings(
   { secrets, patterns, searched, expected, violations, coresMissing }: SecretsReport,
   leakedInto: string,

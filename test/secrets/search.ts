@@ -10,21 +10,25 @@ export interface Hit {
   readonly offset: number;
 }
 
-/** Bytes that are read at a time. */
+/** The number of bytes that the search reads at a time. */
 export const chunkBytes = 4 << 20;
 const startBytes = 4;
 const filterBits = 20;
 
 export class Search {
   readonly #byStart = new Map<number, { readonly pattern: Pattern; readonly zeros: number }[]>();
-  /** A quick filter, indexed by a hash of four bytes. It rules out nearly every position in a file before any pattern is compared. */
+  /**
+   * A table for a quick first test, indexed by a hash of four bytes. An entry is 1 if the first four bytes of some pattern have that hash.
+   * The table rules out nearly every position in a file before any pattern is compared.
+   */
   readonly #filter = new Uint8Array(1 << filterBits);
   readonly #longest: number;
 
   constructor(patterns: readonly Pattern[]) {
     for (const pattern of patterns) {
       if (pattern.bytes.length < startBytes) throw new Error(`${pattern.secret.name} is too short to look for`);
-      // Memory is mostly zeros, so a pattern is indexed by the bytes after its leading zeros.
+      // A memory dump is mostly zeros, so a pattern's leading zeros would match almost everywhere.
+      // The search therefore uses the first four bytes after those zeros.
       const zeros = pattern.bytes.findIndex((byte, at) => byte !== 0 || at === pattern.bytes.length - startBytes);
       const start = pattern.bytes.readUInt32LE(zeros);
       this.#byStart.set(start, [...(this.#byStart.get(start) ?? []), { pattern, zeros }]);
@@ -48,7 +52,7 @@ export class Search {
           if (!hits.has(pattern)) hits.set(pattern, { file: path, pattern, offset: position - kept + offset });
         });
         position += bytesRead;
-        // A pattern may start at the end of this chunk, so the tail is searched again with the next chunk.
+        // A pattern may start at the end of this chunk, so the chunk's last bytes are searched again together with the next chunk.
         const next = Math.min(filled, this.#longest - 1);
         buffer.copyWithin(0, filled - next, filled);
         kept = next;
@@ -82,7 +86,7 @@ export class Search {
   }
 }
 
-/** Must not allocate, because it runs millions of times. */
+/** This function must not allocate memory, because it runs millions of times. */
 function matchesAt(bytes: Buffer, offset: number, pattern: Buffer): boolean {
   for (let at = pattern.length - 1; at >= 0; at--) if (bytes[offset + at] !== pattern[at]) return false;
   return true;

@@ -1,4 +1,4 @@
-/** Runs the story (the demo trade) once, then searches logs, data folders, HTTP traffic and process memory for every secret. */
+/** Runs the demo trade, here called the story. Then searches logs, data folders, HTTP traffic and process memory for every secret. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
@@ -23,7 +23,10 @@ import { recordService, type TrafficRecorder } from './traffic-recorder.ts';
 
 const passphrase = 'planted passphrase 7c1e: whoever reads this found a leak';
 const storyProcess = fileURLToPath(new URL('../kit/story-process.ts', import.meta.url));
-/** Memory is dumped when this stage starts. The proxies then have their shares, and the buyer has not opened anything. */
+/**
+ * The memory of the story's process is dumped when stage 8 starts.
+ * At that point the proxies have their shares, and the buyer has not decrypted anything yet.
+ */
 const stageOfCopy = '8 ';
 
 interface SecretsOptions {
@@ -31,7 +34,7 @@ interface SecretsOptions {
   readonly onNote: (text: string) => void;
 }
 
-/** Runs the check. On failure it keeps the folder and reports the path through `onNote`. */
+/** Runs the check. If the check fails, keeps the run's folder and reports its path through `onNote`. */
 export async function checkSecrets(options: SecretsOptions): Promise<SecretsReport> {
   const folder = await mkdtemp(join(tmpdir(), 'vouchsafe-secrets-'));
   const run = new SecretsRun(options, folder);
@@ -50,7 +53,10 @@ export async function checkSecrets(options: SecretsOptions): Promise<SecretsRepo
 class SecretsRun {
   readonly #options: SecretsOptions;
   readonly #folder: string;
-  /** All validators count as one service, because clients use a second validator only if the first does not answer. */
+  /**
+   * Each service must receive at least one recorded connection.
+   * All validators count as one service, because clients use a second validator only if the first does not answer.
+   */
   readonly #recorders: { readonly service: string; readonly recorder: TrafficRecorder }[] = [];
   readonly #running = new Map<string, ChildProcess>();
   readonly #violations: string[] = [];
@@ -110,7 +116,7 @@ class SecretsRun {
     return join(this.#folder, name);
   }
 
-  /** Creates a home with a planted phrase for the story to use. */
+  /** Creates a person's home for the story, with a recovery phrase that the test knows. */
   async #person(home: string, name: string): Promise<Person> {
     const phrase = createPhrase(systemRandom);
     const networkFile = await readFile(this.#path('network/network.json'), 'utf8');
@@ -139,7 +145,10 @@ class SecretsRun {
     }
   }
 
-  /** Runs the story. At the stage whose title starts with `untilStage`, dumps the memory of the story's process and stops that process. */
+  /**
+   * Runs the story in a child process.
+   * When the story reaches the stage whose title starts with `untilStage`, dumps that process's memory and kills the process.
+   */
   async #runStory(data: string, names: readonly string[], untilStage?: string): Promise<void> {
     const story = spawn(process.execPath, [storyProcess, this.#folder, data, ...names], {
       env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', XDG_CACHE_HOME: this.#path('cache') },

@@ -17,7 +17,10 @@ export class TrafficRecorder {
     this.#server = server;
   }
 
-  /** Forwards `port` to `target` on 127.0.0.1. Files are named `<name>-<number>-request` and `-answer`. */
+  /**
+   * Listens on `port`, and forwards each connection to the port `target` on 127.0.0.1.
+   * Each connection is recorded in the files `<name>-<number>-request` and `<name>-<number>-answer`.
+   */
   static async start(options: { name: string; folder: string; port: number; target: number }): Promise<TrafficRecorder> {
     const server = createServer();
     const recorder = new TrafficRecorder(server);
@@ -37,7 +40,7 @@ export class TrafficRecorder {
     return this.#bytes;
   }
 
-  /** Closes all connections. Every file is complete when this returns. */
+  /** Closes all connections. When this method returns, all recorded traffic has been written to the files. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const socket of this.#sockets) socket.destroy();
@@ -72,7 +75,10 @@ export class TrafficRecorder {
   }
 }
 
-/** Moves a stopped service to the port `target`. A recorder takes over the original port, which clients read from the network file. */
+/**
+ * Configures a stopped service to listen on the port `target`, and starts a recorder on the service's original port.
+ * Clients then connect to the recorder, because the network file still lists the original port.
+ */
 export async function recordService(home: string, options: { name: string; folder: string; target: number }): Promise<TrafficRecorder> {
   const description = await readServiceDescription(home);
   const { port } = description.listen;

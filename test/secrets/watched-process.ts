@@ -1,6 +1,7 @@
 /**
- * Preloaded into the processes of authorities-run.ts. Records the random bytes of each secret scalar, because the product stores none.
- * The process pauses for a memory dump after it has drawn such bytes, and before it exits.
+ * Node loads this module first in each process that authorities-run.ts starts.
+ * The module records the random bytes from which each secret scalar is derived, because the product never stores these scalars.
+ * After the process has generated such bytes, the module pauses it for a memory dump. The process also pauses before it exits.
  * Invariant: this module makes no copy of a secret in memory, and changes no random value.
  */
 import crypto from 'node:crypto';
@@ -46,5 +47,6 @@ function record(bytes: Buffer): Buffer {
 
 crypto.randomBytes = new Proxy(crypto.randomBytes, { apply: (draw, self, args) => record(Reflect.apply(draw, self, args)) });
 syncBuiltinESMExports();
-// A share keeper does not pause at exit. It exits by itself only if its parent is gone, and the watcher would then find no process.
+// A share keeper does not pause at exit. Normally its parent kills it, so it exits by itself only if the parent is gone.
+// The pause would then end at once, and the watcher would find no process to dump.
 if (isMainThread && !name.endsWith('-keeper')) process.once('exit', pause);

@@ -34,7 +34,7 @@ export class Watcher {
     for (const name of ['paused', 'drawn', 'temporary']) mkdirSync(join(folder, name));
   }
 
-  /** Returns the environment of a watched process. Its children inherit the environment. */
+  /** Returns the environment variables that let this watcher observe a process. The children of that process inherit the variables. */
   environmentOf(name: string): Record<string, string> {
     return {
       NODE_OPTIONS: `--import=${new URL('./watched-process.ts', import.meta.url)}`,
@@ -44,7 +44,7 @@ export class Watcher {
     };
   }
 
-  /** Copies the memory of each paused process and resumes the process, until `signal` aborts. */
+  /** Whenever a watched process pauses, copies its memory and resumes it. Runs until `signal` aborts. */
   async watch(signal: AbortSignal): Promise<void> {
     for (; !signal.aborted; await delay(50))
       for (const marker of readdirSync(join(this.#folder, 'paused'))) {
@@ -62,7 +62,7 @@ export class Watcher {
     copyMemory(pid, this.#newCopy('memory', name));
   }
 
-  /** Decrypts the documents of all homes, because a sealed document would hide a misplaced secret. */
+  /** Writes a decrypted copy of the documents in all homes. The search could not find a misplaced secret inside a sealed document. */
   async copyDocuments(): Promise<void> {
     for (const home of globSync(['*/home-key.sealed', '*/*/home-key.sealed'], { cwd: this.#folder }).map(dirname)) {
       const store = this.#homes.get(home) ?? (await HomeStore.openForBackup(join(this.#folder, home), this.#lock));

@@ -2,7 +2,7 @@
  * Simulates changes of the authorities with the production code and seeded randomness.
  * Two proposers compete. Messages are reordered, lost or falsified.
  * Processes restart, contract calls arrive late, and one disk is lost or restored from an old backup.
- * Invariants: a majority can make keys after every step, and an authority that has read the chain holds no outdated share.
+ * Invariants: a majority can make identity keys after every step. Once an authority has read the chain, it has no outdated share.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
@@ -24,7 +24,10 @@ class Play extends ChangeScene {
     return this.state.accounts.map((account) => this.company(account));
   }
 
-  /** The one company that lies and loses its disk. Every list has at least three authorities, so the honest ones are a majority. */
+  /**
+   * The only company that lies or loses its disk.
+   * The network always has at least three authorities, so the honest authorities are always a majority.
+   */
   get faulty(): Company {
     return this.companies[0] as Company;
   }

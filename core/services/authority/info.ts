@@ -1,4 +1,6 @@
-/** Serves `GET /v3/info` for an authority in a network. */
+/**
+ * Serves `GET /v3/info` for an authority that has joined a network. The answer contains the authority's card and identifies the network.
+ */
 import type { FastifyInstance } from 'fastify';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
@@ -6,7 +8,7 @@ import type { AuthorityContext } from './context.ts';
 import { publicKeysOf } from './keys.ts';
 
 /**
- * @param stored The card (name, URL and public keys) in `service.json`.
+ * @param stored The authority's card (name, URL and public keys), as stored in `service.json`.
  * A PKG that was created together with its network has no stored card.
  */
 export function addInfo(app: FastifyInstance, { followed, keys }: AuthorityContext, stored: AuthorityCard | undefined): void {

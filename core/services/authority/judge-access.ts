@@ -1,7 +1,7 @@
 /**
  * Gives an authority's judge access to sold data.
- * This module finds the sales that the judge may check now, and fetches the keys of the sold datasets.
- * It also signs the judge's requests to the proxies.
+ * This module finds the sales that the judge is currently allowed to check, and fetches the keys of the sold datasets.
+ * The module also signs the judge's requests to the proxies.
  */
 import { Wallet } from 'ethers';
 import { KeyCollector } from '../../adapters/http/key-collector.ts';
@@ -22,7 +22,10 @@ import type { AuthorityContext } from './context.ts';
 import type { KeyIssuer } from './key-issuer.ts';
 import { publicKeysOf } from './keys.ts';
 
-/** The lifetime of the PKG's own enrolment. It must stay below two years, because a split shortens any longer enrolment. */
+/**
+ * How long the enrolment of the PKG's own account is valid.
+ * The time must be less than two years, because a split of the PKG shortens longer enrolments to two years.
+ */
 const ENROLMENT_SECONDS = 365 * 24 * 3600;
 
 export class JudgeAccess {
@@ -38,7 +41,7 @@ export class JudgeAccess {
     );
   }
 
-  /** Returns the unconfirmed sales for which this judge's turn has come. */
+  /** Returns the sales that the buyer has not confirmed and that it is now this judge's turn to check. */
   async dueSales(): Promise<TradeOffer[]> {
     const { trade } = this.#context;
     const [state, now] = [await this.#issuer.state(), await trade.timeSeconds()];
@@ -56,14 +59,17 @@ export class JudgeAccess {
     return this.#key(identity, { offerId: offer.offerId.toString() }, state);
   }
 
-  /** Returns the key of one of two compared datasets. @throws AppError `AUTHORITIES_WAITING` until a majority has approved */
+  /**
+   * Returns the key of one of the two datasets that the operator wants to compare.
+   * @throws AppError `AUTHORITIES_WAITING` until a majority of the operators has approved the comparison
+   */
   async comparisonKey(identity: string, comparison: readonly [Hex, Hex]): Promise<IdentityKey> {
     return this.#key(identity, { offerId: null, comparison }, await this.#issuer.state());
   }
 
   /**
-   * Returns the signer of requests to proxies. Proxies accept the authorities that the network file lists.
-   * If the network has no such list, the PKG first enrols its account as a pseudonym.
+   * Returns the signer for this judge's requests to proxies. A proxy accepts requests from every authority in the network file.
+   * If the network file has no list of authorities, this method first enrols the PKG's account as a pseudonym.
    */
   async signer(): Promise<RequestSigner> {
     if (this.#context.authorities === null) await this.#enrol();

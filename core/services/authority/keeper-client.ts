@@ -1,6 +1,7 @@
 /**
- * Runs an authority's share keeper in a child process, and replaces that process when the keeper asks for it (`mustExit`).
- * Invariant: if a call deletes a share that was current, the process with that share has exited before the call returns.
+ * Runs an authority's share keeper in a child process. If the keeper sets `mustExit`, this module replaces the process with a new one.
+ * Invariant: if a call deletes the share that was in use until then, the keeper's process exits before the call returns.
+ * The deleted share therefore does not stay in memory.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
@@ -12,15 +13,21 @@ import { say, verbatim } from '../../base/sentence.ts';
 import type { KeeperCall, KeeperReply } from './keeper-process.ts';
 import type { Keeper } from './share-keeper.ts';
 
-/** A call takes milliseconds. A process that stays silent for this long is killed, and the next call starts a new one. */
+/**
+ * A call normally takes milliseconds.
+ * If the keeper does not answer within this time, its process is killed. The next call starts a new process.
+ */
 const ANSWER_MS_MAX = 60_000;
 
 export interface RunningKeeper extends Keeper {
-  /** Waits for the current calls, then ends the process. */
+  /** Waits for the pending calls to finish, then ends the keeper's process. */
   stop(): Promise<void>;
 }
 
-/** Starts the keeper of an open home. Stop the keeper before closing the home. Calls may throw AppError `AUTHORITY_KEEPER_FAILED`. */
+/**
+ * Starts the keeper for an open home. Stop the keeper before closing the home.
+ * The keeper's methods may throw AppError `AUTHORITY_KEEPER_FAILED`.
+ */
 export function startKeeper(store: HomeStore): RunningKeeper {
   const inTurn = takeTurns();
   let child = new KeeperProcess(store.accessForChild());
@@ -64,7 +71,7 @@ export function startKeeper(store: HomeStore): RunningKeeper {
 class KeeperProcess {
   #child: ChildProcess | undefined;
   readonly #ended = Promise.withResolvers<void>();
-  /** Set until the first call has passed it to the process. */
+  /** The data with which the process opens the home. The first call sends this data to the process, and clears this field. */
   #home: HomeAccess | undefined;
   readonly #ready = Promise.withResolvers<void>();
   #onReply: (reply: KeeperReply) => void = () => undefined;
@@ -81,7 +88,7 @@ class KeeperProcess {
       child.once('exit', (status, signal) => this.#onEnd(this.#killReason ?? String(signal ?? status)));
       if (child.pid !== undefined) this.#child = child;
     } catch (error) {
-      // Node reports some failures to start a process as an event, and throws the others.
+      // If a process cannot start, Node either emits the event `error` or throws, depending on the cause.
       this.#onEnd(String(error));
     }
   }
@@ -90,7 +97,7 @@ class KeeperProcess {
     return this.#fault !== undefined;
   }
 
-  /** Always resolves. If the process ends before it answers, the reply has a `fault`. */
+  /** The promise never rejects. If the process ends before it answers, the reply has a `fault`. */
   call(call: KeeperCall): Promise<KeeperReply> {
     const { promise, resolve } = Promise.withResolvers<KeeperReply>();
     const timer = setTimeout(() => this.#kill('ETIMEDOUT'), ANSWER_MS_MAX);

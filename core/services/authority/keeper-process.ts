@@ -1,7 +1,8 @@
 /**
- * The entry point of the process that runs an authority's share keeper. keeper-client.ts starts it and sends one call at a time.
- * Invariant: only this process reads and writes the documents with shares. Its parent knows the home key, so even an encrypted copy in
- * the parent's memory would preserve an old share.
+ * The entry point of the share keeper's process. keeper-client.ts starts this process and sends it one call at a time.
+ * Invariant: only this process reads and writes the documents that contain shares.
+ * The parent process must not read even the encrypted documents, because it knows the home's key.
+ * An old share could otherwise be recovered from the parent's memory.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
@@ -14,7 +15,7 @@ import { createMclEngine } from '../../crypto/mcl-engine.ts';
 import { type Keeper, ShareKeeper } from './share-keeper.ts';
 import { sharesDocument } from './shares.ts';
 
-/** The first call to a process carries `home`. */
+/** A call to one of the keeper's methods. Only the first call that a process receives includes `home`. */
 export interface KeeperCall {
   readonly home?: HomeAccess;
   readonly method: keyof Keeper;
@@ -31,7 +32,10 @@ let access: HomeAccess;
 let lock: HomeLock | undefined;
 let keeper: ShareKeeper | undefined;
 
-/** Waits for the previous keeper to exit. If its parent was killed, that keeper may still be writing a document. */
+/**
+ * Takes the keeper's lock, and waits if the previous keeper has not exited yet.
+ * The previous keeper may still be writing a document if its parent process was killed.
+ */
 async function lockShares(folder: string): Promise<HomeLock> {
   for (const late = AbortSignal.timeout(LOCK_WAIT_MS); ; await delay(50)) {
     try {
@@ -63,7 +67,8 @@ process.on('message', async (call: KeeperCall) => {
   const outcome = await perform(call);
   process.send?.({ ...outcome, mustExit: keeper?.mustExit ?? false } satisfies KeeperReply);
 });
-// Ctrl-C and systemd signal the parent too. The parent needs the keeper until it has answered its last requests.
+// Ctrl-C and systemd send their signals to both the parent and this process.
+// Ignore the signals here, because the parent still needs the keeper to answer the remaining HTTP requests.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
 process.on('disconnect', () => process.exit(0));
 // The parent may have exited while this process loaded its modules.

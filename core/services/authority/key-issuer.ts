@@ -1,6 +1,6 @@
 /**
- * Issues this authority's parts of identity keys. With one authority, a part is the whole key.
- * Invariant: a part is encrypted for its requester, and the issuance is saved to disk before the part is sent.
+ * Issues this authority's parts of identity keys. If the network has only one authority, its part is the whole key.
+ * Invariant: the authority encrypts each part for the requester. Before it sends a part, it records on disk that the part was issued.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
@@ -36,7 +36,7 @@ export class KeyIssuer {
     this.parameters = decodePublicParameters(context.engine, fromHex(context.followed.network.pkg.parameters));
   }
 
-  /** Deletes replaced shares and checks the current one. @throws AppError `PKG_PARAMETERS_MISMATCH` */
+  /** Creates the issuer, deletes outdated shares and checks the current share. @throws AppError `PKG_PARAMETERS_MISMATCH` */
   static async open(context: AuthorityContext, approvals: Approvals): Promise<KeyIssuer> {
     const issuer = new KeyIssuer(context, approvals);
     try {
@@ -55,12 +55,12 @@ export class KeyIssuer {
     app.post('/v3/key-parts', async (request) => this.#issuePart(request));
   }
 
-  /** Reads the contract `Authorities`. Returns null if the network has none. */
+  /** Reads the state of the contract `Authorities`. Returns null if the network has no such contract. */
   async state(): Promise<AuthoritiesState | null> {
     return (await this.#context.authorities?.state()) ?? null;
   }
 
-  /** Returns an encoded key part and logs its issuance. The caller must have checked that the requester may have the key. */
+  /** Returns an encoded key part, and logs that the part was issued. The caller must first check the requester's right to the key. */
   async part(identity: string, state: AuthoritiesState | null): Promise<Uint8Array> {
     const { keeper, database, clock, log } = this.#context;
     if (!this.#isConfirmed) await this.#confirm(state);
@@ -110,7 +110,10 @@ export class KeyIssuer {
     return toHex(await sealBox(this.#context.random, fromHex(messageKey), label, part));
   }
 
-  /** Checks that the share, the network file and the chain have the same public parameters. Returns whether there is a share. */
+  /**
+   * Checks that the chain stores the hash of the network file's public parameters, and that this authority's share belongs to them.
+   * Returns false if this authority has no share.
+   */
   async #confirm(state: AuthoritiesState | null): Promise<boolean> {
     const { chain, engine, followed, keeper } = this.#context;
     const twins = await keeper.currentTwins(state);

@@ -1,7 +1,7 @@
 /**
- * Decides who may have the key of an identity (paper section 6.2; docs/authorities.md). Every rule reads only final blocks.
+ * Decides who may get an identity's private key (paper section 6.2; docs/authorities.md). The rules use only data from final blocks.
  * A buyer has a separate identity for each offer. Only that buyer gets the key of that identity.
- * A dataset's key goes to its owner, to its buyers, and to a judge during that judge's turn.
+ * The owner and the buyers of a dataset can get the dataset's key. A judge can get that key only during the judge's turn.
  */
 import { id } from 'ethers/hash';
 import { AppError } from '../../base/app-error.ts';
@@ -21,7 +21,7 @@ import { enrolmentRevoked } from '../request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
-/** A request to compare datasets expires after a week, and so does its approval. */
+/** A request to compare datasets expires after a week. The operator's approval expires together with the request. */
 const COMPARISON_MS = 7 * 24 * 3600 * 1000;
 
 export class KeyRights {
@@ -33,7 +33,7 @@ export class KeyRights {
     this.#approvals = approvals;
   }
 
-  /** Throws unless `entity` may have the key of the identity `text`. */
+  /** Checks that the requester, `entity`, is allowed to get the key of the identity `text`. Throws otherwise. */
   async require(entity: ChainEntity, text: string, { offerId, comparison }: KeyPurpose, state: AuthoritiesState | null): Promise<void> {
     const identity = this.#identityOfNetwork(text);
     if (identity.kind === 'dataset' && offerId !== null) return this.#requireSale(entity.pseudonym, text, BigInt(offerId), state);
@@ -50,7 +50,7 @@ export class KeyRights {
         consequence: 'No key was issued.',
         remedy: 'Sign with the pseudonym in the identity.',
       });
-    // A buyer keeps the right to bought data, even after a revocation.
+    // A revoked buyer still gets the keys for the data that it has bought.
     const isSale = identity.kind === 'receive' && this.#markets().includes(identity.contract);
     if (!isSale && entity.revoked) throw enrolmentRevoked();
     if (!isSale && applications.byPseudonym(entity.pseudonym)?.state === 'revoked')
@@ -85,7 +85,7 @@ export class KeyRights {
     });
   }
 
-  /** A comparison shows two datasets to one company, so this authority's operator must approve it. */
+  /** The company that compares two datasets can read both. This authority's operator must therefore approve the comparison. */
   async #requireApproval(requester: Hex, [first, second]: readonly [Hex, Hex], state: AuthoritiesState | null): Promise<void> {
     const { followed, keys, clock } = this.#context;
     const { members, threshold } = panelOf(followed.network, state);
@@ -111,7 +111,10 @@ export class KeyRights {
     });
   }
 
-  /** Returns whether the dataset is recorded and `text` is its identity. The owner and the contract in `text` must match too. */
+  /**
+   * Returns whether the dataset is recorded on the chain and `text` is the dataset's identity.
+   * `text` must therefore contain the dataset's recorded owner and the right contract address, not only the dataset's id.
+   */
   async #isRecorded(datasetId: Hex, text: string): Promise<boolean> {
     const { chain, contracts } = this.#context.followed.network;
     const record = await this.#context.chain.dataRecord(datasetId);

@@ -1,4 +1,7 @@
-/** Stores an authority's account, request key and message key. The authority's share is stored by share-keeper.ts. */
+/**
+ * Stores an authority's private keys: the key of its account, the key that signs its requests, and the key that decrypts its messages.
+ * The authority's share is stored by share-keeper.ts.
+ */
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -17,8 +20,8 @@ export type AuthorityKeys = Pick<PseudonymKeys, 'account' | 'requestKey' | 'mess
 
 /**
  * Loads the authority's keys. The first call generates and stores them.
- * @param accountKey A running service gets this key from its share keeper, the process that holds the share.
- * The service then never opens the account's document, which may also hold a master secret.
+ * @param accountKey The account's private key. A running service gets this key from its share keeper, the process that holds the share.
+ * The service therefore never opens the document with that key. This matters because the document may also contain a master secret.
  */
 export async function openAuthorityKeys(documents: Documents, random: Random, accountKey?: Hex): Promise<AuthorityKeys> {
   const privateKey = fromHex(accountKey ?? (await openAccountKey(documents, random)));

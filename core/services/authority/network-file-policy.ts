@@ -24,7 +24,7 @@ import type { AuthorityContext } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';
 
-/** Checks and describes the proving keys of the newest market in `next`. */
+/** Checks the proving keys of the newest market in `next`, and describes them for the operator. */
 type KeysCheck = (known: Network, next: Network) => Promise<Ruling>;
 
 const refuse = (reason: Sentence): Ruling => ({ kind: 'refuse', reason });
@@ -55,7 +55,8 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
 
 async function ruleOnNodes({ network, text: presentText }: AuthorityContext['followed'], text: string): Promise<Ruling> {
   const [known, proposed] = [network.chain.rpcUrls, readNetworkFile(text).network.chain.rpcUrls];
-  // Rebuild the list from the added and removed nodes. A reordered list is then refused, because the operator would not see the reordering.
+  // The operator sees only which nodes are added and removed, and would not notice a new order of the nodes.
+  // So build the expected list from those additions and removals, and refuse any other list.
   const rpcUrls = nextNodes(network, {
     add: proposed.filter((url) => !known.includes(url)),
     remove: known.filter((url) => !proposed.includes(url)),
@@ -89,7 +90,10 @@ async function ruleOnMarket({ followed, provider }: AuthorityContext, text: stri
   return { kind: 'ask', words: keys.kind === 'ask' ? listed([keys.words, words], ' ') : words };
 }
 
-/** Comparisons need the raw content, because the parser drops fields that only later versions of this program know. */
+/**
+ * Returns a network file's content as plain JSON. Use this content to compare two files.
+ * `readNetworkFile` is unsuitable, because it drops the fields that only later versions of this program know.
+ */
 function rawContent(text: string): NetworkContent {
   return (JSON.parse(text) as { network: NetworkContent }).network;
 }
@@ -101,7 +105,7 @@ function addsOnlyMarket(presentText: string, nextText: string): boolean {
   return isDeepStrictEqual(next, { ...present, serial: present.serial + 1, contracts: { ...present.contracts, markets } });
 }
 
-/** Returns all fields that {@link marketWords} does not cover. */
+/** Returns the market without the fields that {@link marketWords} deals with. The remaining fields count as the market's proving keys. */
 function provingKeysOf(market: TradeMarket) {
   return { ...market, address: null, proxies: null, threshold: null };
 }

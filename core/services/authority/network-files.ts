@@ -1,5 +1,5 @@
 /**
- * Stores network files by hash. An authority stores a file before it signs the file's hash.
+ * Stores each network file under its hash. An authority stores a file before it signs the file's hash.
  * The authority can therefore serve the file as soon as the chain has recorded that hash.
  */
 import { existsSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { type Hex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { networkFileHash } from '../../sharing/network-file.ts';
 
-/** Stores a file in the authority's home and returns its hash. */
+/** Stores a network file in the authority's home, and returns the file's hash. */
 export async function storeNetworkFile(home: string, text: string): Promise<Hex> {
   const hash = networkFileHash(text);
   const path = pathOf(home, hash);

@@ -1,4 +1,7 @@
-/** The service of an authority without a network. It accepts invitations, and stores the network file once it has joined. */
+/**
+ * The service of an authority that has not joined a network yet.
+ * The service accepts invitations. When the authority joins a network, the service stores that network's file.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunningService } from '../../adapters/http/http-service.ts';
@@ -11,14 +14,14 @@ import { addChanges, repeat } from './changes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
 import { type ServerConfig, startAuthorityServer } from './server.ts';
 
-/** Starts the service. After `onJoined`, the caller must stop this service and start the regular authority service. */
+/** Starts the service. When it calls `onJoined`, the caller must stop it and start the regular authority service. */
 export function startNewcomer(config: ServerConfig, card: AuthorityCard, onJoined: () => void): Promise<RunningService> {
   return startAuthorityServer(config, async (app, base) => {
     const joinNetwork = async (file: string): Promise<void> => {
       const { name, serial, pkg } = readNetworkFile(file).network;
       const company = join(base.home, '..');
-      // In the first founder's company folder, `network.json` marks the founding as complete.
-      // Only `createNetwork` may therefore write that file there.
+      // The first founder must not write `network.json` to its company folder here, because that file marks the founding as complete.
+      // `createNetwork` writes the file later.
       const isFirstFounder = serial === 1 && pkg.url === card.url;
       if (!isFirstFounder && existsSync(join(company, 'operator'))) await writeFileAtomically(join(company, 'network.json'), utf8(file));
       await writeFileAtomically(join(base.home, 'network.json'), utf8(file));

@@ -1,4 +1,4 @@
-/** Checks and describes proposed payments, revocations and changes of the validators. */
+/** Checks three kinds of proposal and describes them for the operator: payments, revocations, and changes to the list of validators. */
 
 import { argumentsOf, revocationEffect } from '../../adapters/chain/call-effects.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
@@ -35,8 +35,8 @@ export function paymentPolicy({ followed, provider, applications }: AuthorityCon
 }
 
 /**
- * The operator approves the revocation of one pseudonym.
- * The authority then signs the revocations of the member's other pseudonyms without asking again.
+ * The operator approves the revocation of only one of a member's pseudonyms.
+ * The authority then signs the revocations of the member's other pseudonyms, without asking the operator again.
  */
 export function revocationPolicy({ followed, provider, applications }: AuthorityContext, signatures: Signatures): CallPolicy {
   const pseudonymIn = (call: AuthoritiesCall) =>
@@ -63,7 +63,7 @@ export function revocationPolicy({ followed, provider, applications }: Authority
     },
     beforeSigning: revokeMember,
     async afterMade(call) {
-      // The majority's decision also binds an authority that did not sign.
+      // Mark the member as revoked even if this authority did not sign the call, because the majority has decided.
       await revokeMember(call);
       for (const { enrolment } of memberIn(call)?.enrolments ?? [])
         if (!(await isRevoked(enrolment.pseudonym)))
@@ -95,7 +95,8 @@ export function validatorPolicy({ followed, provider, random }: AuthorityContext
       const isPending = async () => (await askValidators(provider, followed.network)).number === order.epoch;
       try {
         // An order is the instruction to use a new list of validators. Any account may send an approved order, without fees.
-        // Use a fresh account, because a transaction from the authority's own account could take a nonce that the outbox also uses.
+        // Send the order from a fresh account. With the authority's own account, this transaction and one from the outbox
+        // could get the same nonce.
         if (await isPending()) await sendOrder(provider, toHex(random.bytes(32)), encodeMembershipOrder(order));
       } catch (error) {
         // Another authority may have sent the order first.

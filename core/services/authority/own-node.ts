@@ -1,6 +1,6 @@
 /**
- * Sets the chain node that a company's authority reads.
- * The node must be trustworthy, because a dishonest node could obtain key parts by reporting a sale that never happened.
+ * Sets the node through which a company's authority reads the chain.
+ * The node must be trustworthy. A dishonest node could report a sale that never happened, and then request key parts as the buyer.
  */
 import { join } from 'node:path';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
@@ -12,13 +12,14 @@ import { networkIn } from '../network-renewal.ts';
 import { readServiceDescription, writeServiceDescription } from '../service-home.ts';
 import { hasJoined } from './home.ts';
 
-/** Returns null if the authority reads the nodes in the network file. */
+/** Returns the URL of the node that is set. Returns null if the authority uses the nodes that the network file lists. */
 export async function ownNodeOf(home: string): Promise<string | null> {
   return (await authorityDescription(home)).rpcUrl ?? null;
 }
 
 /**
- * Stores the node's URL. The authority uses that node after its next start. Null selects the nodes in the network file.
+ * Stores the node's URL. The authority uses that node from the next time the authority starts.
+ * If `url` is null, the authority uses the nodes that the network file lists.
  * @throws AppError `AUTHORITY_NODE_INVALID`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE`
  */
 export async function setOwnNode(home: string, url: string | null): Promise<void> {

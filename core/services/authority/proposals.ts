@@ -1,5 +1,6 @@
 /**
- * Carries out the contract calls that this authority's operator proposed or approved. Each call is retried until it is final or expires.
+ * Collects the signatures for the contract calls that this authority's operator proposed or approved, and sends the calls to the chain.
+ * The authority retries each call until the call is final or expires.
  * A call is therefore executed once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 
@@ -18,7 +19,7 @@ import type { AuthorityContext } from './context.ts';
 import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';
 
 const RETRY_MS = 15_000;
-/** The longest time that the operator's request waits for a result. If there is no result yet, the operator's program asks again. */
+/** The authority answers the operator's request within this time. If the answer has no result yet, the operator's program asks again. */
 const ANSWER_MS = 3000;
 
 type ProposalsContext = Pick<AuthorityContext, 'keys' | 'requireOperator' | 'log' | 'stopped'> & {
@@ -102,7 +103,10 @@ export class Proposals {
     }
   }
 
-  /** Starts an attempt to make the call, or joins the running attempt. The result is null if this authority cannot sign yet. */
+  /**
+   * Starts an attempt to get the call signed and executed. If an attempt is already running, returns that attempt.
+   * The result is null if this authority cannot sign the call yet.
+   */
   #attempt(id: Hex, call: AuthoritiesCall, support: string | undefined): Promise<CallProgress | null> {
     const attempt = this.#attempts.get(id) ?? this.#advance(id, call, support).finally(() => this.#attempts.delete(id));
     this.#attempts.set(id, attempt);
@@ -129,7 +133,7 @@ export class Proposals {
     try {
       return await this.#signatures.consider(call, support, proposer, []);
     } catch (error) {
-      // A policy may refuse a call because another authority has just made it.
+      // Another authority may have sent the call to the chain just now. A policy can then refuse the call, although it has succeeded.
       if (isAppError(error, 'CALL_REFUSED') && (await this.#signatures.isMade(call))) return 'done';
       throw error;
     }

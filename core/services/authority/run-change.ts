@@ -1,6 +1,6 @@
 /**
- * Sends a proposal to the operator's own authority, which then asks the other authorities.
- * The proposal either founds a network or changes its authorities.
+ * Sends a proposal to the operator's own authority, which then asks the other authorities to approve the proposal.
+ * The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
@@ -24,7 +24,8 @@ interface ChangeOrder {
 }
 
 /**
- * Approves a proposal and returns once the change is final. Safe to repeat. `faulty` lists the companies that sent an invalid answer.
+ * Approves a proposal, and returns once the change is final. Safe to repeat.
+ * In the result, `faulty` lists the companies that sent an invalid answer.
  * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
  */
 export async function runChange({ home, keys, proposal, signal }: ChangeOrder): Promise<{ parameters: Hex; faulty: string[] }> {

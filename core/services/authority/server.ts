@@ -29,11 +29,11 @@ export interface ServerConfig
   readonly httpLimits?: Partial<HttpLimits>;
 }
 
-/** The work that a module does outside of requests. */
+/** Work that a module does in the background, independently of HTTP requests. */
 export interface BackgroundTask {
-  /** Runs after the port is bound. By then it is certain that no other process serves this home. */
+  /** Runs after the port is bound. By then it is certain that no other process runs a service from this home. */
   start?(): Promise<void> | void;
-  /** Runs after `stopped` has aborted and the last request is answered. */
+  /** Runs after the signal `stopped` has fired and the server has answered its last request. */
   stop?(): Promise<void> | void;
 }
 

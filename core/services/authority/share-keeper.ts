@@ -1,8 +1,8 @@
 /**
- * The keeper does every computation with an authority's share, its sealing secrets and its founding secrets.
- * It runs in its own process (keeper-client.ts), because JavaScript can erase a secret from memory only by exiting.
- * Invariants: no result contains one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
- * A new share is on disk before the keeper returns a key part made from that share.
+ * The keeper does every computation that needs one of an authority's secrets: a share, a sealing secret or a founder's secret.
+ * The keeper has its own process (keeper-client.ts), because a JavaScript program can erase a secret from memory only by exiting.
+ * Invariants: no method returns one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
+ * The keeper saves a new share to disk before it returns a key part made from that share.
  */
 import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Random } from '../../base/ports.ts';
@@ -29,17 +29,18 @@ import { openAccountKey } from './account.ts';
 import { type Pending, Shares } from './shares.ts';
 
 /**
- * The time from dropping the secrets of an abandoned attempt until the keeper exits. An exit would end any other attempt, so a `busy`
- * keeper waits longer. With these delays, a dishonest proposer can neither force frequent exits nor prevent an exit.
+ * After the keeper has deleted the secrets of an abandoned attempt, it waits this long and then exits to erase them from memory.
+ * The longer delay, `busy`, applies while another attempt is in progress, because the exit would make that attempt fail.
+ * With these delays, a dishonest proposer can neither force frequent exits nor prevent an exit.
  */
 export const EXIT_DELAY_MS = { idle: 60_000, busy: 30 * 60_000 };
 
-/** The calls that cross the boundary of the keeper's process. Their arguments and results are plain data. */
+/** The keeper's methods that the parent process can call. Their arguments and results are plain data. */
 export type Keeper = Omit<ShareKeeper, 'mustExit'>;
 
 /** Tells the keeper which encrypted share is its own, and how to store that share. */
 interface NewShare {
-  /** The number of the change. */
+  /** The sequence number of the change of authorities that creates this share. */
   readonly number: number;
   /** The encrypted shares of all `count` authorities. This authority's share is at `position`. */
   readonly published: Hex;
@@ -56,7 +57,7 @@ export class ShareKeeper {
   /** The sealing secret of each proposer's latest attempt. */
   readonly #sealing = new Map<Hex, { secret: Scalar; number: number; until: number }>();
   #hasDroppedSecret = false;
-  /** The time at which `forgetSealingKeys` first noticed a dropped secret. */
+  /** The time at which `forgetSealingKeys` first noticed that a secret had been deleted. */
   #droppedAtMs: number | undefined;
   #mustExit = false;
 
@@ -70,12 +71,18 @@ export class ShareKeeper {
     });
   }
 
-  /** Becomes true as soon as a change is final. For the secrets of an abandoned attempt, it becomes true after {@link EXIT_DELAY_MS}. */
+  /**
+   * Whether the keeper's process must exit to erase deleted secrets from memory. Becomes true as soon as a change is final.
+   * If the deleted secrets belong to an abandoned attempt, becomes true only after {@link EXIT_DELAY_MS}.
+   */
   get mustExit(): boolean {
     return this.#mustExit;
   }
 
-  /** The keeper reads the account's key for the service, because the same document can hold a master secret. */
+  /**
+   * Returns the private key of the authority's account.
+   * The service must not read this key itself, because the document with the key can also contain a master secret.
+   */
   accountKey(): Promise<Hex> {
     return openAccountKey(this.#documents, this.#random);
   }
@@ -111,8 +118,8 @@ export class ShareKeeper {
   }
 
   /**
-   * Deletes the sealing secrets of expired attempts and of the first `finalChanges` changes.
-   * The service must call this method regularly, because it also decides when the keeper must exit.
+   * Deletes a sealing secret if its attempt has expired or its change is already final. `finalChanges` is the number of final changes.
+   * The service must call this method regularly, because the method also decides when the keeper must exit.
    */
   async forgetSealingKeys(nowMs: number, finalChanges: number): Promise<void> {
     for (const [proposer, { number, until }] of this.#sealing) {
@@ -125,7 +132,10 @@ export class ShareKeeper {
     this.#mustExit ||= Math.abs(nowMs - this.#droppedAtMs) >= EXIT_DELAY_MS[this.#sealing.size === 0 ? 'idle' : 'busy'];
   }
 
-  /** Generates a founder's secret. Returns a deal of that secret, followed by the founder's contribution. */
+  /**
+   * Generates a founder's secret. Returns a deal of that secret: one encrypted share for each sealing key.
+   * The deal is followed by the founder's `Contribution`, the public values that belong to the secret.
+   */
   async foundingDeal(sealingKeys: readonly Uint8Array[], context: Uint8Array): Promise<Uint8Array> {
     const engine = this.#engine;
     const keys = sealingKeys.map((key) => decodeSealingKey(engine, key));
@@ -133,7 +143,10 @@ export class ShareKeeper {
     return concatBytes(encodeDeal(engine, deal), encodeContribution(engine, contribution));
   }
 
-  /** Returns a deal of the current share, followed by Ha and Hb. Returns null if this authority has no current share. */
+  /**
+   * Divides the current share into a deal: one encrypted share for each sealing key.
+   * Returns the deal, followed by the public points Ha and Hb. Returns null if this authority has no current share.
+   */
   async deal(state: AuthoritiesState, sealingKeys: readonly Uint8Array[]): Promise<Uint8Array | null> {
     const engine = this.#engine;
     const held = await this.#shares.current(state);
@@ -142,7 +155,10 @@ export class ShareKeeper {
     return concatBytes(encodeDeal(engine, makeDeal(engine, held.share, keys, this.#random)), encodeTwins(engine, held.twins));
   }
 
-  /** Decrypts and stores a new share. Returns its key part for `identity`, or the reason why the share was not stored. */
+  /**
+   * Decrypts and stores a new share, and returns a key part for `identity` that is made from that share.
+   * If the share was not stored, returns the reason instead.
+   */
   async receive(offered: NewShare, identity: string): Promise<Uint8Array | 'no sealing key' | 'too many shares'> {
     const engine = this.#engine;
     const { number, published, count, position, pending } = offered;
@@ -156,7 +172,7 @@ export class ShareKeeper {
     try {
       isStored = await this.#shares.add(number, published, share, pending);
     } finally {
-      // A stored share needs no exit yet. The keeper exits when that share becomes current or is deleted.
+      // If the share was stored, the keeper need not exit yet. The keeper exits later, when that share becomes current or is deleted.
       this.#hasDroppedSecret ||= !isStored;
     }
     return isStored ? encodeIdentityKey(engine, makeKeyPart(engine, { twins, share }, identity, this.#random)) : 'too many shares';

@@ -15,12 +15,15 @@ import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import { accountDocument, accountSchema } from './account.ts';
 
-/** The limit applies per proposer, so one authority cannot block the changes of the others. */
+/** The limit applies to each proposer separately, so one authority cannot block the changes that other authorities propose. */
 export const PENDING_SHARES_MAX = 16;
 
-/** The keeper only stores `invitation`, and change-seats.ts validates it. The keeper's process therefore loads fewer modules. */
+/**
+ * The keeper stores `invitation` without checking it, and change-seats.ts validates it later.
+ * The keeper's process therefore need not load the modules for that check.
+ */
 const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: z.unknown().optional() });
-/** Describes the attempt that created a share, until the share's change is final. */
+/** Describes the attempt that created a share. This description is stored with the share until the change is final. */
 export type Pending = z.infer<typeof pendingSchema>;
 const heldSchema = z.strictObject({
   number: z.int().positive(),
@@ -39,7 +42,10 @@ export class Shares {
   readonly #onDropped: (isFinal: boolean) => void;
   readonly #inTurn = takeTurns();
 
-  /** @param onDropped Runs after a secret may have been deleted. `isFinal` is true if a final change has replaced the current share. */
+  /**
+   * @param onDropped Called whenever a secret may have been deleted.
+   * `isFinal` is true if the cause is a final change of the authorities, which has replaced the current share.
+   */
   constructor(documents: Documents, engine: PairingEngine, onDropped: (isFinal: boolean) => void = () => undefined) {
     this.#documents = documents;
     this.#engine = engine;
@@ -48,8 +54,8 @@ export class Shares {
 
   /**
    * Stores the share of change `number`.
-   * The share becomes current once the contract `Authorities` holds `published`, the public data of the new shares.
-   * Returns false and stores nothing if the proposer has too many pending shares.
+   * The share becomes current once the contract `Authorities` stores `published`, which is the public data of all new shares.
+   * Returns false and stores nothing if too many shares from the same proposer's attempts are already pending.
    */
   add(number: number, published: Hex, share: G2Element, pending?: Pending): Promise<boolean> {
     return this.#inTurn(async () => {
@@ -85,8 +91,8 @@ export class Shares {
   }
 
   /**
-   * Deletes the share identified by `published` if `state` shows that it can never be used.
-   * Keeps all other shares, because they may belong to invitations from other networks.
+   * Deletes the share identified by `published` if `state` shows that this share can never be used.
+   * Keeps all other shares. They may come from invitations to other networks, about which `state` says nothing.
    */
   discardIfUnusable(published: Hex, state: AuthoritiesState): Promise<void> {
     return this.#inTurn(async () => {
@@ -109,7 +115,7 @@ export class Shares {
   }
 
   async #drop(saving: Promise<void>, isFinal: boolean): Promise<void> {
-    // A write can fail after it has replaced the file. The secret therefore counts as dropped even if `saving` fails.
+    // Report the deletion before awaiting `saving`. Even a write that fails may already have replaced the file that held the secret.
     this.#onDropped(false);
     await saving;
     this.#onDropped(isFinal);
@@ -125,8 +131,8 @@ export class Shares {
 }
 
 /**
- * Returns whether a share is current or may still become current. Expiry is measured by block time.
- * With the local clock, a share could be deleted just before its change becomes final.
+ * Returns whether a share is current or may still become current. The share's expiry is compared with the block's time.
+ * If the local clock were used instead, a share could be deleted just before its change becomes final.
  */
 function isUsable({ number, published, pending }: Held, state: AuthoritiesState): boolean {
   return published === state.shares || (number > state.changes && state.blockSeconds <= (pending?.until ?? Number.POSITIVE_INFINITY));

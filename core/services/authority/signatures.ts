@@ -1,7 +1,8 @@
 /**
- * Signs calls of the contract `Authorities` when other authorities ask, and collects their signatures for this authority's calls
- * (docs/authorities.md).
- * Invariant: another authority gets a signature only if a policy accepts the call. Only that policy describes the call to the operator.
+ * Signs calls of the contract `Authorities` when other authorities ask for a signature (docs/authorities.md).
+ * The module also collects the other authorities' signatures for this authority's calls.
+ * Invariant: another authority gets a signature only if a policy (`CallPolicy`) accepts the call.
+ * The operator sees only that policy's description of the call, never a description by the proposer.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -27,7 +28,7 @@ import { requireSignedBody } from '../request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 
-/** The size limit of a request body that holds a call and its evidence (`support`), such as a network file. */
+/** The size limit of a request that contains a call and its `support`: data needed to check the call, such as a network file. */
 export const CALL_BODY_BYTES_MAX = 2 * NETWORK_FILE_BYTES_MAX;
 
 const CONFIRMATION_POLL_MS = 1000;
@@ -42,13 +43,16 @@ export type Ruling =
   /** `reason` is a clause without a full stop. */
   | { readonly kind: 'refuse'; readonly reason: Sentence };
 
-/** Decides about one kind of call. */
+/** Decides whether the authority signs calls of one kind, such as payments. */
 export interface CallPolicy {
-  /** Returns null for other kinds of call. The method must check the call's target, value and data, and answer within a few seconds. */
+  /**
+   * Decides about a call. Returns null if this policy does not handle that kind of call.
+   * The method must check the call's target, value and data. It must return within a few seconds.
+   */
   rule(call: AuthoritiesCall, support: string | undefined, state: AuthoritiesState): Promise<Ruling | null>;
-  /** Runs before the authority signs a call of any kind. */
+  /** Runs before the authority signs any call, including the calls that other policies handle. */
   beforeSigning?(call: AuthoritiesCall, support: string | undefined): Promise<void>;
-  /** Runs after an approved call of any kind is final. The method must be safe to repeat. */
+  /** Runs after any approved call is final, including the calls that other policies handle. The method must be safe to repeat. */
   afterMade?(call: AuthoritiesCall): Promise<void>;
 }
 
@@ -86,7 +90,10 @@ export class Signatures {
     return callDigest(this.#domain, call);
   }
 
-  /** Applies the policies, and stores the call for the operator if a policy asks for approval. @throws AppError `CALL_REFUSED` */
+  /**
+   * Checks a call with the policies. If a policy requires the operator's approval, stores the call for the operator to decide.
+   * @throws AppError `CALL_REFUSED`
+   */
   async consider(
     call: AuthoritiesCall,
     support: string | undefined,
@@ -105,7 +112,8 @@ export class Signatures {
   }
 
   /**
-   * Signs a call without asking the policies, and asks the other authorities to sign. If a majority signs, sends the call to the chain.
+   * Signs a call without checking it with the policies, and asks the other authorities to sign too.
+   * If a majority signs, sends the call to the chain.
    * Safe to repeat. @throws AppError `CHAIN_*`
    */
   async collect(call: AuthoritiesCall, support?: string): Promise<CallProgress> {
@@ -129,7 +137,7 @@ export class Signatures {
     const approval = await this.#approvals.find(id);
     if (approval !== undefined) await this.#approvals.ask({ ...approval, signed: this.#namesOf([...signed.keys()], state) });
     if (signatures.length < state.threshold) {
-      // Another authority may have made the call in the meantime.
+      // Another authority may have sent the call to the chain in the meantime.
       const isMade = await this.isMade(call);
       return { isMade, missing: isMade ? [] : unsigned().map(({ name }) => name) };
     }
@@ -153,7 +161,7 @@ export class Signatures {
         if (await this.isMade(call)) return;
         if (!String(error.data.reason).startsWith('AlreadyMade')) throw error;
       }
-      // Another authority's transaction is in a block, but still lacks confirmations.
+      // Another authority has already sent the call. That transaction is in a block, but does not have enough confirmations yet.
       await delay(CONFIRMATION_POLL_MS, undefined, { signal: stopped });
     }
   }
@@ -162,7 +170,7 @@ export class Signatures {
     return this.#reader.isMade(call);
   }
 
-  /** Runs each policy's `afterMade` step. The call must be final. */
+  /** Runs each policy's `afterMade` step. `call` must already be final on the chain. */
   async complete(call: AuthoritiesCall): Promise<void> {
     for (const policy of this.#policies) await policy.afterMade?.(call);
   }
@@ -213,7 +221,7 @@ export class Signatures {
     return signCall(this.#context.keys.account, this.#domain, call);
   }
 
-  /** Returns an authority's signature, or null if the authority waits, refuses or does not answer. */
+  /** Asks another authority for its signature. Returns null if that authority has not decided yet, refuses, or does not answer. */
   async #ask(member: AuthorityCard, body: object): Promise<Hex | null> {
     const { followed, keys, log, stopped: signal } = this.#context;
     const request = { method: 'POST', path: '/v3/signatures', value: { version: 3, ...body }, signer: keySigner(keys.requestKey), signal };

@@ -1,4 +1,4 @@
-/** Generates the secret of a new network that has one authority. Only the authority's share is stored. */
+/** Generates the secret of a new network that has one authority. The authority stores only its share, not the master secret. */
 import { Wallet, ZeroHash } from 'ethers';
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { deployAuthorities } from '../../adapters/chain/contract-deployment.ts';
@@ -17,7 +17,7 @@ export interface FoundedSecret {
 
 /**
  * Deploys `Authorities`, stores the authority's share, and records the share's public data on the chain.
- * If this function runs again after an interruption, it uses a new contract and a new secret.
+ * If this function runs again after an interruption, it deploys a new contract and generates a new secret.
  */
 export async function foundAlone(deployer: Parameters<typeof deployAuthorities>[0], keeper: Keeper): Promise<FoundedSecret> {
   const { provider, deployerKey } = deployer;
@@ -28,7 +28,7 @@ export async function foundAlone(deployer: Parameters<typeof deployAuthorities>[
 
   const { abi } = loadContractArtifact('authorities');
   const change = abi.encodeFunctionData('change', [1, [account.address], published, ZeroHash, ZeroHash]) as Hex;
-  // The call needs no deadline, because the contract accepts only one change with this number.
+  // The call needs no deadline, because the contract accepts change number 1 only once.
   const call = { target: contract, value: '0', data: change, until: Number.MAX_SAFE_INTEGER };
   const signature = signCall(account, { chainId: (await provider.getNetwork()).chainId, contract }, call);
   const data = abi.encodeFunctionData('make', [call, [signature]]);

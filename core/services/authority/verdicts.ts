@@ -1,7 +1,8 @@
 /**
- * Stores this judge's verdicts, signs them for the other judges, and sends a verdict once a majority has signed it.
- * Invariant: a verdict is on disk before it is signed, and never changes.
- * An offer is sold only once, so the offer's id identifies the sale.
+ * Stores this judge's verdicts, and signs a verdict when another judge asks for the signature.
+ * Once a majority has signed a verdict, this module sends the verdict to the chain.
+ * Invariant: the judge saves a verdict to disk before signing it, and never changes a saved verdict.
+ * Verdicts are stored by offer id. That id identifies the sale, because an offer is sold only once.
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
@@ -22,12 +23,14 @@ import { type Judgement, judgementSchema, REASON_LENGTH_MAX } from '../../sharin
 import type { AuthorityContext } from './context.ts';
 import type { CallPolicy, Ruling, Signatures } from './signatures.ts';
 
-/** The judge logs a warning when its balance is below half a coin, because verdicts cost fees on an external chain. */
+/**
+ * The judge logs a warning if its balance is below this amount, half a coin. On an external chain, the judge pays a fee for each verdict.
+ */
 const LOW_WEI = 5n * 10n ** 17n;
 
 /**
- * How long this judge waits when it asks the other judges whether they sign the opposite verdict.
- * The time is short, because a stalling judge must not delay every sale by a minute.
+ * Before sending a verdict, this judge asks the other judges for their signatures of the opposite verdict, to detect disagreement.
+ * The judge waits this long for their answers. The time is short, so that one unresponsive judge cannot delay every sale by a minute.
  */
 const DISSENT_MS = 3000;
 
@@ -53,7 +56,7 @@ export class Verdicts implements CallPolicy {
     return this.#context.documents.load(documentOf(offerId), judgementSchema);
   }
 
-  /** Agrees to sign a verdict only if this judge has reached the same verdict. */
+  /** Allows the authority to sign a proposed verdict only if this judge has reached the same verdict. */
   async rule(call: AuthoritiesCall): Promise<Ruling | null> {
     const [, selector, id] = /^(0x.{8})(.{64}).{64}$/.exec(call.data) ?? [];
     if (selector !== loadContractArtifact('tradeMarket').abi.getFunction('decide')?.selector) return null;
@@ -65,7 +68,7 @@ export class Verdicts implements CallPolicy {
   }
 
   /**
-   * Stores `found` as the verdict, unless a verdict is already stored. Then sends the stored verdict. Safe to repeat.
+   * Stores `found` as the verdict, unless a verdict is already stored. Then sends the stored verdict to the chain. Safe to repeat.
    * @throws AppError `AUTHORITIES_WAITING`
    */
   async send(offerId: bigint, found: Judgement): Promise<Judgement> {
@@ -91,7 +94,7 @@ export class Verdicts implements CallPolicy {
     return this.#inTurn(async () => {
       const stored = await this.stored(offerId);
       if (stored !== undefined) return stored;
-      // A reason can quote the owner's data. Shorten the reason, because a verdict with too long a reason could not be saved.
+      // The reason can be long, because it may quote the owner's data. Shorten the reason to the length that the schema allows.
       const verdict = found.ok ? found : { ...found, reason: found.reason.slice(0, REASON_LENGTH_MAX) };
       await this.#context.documents.save(documentOf(offerId), judgementSchema, verdict);
       return verdict;
@@ -109,7 +112,7 @@ export class Verdicts implements CallPolicy {
     });
   }
 
-  /** Logs each company that signs the opposite verdict, with its signature as evidence. */
+  /** Logs each company whose judge signs the opposite verdict. The log entry includes that judge's signature as evidence. */
   async #logDissent({ offerId }: TradeOffer, opposite: AuthoritiesCall): Promise<void> {
     const { followed, keys, log } = this.#context;
     const value = { version: 3, call: opposite, signatures: [] };

@@ -1,10 +1,10 @@
-/** Checks the times at which the vault looks for a new network file. */
+/** Tests `withRepeats`, which determines when the app's vault process looks for a new network file. */
 import { afterEach, expect, test, vi } from 'vitest';
 import { withRepeats } from '../../../../electron/processes/repeats.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-test('a check repeats with growing waits, starts over after an event, and ends when stopped', () => {
+test('a check repeats at growing intervals, returns to the shortest interval after an event, and ends when stopped', () => {
   vi.useFakeTimers({ now: 0 });
   const [seconds, stop] = [[] as number[], new AbortController()];
   const onEvent = withRepeats(() => seconds.push(Date.now() / 1000), stop.signal);

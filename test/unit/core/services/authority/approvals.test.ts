@@ -17,7 +17,7 @@ function scene() {
   return { approvals, ask, nowMs, restarted: new Approvals(base) };
 }
 
-test('a repeated proposal adds signers, but keeps its description and its proposer', async () => {
+test('receiving a proposal again adds the new signers, but keeps the first description and proposer', async () => {
   const { ask, restarted } = scene();
   await ask(1);
   expect(await ask(1, { words: 'Do nothing.', proposer: 'B', signed: ['B'] })).toBe('waiting');
@@ -37,7 +37,7 @@ test('a refusal can be reversed, but an approval cannot', async () => {
   expect(onApproved).toHaveBeenCalledTimes(1);
 });
 
-test('a proposal expires after a week, even if it asks for more time', async () => {
+test('a proposal expires after a week, even if the proposer sets a later expiry', async () => {
   const { approvals, ask, nowMs } = scene();
   await ask(1);
   nowMs.mockReturnValue(APPROVAL_SECONDS * 1000);
@@ -53,7 +53,7 @@ test('a company that reaches its limit of proposals does not block other compani
   expect(await ask(64)).toBe('waiting');
 });
 
-test("refused proposals count towards their company's size limit", async () => {
+test("refused proposals count towards the limit on the total size of a company's proposals", async () => {
   const { approvals, ask } = scene();
   const support = 'x'.repeat(600_000);
   await ask(1, { support });

@@ -32,7 +32,7 @@ test('a PKG keeps its master secret until the change that splits the secret amon
   expect(await a.documents.load(accountDocument, accountSchema)).toEqual(account);
 });
 
-test('a majority removes an authority that distributes false shares or never answers', async () => {
+test('a majority removes an authority that distributes invalid shares or never answers', async () => {
   const { scene, a, b, c } = await sceneWith(3);
   const despiteLie = await scene.drive([b], async (account, document) => {
     if (account !== a.card.account || rounds[document.pieces.length] !== 'deal') return scene.ask(account, document);
@@ -96,7 +96,7 @@ test('an authority stores a limited number of pending shares for each proposer',
   expect(storedShares(a)).toHaveLength(PENDING_SHARES_MAX + 1);
 });
 
-test('after an interrupted change the old authorities still make keys, and a later change makes the signed call invalid', async () => {
+test('if a signed change is not sent, the old authorities still make keys, and a later change invalidates the unsent change', async () => {
   const { scene, a, b, c } = await sceneWith(3);
   const withheld = await scene.drive([a]);
   expect([await scene.canMakeKey([a]), await scene.canMakeKey([b, c])]).toEqual([false, true]);
@@ -105,7 +105,7 @@ test('after an interrupted change the old authorities still make keys, and a lat
   expect(storedShares(a)).toEqual([2]);
 });
 
-test('an authority refuses a further attempt of a proposer that has too many unfinished attempts', async () => {
+test('an authority refuses a new attempt if the proposer already has too many unfinished attempts', async () => {
   const { scene, a } = await sceneWith(1);
   for (let count = 0; count < PENDING_SHARES_MAX; count++) await scene.drive([a]);
   expect(JSON.stringify(await scene.drive([a]))).toContain('unfinished attempts');
@@ -138,7 +138,7 @@ test.each([
   expect(a.keeper.mustExit).toBe(true);
 });
 
-test("an inviter's sealing key that never expires does not keep a replaced share in memory", async () => {
+test('a keeper must exit when its share is replaced, even if it holds a long-lived sealing key for another proposer', async () => {
   const { scene, a, b } = await sceneWith(1);
   await scene.canMakeKey([a]);
   a.keeper = scene.newKeeper(a.documents);

@@ -1,4 +1,4 @@
-/** Runs the share keeper in its real process, and checks when that process ends. */
+/** Runs the share keeper in a real child process, and checks when that process ends. */
 import { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
@@ -38,7 +38,7 @@ afterEach(async () => {
   rmSync(store.folder, { recursive: true });
 });
 
-test('one process makes all key parts, and has exited when its share is deleted', async () => {
+test('one process makes all key parts, and exits before the call that deletes its share returns', async () => {
   const { published } = await keeper.foundAlone();
   for (const identity of ['first', 'second']) expect(await keeper.keyPart(stateWith(1, published), identity)).toHaveLength(193);
   expect(started).toHaveLength(1);
@@ -47,7 +47,7 @@ test('one process makes all key parts, and has exited when its share is deleted'
   expect(await sharesIn(store.folder, lock)).toEqual([]);
 });
 
-test('a call fails clearly if its process is killed, and a new process removes a half-written file of shares', async () => {
+test('a call fails with an error code if the keeper is killed, and the next keeper removes a half-written file of shares', async () => {
   const { published } = await keeper.foundAlone();
   const partialFiles = ['.authority-shares.sealed.00.partial', '.outbox.sealed.00.partial'];
   for (const name of partialFiles) writeFileSync(join(store.folder, name), '');
