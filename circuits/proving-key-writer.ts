@@ -37,7 +37,7 @@ export function writeProvingKey(r1cs: Uint8Array, secrets: Uint8Array, file: str
     new Uint8Array(memory.buffer).set(r1cs, r1csAt);
     // WebAssembly returns values of 2^31 and above as negative numbers.
     const length = module.make(secretsAt, r1csAt, r1cs.length) >>> 0;
-    if (length === 0) throw new Error('This is not an r1cs file of BN254, or it is damaged.');
+    if (length === 0) throw new Error('The r1cs file is damaged, or was not compiled for the curve BN254.');
     const key = Buffer.from(new Uint8Array(memory.buffer, module.address() >>> 0, length));
     writeFileSync(file, key);
     return verifyingKey(key);

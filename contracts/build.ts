@@ -97,7 +97,7 @@ async function compile(): Promise<Record<string, CompiledContract>> {
   return Object.fromEntries(
     allContracts.map((name) => {
       const contract = output.contracts?.[sourceOf(name)]?.[name];
-      if (!contract) throw new Error(`${sourceOf(name)} holds no contract ${name}`);
+      if (!contract) throw new Error(`${sourceOf(name)} does not define the contract ${name}`);
       const deployed = contract.evm.deployedBytecode.object;
       if (deployed.length / 2 > deployedBytesMax)
         throw new Error(`${name} has ${deployed.length / 2} bytes, over the limit of ${deployedBytesMax}`);

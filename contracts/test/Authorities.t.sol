@@ -61,7 +61,7 @@ contract AuthoritiesTest is Majority {
     vm.assertEq(address(authorities).balance, 9 ether);
   }
 
-  function testRetriesAFailedCall() public {
+  function testAFailedCallCanBeSentAgain() public {
     payment.value = 11 ether;
     vm.assertFalse(tryMake(payment, signedBy(THREE, payment)));
     (bool funded, ) = address(authorities).call{value: 1 ether}('');
@@ -128,7 +128,7 @@ contract AuthoritiesTest is Majority {
     refuseSigner(signatures, 0);
   }
 
-  function testChangesListSharesAndFileTogether() public {
+  function testReplacesAuthoritiesSharesAndNetworkFileTogether() public {
     makeBy(THREE, changeCall(1, THREE << 4, 0, 'file'));
     vm.snapshotGasLastCall('Authorities', 'change from 5 to 3 authorities');
     (uint64 changes, address[] memory accounts, uint256 threshold, bytes memory shares, bytes32 file) = authorities.state();
@@ -163,7 +163,7 @@ contract AuthoritiesTest is Majority {
     }
   }
 
-  function testReplacesOnlyTheCurrentFile() public {
+  function testReplacingTheNetworkFileNeedsTheCurrentHash() public {
     makeBy(THREE, nameCall(0, 'first'));
     bytes memory outdated = abi.encodeWithSelector(IAuthorities.FileOutdated.selector, bytes32('first'));
     refuse(nameCall(0, 'second'), outdated);
@@ -178,7 +178,7 @@ contract AuthoritiesTest is Majority {
     vm.assertEq(vm.load(address(authorities), keccak256('vouchsafe.validators.order')), keccak256('validators'));
   }
 
-  function testCancelsAnUnsentOrderWhenTheListChanges() public {
+  function testChangingTheAuthoritiesCancelsAnUnsentValidatorOrder() public {
     makeBy(THREE, callTo(address(authorities), abi.encodeCall(IAuthorities.order, ('validators'))));
     makeBy(THREE, changeCall(1, FIVE << 3, 0, 0));
     vm.assertEq(vm.load(address(authorities), keccak256('vouchsafe.validators.order')), bytes32(0));

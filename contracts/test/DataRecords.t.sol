@@ -64,7 +64,7 @@ contract DataRecordsTest is Scene {
     records.record(salt, owner, root, header, ciphertext, size, time, signature);
   }
 
-  function testRefusesAnotherChainAndAnotherContract() public {
+  function testRefusesASignatureForAnotherChainOrContract() public {
     bytes memory signature = signFor(address(records), OWNER_KEY, recordStructHash(dataset, owner, ROOT));
     DataRecords other = new DataRecords(registry, NO_RECORDS);
     vm.expectRevert(IDataRecords.SignatureInvalid.selector);
@@ -74,7 +74,7 @@ contract DataRecordsTest is Scene {
     records.record(DATASET_SALT, owner, ROOT, headerHash, ciphertextHash, 4096, START, signature);
   }
 
-  function testRequiresALiveOwner() public {
+  function testRequiresAnOwnerWithAValidEnrolment() public {
     expectRefused(CONSUMER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, consumer));
     expectRefused(STRANGER_KEY, ROOT, abi.encodeWithSelector(IDataRecords.OwnerNotLive.selector, stranger));
     vm.prank(pkg);

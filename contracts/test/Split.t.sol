@@ -65,7 +65,7 @@ contract SplitTest is TradeScene, Majority {
     makeBy(SOLE, changeCall(1, FIVE, 0, 'file'));
   }
 
-  function testOldEnrolmentsCountUntilTheyExpire() public {
+  function testOldEnrolmentsStayValidUntilTheyExpire() public {
     adopt(proxy);
     vm.snapshotGasLastCall('Authorities', 'adopt one pseudonym');
     finishSplit();

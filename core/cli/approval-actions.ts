@@ -23,7 +23,7 @@ export async function approve(text: string | undefined, options: HomeOptions & {
   const approvals = await authority.approvals();
   addEntries(approvals.map(viewOf));
   approvals.forEach(show);
-  if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal waits for you.');
+  if (!approvals.some(({ state }) => state === 'waiting')) print('No proposal needs your decision.');
 }
 
 function show({ id, state, words, proposer, signed, needed, untilMs }: Approval): void {

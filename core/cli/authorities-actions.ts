@@ -22,7 +22,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
   const reserve =
     mayFail < 0
       ? 'Too few authorities are working, so no keys, enrolments or verdicts can be issued.'
-      : `${mayFail || 'No'} more may fail.`;
+      : `Further failures that the network can survive: ${mayFail || 'none'}.`;
   print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
   if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
     warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
@@ -30,7 +30,7 @@ export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
     warn("The hand-over is incomplete. The network's first operator still controls the treasury or the validators alone.");
     warn('That operator must repeat its last `vouchsafe authorities change`, `authorities split` or `network create`.');
   }
-  if (members.length === 2) warn('Two authorities need each other. Add a third, so that one may fail.');
+  if (members.length === 2) warn('With two authorities, both must work. Add a third, so that the network survives the failure of one.');
   if (members.some(({ answers, hasShare }) => answers && !hasShare))
     warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');
 }
@@ -49,7 +49,9 @@ export async function split(options: HomeOptions & PkgSplit): Promise<void> {
   addResult({ backups });
   if (result.network.earlier !== undefined)
     print('Requests from before the split get no new offers. Ask the buyers to publish them again.');
-  warn('Destroy every earlier backup or copy of the PKG or the network folder. Each one can open all data, including future data.');
+  warn(
+    'Destroy every earlier backup or copy of the PKG or the network folder. Anyone who has one can decrypt all data, including future data.',
+  );
   print(backups.length === 0 ? 'Vouchsafe has no record of such a backup, but some may exist.' : 'Known backups (there may be others):');
   for (const { file, savedAt } of backups) print(`  ${savedAt}  ${file}`);
 }

@@ -39,7 +39,7 @@ export function authoritiesCommand(): Command {
     .option('--renew', 'give all authorities new shares, even if the list stays the same')
     .action(async (options) => (await import('./authorities-actions.ts')).change(options));
 
-  operator('split', 'share the secret of a single PKG with other companies')
+  operator('split', 'divide the master secret of a single PKG among several companies')
     .requiredOption('--add <addresses...>', 'addresses of the joining authorities, from `authorities init`')
     .option('--name <name>', 'name of your company (default: the name of the network)')
     .action(async (options) => (await import('./authorities-actions.ts')).split(options));

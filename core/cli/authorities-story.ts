@@ -42,7 +42,7 @@ export function tellAuthorities(plan: StoryPlan, network: NetworkPlan, count: nu
   const companies = new DemoCompanies(network);
   const scene: Scene = { plan, home: network.home, companies, listener, warnings: [] };
   return companies.run(async () => {
-    listener.stage(1, `${count} companies found a network`);
+    listener.stage(1, `${count} companies create a network`);
     await companies.found(count);
     await checkAllWork(scene);
     await tellReaders(scene, ['the owner']);
@@ -82,13 +82,13 @@ async function tellFailures(trading: Trading): Promise<void> {
   listener.stage(5, `${lost.name} loses its computer`);
   await companies.lose(lost);
   await sell(trading, { confirm: true });
-  listener.check(`the buyer's program named ${lost.name}`, isNamed(lost));
+  listener.check(`the buyer got a warning about ${lost.name}`, isNamed(lost));
   await tellReaders(trading);
 
   listener.stage(6, `${liar.name} lies`);
   await companies.corrupt(liar);
   await sell(trading, { confirm: true });
-  listener.check(`the buyer's program named ${liar.name}`, isNamed(liar));
+  listener.check(`the buyer got a warning about ${liar.name}`, isNamed(liar));
   await tellReaders(trading);
 
   listener.stage(7, `The majority replaces ${liar.name} and ${lost.name}`);

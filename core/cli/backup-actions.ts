@@ -45,7 +45,7 @@ export async function save(file: string, options: HomeOptions & BackupOptions & 
   const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
   addResult({ file, ...summaryView(summary), bytes });
   printFields({ backup: file, bytes, ...contentsOf(summary) });
-  print(`Try it before you need it: vouchsafe backup check ${shellWord(file)}`);
+  print(`Check the backup now with: vouchsafe backup check ${shellWord(file)}`);
 }
 
 /** Verifies a backup without restoring it. */
@@ -70,7 +70,7 @@ export async function restoreIdentity(options: HomeOptions): Promise<void> {
   const { participant, report } = await restoreHome({ home: options.home, lock: await lockOf(options) });
   await participant.close();
   addResult({ restored: report.restored, missing: report.missing });
-  for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (was here)' : ''}`);
+  for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
   if (participant.pseudonyms.length === 0)
     print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);

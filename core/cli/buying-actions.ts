@@ -58,7 +58,7 @@ export async function publish(participant: Participant, options: PublishOptions)
   print(`requirement ${requestId}`);
   const { address } = participant.keysOf(pseudonym).account;
   if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
-    tell(`Nothing is locked yet, but your account holds less than the price: you need ${formatCoins(price)} coins to buy.`);
+    tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(price)} coins to buy.`);
   tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
   await tellBeforeFirstTrade(participant);
   await goOnPublishing(participant, requestId, options.home);
@@ -71,7 +71,7 @@ export async function goOnPublishing(participant: Participant, requestId: string
   if (work.state !== 'published') return;
   if (isMarketClosed(participant, work)) return tell(closedWords);
   print(
-    `Open since block ${work.publishedInBlock}. The owners' turn; look for offers with: ${command(`requirement offers ${requestId}`, home)}`,
+    `Open since block ${work.publishedInBlock}. Owners can now make offers. List them with: ${command(`requirement offers ${requestId}`, home)}`,
   );
 }
 
@@ -80,7 +80,7 @@ export async function list(participant: Participant, home: string): Promise<void
   const all = await requests(participant);
   addEntries([]);
   if (all.length === 0)
-    print(`No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
+    print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
   for (const work of all) {
     const marketClosed = isMarketClosed(participant, work);
     addEntries([{ requestId: work.requestId, state: work.state, requirement: requirementOf(work), ...(marketClosed && { marketClosed }) }]);
@@ -117,14 +117,14 @@ export async function listOpen(participant: Participant, home: string): Promise<
           requirement,
         },
       ]);
-      const exclusive = request.exclusiveUntil === 0n ? '' : `, for one buyer alone until ${formatSeconds(request.exclusiveUntil)}`;
+      const exclusive = request.exclusiveUntil === 0n ? '' : `, exclusive until ${formatSeconds(request.exclusiveUntil)}`;
       print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
       print(`  ${requirementLine(requirement)}`);
       print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       shown++;
     }
   });
-  if (shown === 0) print('No requirement is open.');
+  if (shown === 0) print('No request is open.');
   else await tellBeforeFirstTrade(participant);
 }
 
@@ -145,12 +145,12 @@ export async function listOffers(participant: Participant, requestId: string, ho
       continue;
     }
     for (const { title, unit, decimals, rounded } of offer.answer.columns)
-      print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to that' : ''}`);
+      print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to these steps' : ''}`);
     if (offer.extent !== null) print(`  Stated by the owner, not proved: ${extentWords(offer.extent)}`);
     const { paid, atFault } = await pastTrades(participant.trade, { owner: offer.owner });
     const columns = offer.answer.columns.map(({ title, unit, decimals, rounded }) => ({ title, unit, decimals, rounded }));
     addEntries([{ ...offerView(offer.offerId, offer), columns, extent: offer.extent, terms: offer.terms, sales: { paid, atFault } }]);
-    print(`  Sales under this pseudonym: ${paid} paid, ${atFault} not as recorded`);
+    print(`  Sales under this pseudonym: ${paid} paid, ${atFault} in which the data differed from its record`);
     print(`  ${termsWords(offer.terms, home)}`);
     if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
     print(`  ${turnWords(participant.network, offer, String(offer.offerId), 'buyer', now, home)}`);

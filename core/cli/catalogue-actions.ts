@@ -44,7 +44,7 @@ export async function add(dataset: string, options: HomeOptions & { readonly tit
 export async function remove(dataset: string, options: HomeOptions): Promise<void> {
   await trading(options, (participant) => unlistDataset(participant, id32(dataset, 'dataset')));
   addResult({ datasetId: id32(dataset, 'dataset'), removed: true });
-  print('The entry was taken back. Your offers stay.');
+  print('The entry was removed from the catalogue. Your offers are unchanged.');
 }
 
 export async function setTerms(
@@ -58,7 +58,7 @@ export async function setTerms(
     const terms = await attachTerms(participant, id32(dataset, 'dataset'), licence === undefined ? own : licences[licence]);
     addResult({ terms });
     print(termsWords(terms, home));
-    tell('Offers that you have made keep their terms. If the dataset is in the catalogue, add it again.');
+    tell('Existing offers keep their old terms. If the dataset is in the catalogue, run `catalogue add` again to show the new terms.');
   });
 }
 

@@ -84,7 +84,9 @@ function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, min
   if (ceremony.contributors.length > 0)
     print('The names are self-chosen and not verified. To confirm a name, ask that member for the code.');
   if (!usesPublicFile(ceremony))
-    print('Phase 1 is not the public file. Its contributors together could forge proofs, even if you contribute to phase 2.');
+    print(
+      'Phase 1 did not use the public file. If all contributors to phase 1 work together, they can forge proofs, even if you contribute to phase 2.',
+    );
 }
 
 /** Returns a progress listener that prints each step when it starts. While the step runs, it prints a percentage every ten seconds. */

@@ -65,12 +65,12 @@ function purchaseCommand(): Command {
     accept: false,
     confirm: false,
   });
-  step('accept', 'fetch, then lock the price for this offer', { accept: true, confirm: false }).option(
+  step('accept', 'download the encrypted file, then lock the price for this offer', { accept: true, confirm: false }).option(
     '--terms <hash>',
     'agree to the terms of use with this hash; needed if the offer has any',
   );
   step('receive', 'decrypt the data of a bought offer, and check it against its record', { accept: false, confirm: false });
-  step('confirm', 'receive, then release the price to the owner', { accept: false, confirm: true });
+  step('confirm', 'receive the data, then release the price to the owner', { accept: false, confirm: true });
   homeCommand(purchase, 'save', 'copy the received original file')
     .argument('<offer>', 'id of the offer')
     .argument('<file>', 'the file to write')

@@ -9,7 +9,7 @@ export function demoCommand(): Command {
     .option('--between <bounds...>', 'lower and upper bound for every value', ['0', '110'])
     .option('--rows <number>', 'take only the first rows of the file')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC')
-    .option('--authorities <number>', 'let 5 to 7 companies found the network, and show what happens when two fail')
+    .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
     .option('--keep <folder>', 'keep everything in this new folder')
     .option('--force', 'if the data does not meet the request, show that the circuit and the contract refuse it')
     .action(async (options) => (await import('./demo.ts')).runDemo(options));

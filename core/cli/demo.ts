@@ -102,7 +102,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       addResult({ holds: false, trial: trialView(error.trial.slots) });
       printTrial(error.trial.slots);
       if (options.force) await forceRefusals(plan, error, report);
-      else tell('\nStopped before anything was offered. With --force the circuit and the contract are shown refusing.');
+      else tell('\nStopped before anything was offered. Use --force to see how the circuit and the contract refuse the data.');
       process.exitCode = 1;
       return;
     }
@@ -214,7 +214,7 @@ class Report implements StoryListener {
 
   end(): void {
     this.#close();
-    tell(`\nAll ${this.#checks.length} checks hold. ${seconds(performance.now() - this.#begun)} in all.`);
+    tell(`\nAll ${this.#checks.length} checks passed. Total time: ${seconds(performance.now() - this.#begun)}.`);
   }
 
   #close(): void {

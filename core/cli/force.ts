@@ -37,7 +37,7 @@ export async function forceRefusals(
       () => 'none',
       (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
     );
-    listener.check(`the circuit refuses: there is no witness of a false statement (${code})`, code === 'PROOF_WITNESS_REFUSED');
+    listener.check(`the circuit refuses: it cannot prove a false statement (${code})`, code === 'PROOF_WITNESS_REFUSED');
 
     const weaker = { ...requirement, slots: requirement.slots.map((slot) => ({ ...slot, claims: [] })) };
     const refusal = await sendSale(owner, requestId, datasetId, positions, await prove(weaker)).then(

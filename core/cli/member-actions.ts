@@ -32,7 +32,7 @@ export async function add(file: string, options: HomeOptions & { readonly group:
 /** Removes a validator. */
 export async function remove(text: string, options: HomeOptions): Promise<void> {
   const key = hexArgument(text, 32, 'the key of a validator');
-  await change(options, { kind: 'remove', key }, `${key} is no member any more`);
+  await change(options, { kind: 'remove', key }, `${key} was removed from the validators`);
 }
 
 /** Replaces a validator. */
@@ -46,7 +46,7 @@ async function change(options: HomeOptions, what: ValidatorChange, done: string)
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, async (operator) => {
     const epoch = await operator.changeValidators(what);
     addResult({ epoch: epoch.number, sinceBlock: epoch.startHeight });
-    print(`${done}; this is final: block ${epoch.startHeight} was the last of its epoch, and epoch ${epoch.number} has begun`);
+    print(`${done}. The change is final: epoch ${epoch.number} began after block ${epoch.startHeight}.`);
   });
 }
 
@@ -58,8 +58,8 @@ async function listedIn(file: string): Promise<ListedValidator> {
 
 /** The labels that the list shows for validators that are not taking part in the consensus. */
 const absences: Readonly<Partial<Record<MemberState, string>>> = {
-  behind: 'has not all blocks yet',
-  alone: 'NOT CONNECTED with the others',
+  behind: 'is still catching up',
+  alone: 'NOT CONNECTED to the other validators',
   mute: 'does not vote',
   unreachable: 'NOT CONNECTED',
 };

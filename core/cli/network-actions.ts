@@ -64,7 +64,7 @@ export async function create(options: CreateOptions): Promise<void> {
     onProvingKeys: tell,
   });
   addResult({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
-  print(`\nThe network "${created.name}" is ready. Its file, for all who join: ${join(options.home, 'network.json')}`);
+  print(`\nThe network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
   print(`Run its services with: ${command('network start', options.home)}`);
 }
 
@@ -184,8 +184,8 @@ export async function show(file: string): Promise<void> {
   printFields({
     name: content.name,
     kind: content.markets.at(-1)?.ceremony
-      ? 'proving keys by a ceremony (not checked; see `ceremony check`)'
-      : 'DEVELOPMENT: proving keys by one party',
+      ? 'proving keys made in a ceremony (not checked; see `ceremony check`)'
+      : 'DEVELOPMENT: one party made the proving keys',
     signer,
     code: signerCode(signer),
     chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,

@@ -16,7 +16,7 @@ export function networkCommand(): Command {
     .description('make keys, chain, contracts, proving keys and the signed network file')
     .requiredOption('--home <folder>', 'folder of the network')
     .option('--name <name>', 'name of the network', 'Development network')
-    .option('--founders <addresses>', "found the network with other companies: their authorities' addresses, separated by commas")
+    .option('--founders <addresses>', "create the network with other companies: their authorities' addresses, separated by commas")
     .option('--company <name>', 'with --founders: name of your company (default: the name of the network)')
     .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
     .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))

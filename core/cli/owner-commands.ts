@@ -50,7 +50,7 @@ function datasetCommand(): Command {
     .action(async (files, options) => (await datasetActions()).inspect(files, options));
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
-    .option('--columns <names...>', 'record only these columns, and the times')
+    .option('--columns <names...>', 'import only these columns and the time column')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <requirement>', 'take the units from this request')

@@ -204,7 +204,7 @@ async function apply(participant: Participant, applicant: Applicant, home: strin
   printCompanies(admission);
   if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);
   else if (state === 'approved') print(`Enrol pseudonyms with: ${commandLine('identity enrol', home)}`);
-  else print(`When the operator has approved it: ${commandLine('identity enrol', home)}`);
+  else print(`After the operator has approved the application, run: ${commandLine('identity enrol', home)}`);
 }
 
 /** Parses `--pseudonym`, and checks that the index belongs to an enrolled pseudonym. */

@@ -50,7 +50,7 @@ export async function change(options: ChangeOptions): Promise<void> {
   else print('The network has these storage nodes already.');
   for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);
   print(`An offer needs ${2 * threshold - 1} of these storage nodes, and a delivery needs ${threshold}.`);
-  for (const url of retired) print(`Retired, but needed until its trades have ended: ${url}`);
+  for (const url of retired) print(`This storage node is retired, but must keep running until its trades have ended: ${url}`);
   await waitForServices(network);
 }
 

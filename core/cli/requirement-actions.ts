@@ -58,7 +58,7 @@ export async function list(options: HomeOptions): Promise<void> {
     addEntries(all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })));
     if (all.length === 0)
       print(
-        `No requirement yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
+        `No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
       );
     for (const { requestId, state, document } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence(document)}`);
   };

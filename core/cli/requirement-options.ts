@@ -12,9 +12,9 @@ export const DAY_SECONDS = 24 * 3600;
  * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
  */
 export async function requirementAsked(options: PublishOptions): Promise<Requirement> {
-  warnIgnored('--scale', options.scale, 'every decimal place counts');
+  warnIgnored('--scale', options.scale, 'all decimal places are compared');
   warnIgnored('--width', options.width, 'all numbers have the same width');
-  warnIgnored('--offers', options.offers, 'you can buy any number of offers, and each locks its price');
+  warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
   warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
   for (const step of ['grant', 'deliver', 'confirm'] as const)
     warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');

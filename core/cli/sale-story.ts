@@ -48,7 +48,10 @@ export async function tellSale(plan: StoryPlan, owner: Participant, buyer: Parti
   const requirement = await requirementFor(plan);
   const requestId = await published(buyer, requirement, 'exclusive', listener);
   const request = await whenVisible(() => owner.trade.request(requestId));
-  listener.check(`the contract verified that data can meet it: R' = 1, h' = ${short(request?.requirementHash ?? 0n)}`, request !== null);
+  listener.check(
+    `the contract verified that some data can meet the request: R' = 1, h' = ${short(request?.requirementHash ?? 0n)}`,
+    request !== null,
+  );
 
   const datasetId = await recorded(plan, owner, buyer, listener);
 
@@ -114,7 +117,7 @@ async function recorded(plan: StoryPlan, owner: Participant, buyer: Participant,
   });
   const record = await whenVisible(() => buyer.chain.dataRecord(datasetId));
   listener.check(
-    'the chain holds root, header hash and ciphertext hash of the dataset',
+    'the chain stores the root, the header hash and the ciphertext hash of the dataset',
     work.state === 'ready' &&
       record?.headerHash === work.headerHash &&
       record.datasetRoot.toString() === work.datasetRoot &&
@@ -140,7 +143,7 @@ async function tellSecondSale(
   // Skip this check if an earlier run of the demo has created the draft. `draftSale` checks exclusivity only for a new draft.
   if (!(await sales(owner)).some((sale) => sale.requestId === requestId)) {
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
-    listener.check(`the owner's program warns: the dataset belongs to one buyer alone (${warned})`, warned === 'OFFER_EXCLUSIVE');
+    listener.check(`the owner's program warns: the dataset was sold exclusively to one buyer (${warned})`, warned === 'OFFER_EXCLUSIVE');
   }
   const { offerId } = await draftSale(owner, requestId, datasetId, { breaksExclusive: true });
   const refusal = await advanceSale(owner, offerId).then(

@@ -118,7 +118,7 @@ export async function publish(participant: Participant, datasetId: string, home:
   if (work.state !== 'ready') return;
   addResult({ block: work.recordedInBlock, datasetRoot: work.datasetRoot });
   const block = work.recordedInBlock === null ? '' : ` in block ${work.recordedInBlock}`;
-  print(`Encrypted, at the proxies, and recorded${block}; dataset root ${work.datasetRoot}`);
+  print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${block}; dataset root ${work.datasetRoot}`);
   await proveReadings(participant, id, { onProgress: printProgress });
   print(`Every reading is proved, once for all buyers. ${proverWords[await participant.prover.engine()]}`);
   print(`To list the open requests, run: ${command('requirement open', home)}`);
@@ -152,7 +152,7 @@ export async function check(participant: Participant, requestId: string, dataset
   printTrial(slots);
   addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
-  print(holds ? 'The data meets the requirement.' : 'The data does not meet the requirement: no proof of it can be made.');
+  print(holds ? 'The data meets the requirement.' : 'The data does not meet the requirement, so no proof can be made.');
   if (holds) await tellBeforeFirstTrade(participant);
 }
 
@@ -178,7 +178,7 @@ export async function make(
   addResult({ offerId, deposit: formatCoins(depositOf(asked)) });
   print(`offer ${offerId}`);
   tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
-  print(`Your deposit is ${formatCoins(depositOf(asked))} coins. You get it back, unless the data is not as recorded.`);
+  print(`Your deposit is ${formatCoins(depositOf(asked))} coins. You lose it only if the data differs from what you recorded.`);
   await goOn(participant, offerId, home);
 }
 

@@ -160,7 +160,7 @@ export async function judge(offer: string, options: OperatorOptions & { readonly
     const judgement = await operator.judge(offerId, options.decide === true);
     const { step, reason } = judgement.ok ? { step: null, reason: null } : judgement;
     addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
-    if (judgement.ok) print('The data is as recorded.');
+    if (judgement.ok) print('The data matches what the owner recorded.');
     else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
     if (options.decide) print(judgement.ok ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
   });
@@ -176,7 +176,7 @@ export async function compare(first: string, second: string, options: OperatorOp
     print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
     for (const { titles, compared, equal } of columns)
       print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
-    if (columns.length === 0) print('No two columns agree in half of their readings.');
+    if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
     else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
   });
 }

@@ -55,7 +55,10 @@ export function serviceCommands(): Command[] {
     .description('check the data of an offer as the network’s judge does, and name the step that fails')
     .argument('<offer>', 'id of the offer')
     .requiredOption('--network-home <folder>', 'folder of the network, with the operator’s keys')
-    .option('--decide', 'pay the owner or the buyer now; without it the judge decides when its turn comes')
+    .option(
+      '--decide',
+      "pay the owner or the buyer now; without this option, the judge decides after the buyer's time to confirm has ended",
+    )
     .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
     .action(async (offerId, options) => (await actions()).judge(offerId, options));
   return [validator, pkg, proxyCommand(), judge];

@@ -53,7 +53,7 @@ async function move(home: string, documents: Documents, choice: BucketChoice | n
   for (const sha256 of lost) tell(`Missing or damaged before the move, and not copied: ${sha256}`);
   if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))
     tell(`Nothing was deleted from the bucket ${before.name} at ${before.endpoint}.`);
-  tell(`Save a new backup of this node.${choice === null ? '' : ' It holds the credentials, but not the files in the bucket.'}`);
+  tell(`Save a new backup of this node.${choice === null ? '' : ' The backup contains the credentials, but not the files in the bucket.'}`);
 }
 
 /** Describes where the proxy stores its files. The result contains no credentials. */

@@ -39,8 +39,11 @@ async function tellTrade(plan: StoryPlan, owner: Participant, consumer: Particip
   listener.stage(2, 'Initialize');
   const { parametersHash } = owner.network.pkg;
   await owner.checkNetwork();
-  listener.check('chain, contracts and verifying keys are those of the network file', true);
-  listener.check('the chain names the public parameters of the network file', (await owner.chain.parametersHash()) === parametersHash);
+  listener.check('the chain, the contracts and the verifying keys match the network file', true);
+  listener.check(
+    'the chain and the network file have the same hash of the public parameters',
+    (await owner.chain.parametersHash()) === parametersHash,
+  );
 
   return tellSale(plan, owner, consumer, listener);
 }

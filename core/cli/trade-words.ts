@@ -166,7 +166,7 @@ export function requirementLine({ title, slots, keywords }: Requirement): string
 export function printTrial(tried: readonly TriedSlot[]): void {
   for (const { slot, position, fits, claims } of tried) {
     if (position === null) {
-      print(`  FAILS  no ${slot.kind} column "${slot.asks}"; name another with --columns`);
+      print(`  FAILS  no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
       continue;
     }
     const unit = slot.kind === 'number' ? slot.unit : slot.kind === 'time' ? 's' : '';

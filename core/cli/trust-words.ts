@@ -53,7 +53,7 @@ export function trustLines(network: Network): string[] {
   if (contributors.length === 0) return [...judges, 'The network uses development keys. The party that made them could forge proofs.'];
   return [
     ...judges,
-    'The network file lists these contributors to the proving keys. Their names are self-chosen.',
+    'The network file lists these contributors to the proving keys. The contributors chose their own names.',
     ...contributors.map(({ phase, code, name }) => `  phase ${phase}  ${code}  "${name}"`),
     'Vouchsafe checks the contributions before you offer or buy. To check them now, run `vouchsafe ceremony check`.',
   ];

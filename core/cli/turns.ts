@@ -28,7 +28,7 @@ export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, h
       proving: mine('offer continue'),
       verified: `Verified by the contract. The consumer's turn to accept, ${until}; ${after('offer expire')}`,
       accepted: mine('offer continue'),
-      granted: `Granted. The consumer's turn to receive and confirm, ${until}; look again before that: ${command(`offer continue ${offerId}`, home)}`,
+      granted: `Granted. The consumer's turn to receive and confirm, ${until}; check the offer again before that time: ${command(`offer continue ${offerId}`, home)}`,
       delivered: `Delivered. The consumer's turn to confirm, ${until}; ${after('offer claim')}`,
       paid: `Paid. To withdraw any coins that the market holds for you, run: ${command('identity withdraw --to ADDRESS', home)}`,
     },

@@ -45,7 +45,7 @@ export async function verify(options: {
     });
     printFields({
       block: `${height}  ${hash}`,
-      final: `yes: a quorum of ${signers.length} of ${committees[block.header.epoch]?.groups} groups signed it`,
+      final: `yes: ${signers.length} of ${committees[block.header.epoch]?.groups} groups signed it, which is a quorum`,
       parent: header.parentHash,
       time: formatSeconds(BigInt(header.timestampSeconds)),
       'epoch, view': `${header.epoch}, ${header.view}`,

@@ -54,7 +54,7 @@ export function createPhrase(random: Random): string {
  */
 export function parsePhrase(text: string): string {
   const words = wordsOf(text);
-  const consequence = say`No keys were made from it.`;
+  const consequence = say`No keys were made from the phrase.`;
   if (words.length !== phraseWordCount) {
     throw new AppError(
       'PHRASE_WORD_COUNT',

@@ -172,7 +172,7 @@ function instantiate(module: MclModule): PairingEngine {
     } catch (error) {
       throw new DecodeError(`not an element of ${group}`, { cause: error });
     }
-    if (module.callGetter(isIdentity, result) === 1) throw new DecodeError(`the identity of ${group} is refused`);
+    if (module.callGetter(isIdentity, result) === 1) throw new DecodeError(`the neutral element of ${group} is refused`);
     if (!equalBytes(module.callSerialize(serializer, result), bytes)) throw new DecodeError(`not the encoding of an element of ${group}`);
     return result;
   };

@@ -168,7 +168,7 @@ export function requireAcceptablePassphrase(passphrase: string): void {
         ? say`The passphrase has ${length} characters; at least ${passphraseLengthMin} are needed.`
         : say`The passphrase has ${length} characters; at most ${passphraseLengthMax} are allowed.`,
       consequence: 'Nothing was sealed with it.',
-      remedy: 'Choose several words that only you would put together.',
+      remedy: 'Choose a passphrase of an allowed length, such as several unrelated words.',
     },
     { data: { length } },
   );

@@ -36,7 +36,8 @@ export class LogQueries {
 
   async all(query: LogQuery, client: RpcClient): Promise<unknown[]> {
     if (query.blockHash !== undefined) {
-      if (query.fromBlock !== undefined || query.toBlock !== undefined) throw invalidParams('blockHash excludes fromBlock and toBlock');
+      if (query.fromBlock !== undefined || query.toBlock !== undefined)
+        throw invalidParams('blockHash cannot be combined with fromBlock or toBlock');
       const height = this.#ledger.blocks.heightOf(query.blockHash);
       if (height === undefined) throw new RpcError(rpcErrorCodes.server, 'unknown block');
       return this.#between(query, height, height, client);
@@ -48,7 +49,7 @@ export class LogQueries {
 
   /** Creates a filter and returns its id. If `query` is null, the filter reports new blocks. */
   addFilter(query: LogQuery | null, { guest }: RpcClient): string {
-    if (guest !== null) throw new RpcError(rpcErrorCodes.method, 'filters are kept for clients of this machine only: use eth_getLogs');
+    if (guest !== null) throw new RpcError(rpcErrorCodes.method, 'only local clients can create filters: use eth_getLogs');
     const nowMs = this.#clock.nowMs();
     for (const [id, filter] of this.#filters) if (nowMs - filter.polledMs > filterIdleMsMax) this.#filters.delete(id);
     if (this.#filters.size >= filtersMax)

@@ -10,7 +10,7 @@ export const address = hexText.length(42, 'address of 20 bytes').transform(lower
 export const hash = hexText.length(66, 'hash of 32 bytes').transform(lowerCase);
 export const bytes = hexText
   .max(2 + 2 * transactionBytesMax, `at most ${transactionBytesMax} bytes`)
-  .refine((text) => text.length % 2 === 0, 'whole bytes')
+  .refine((text) => text.length % 2 === 0, 'must have an even number of hexadecimal digits')
   .transform((text) => fromHex(text.toLowerCase()));
 export const amount = z
   .string()

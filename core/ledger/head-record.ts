@@ -60,6 +60,7 @@ export function corruptStore(what: Said): AppError {
   return new AppError('LEDGER_STORE_CORRUPT', {
     what,
     consequence: 'The ledger on this disk cannot be trusted and was not opened. The other validators are not affected.',
-    remedy: 'Check the disk, then move the ledger folder away and start the validator again. It copies the ledger from the others.',
+    remedy:
+      'Check the disk, then move the ledger folder away and start the validator again. The validator then copies the ledger from the other validators.',
   });
 }

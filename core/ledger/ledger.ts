@@ -280,7 +280,8 @@ export class Ledger implements OrderedLedger {
 
   /** Runs a call on the committed state, with the height and timestamp that the next block would have. */
   async call(request: CallRequest, onTook: (ms: number) => void = () => undefined): Promise<CallOutcome> {
-    if (this.#work.waitingCalls >= callsWaitingMax) return { kind: 'failed', reason: 'too many calls wait for this node: try again later' };
+    if (this.#work.waitingCalls >= callsWaitingMax)
+      return { kind: 'failed', reason: 'this node has too many queued calls: try again later' };
     return this.#work.call(async () => {
       const begunMs = this.#options.clock.nowMs();
       const outcome = await this.#evm.call(request, this.#nextContext());

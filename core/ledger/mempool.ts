@@ -105,7 +105,9 @@ export class Mempool {
     const waiting = this.#bySender.get(sender);
     const sameNonce = waiting?.get(nonce);
     if (sameNonce !== undefined && nonce < next)
-      return refused('replacement transaction underpriced: another transaction with this nonce already waits, and gas has no price here');
+      return refused(
+        'replacement transaction underpriced: another transaction with this nonce is already pending, and cannot be replaced because this chain has no gas price',
+      );
     const overQuota = quotaRefusal(account);
     if (overQuota !== null) return limited(overQuota);
     let spent = transaction.value - (sameNonce?.value ?? 0n);
@@ -242,7 +244,7 @@ export class Mempool {
       if (gasLimit > unfundedTransactionGasMax)
         return `${poor}, so its transactions may have at most ${unfundedTransactionGasMax} gas; this one has ${gasLimit}. The transaction was refused. Get coins from the network's operator, or send one with less gas.`;
       if (nonce > account.nonce)
-        return `${poor}, so it may have only one waiting transaction, which must have nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was refused. Wait until the one before it is final, or get coins from the network's operator.`;
+        return `${poor}, so it may have only one waiting transaction, which must have nonce ${account.nonce}; this one has nonce ${nonce}. The transaction was refused. Wait until the previous transaction of this account is final, or get coins from the network's operator.`;
       return null;
     }
     const later = 'The transaction was refused. Wait until some of them are final, then send it again.';

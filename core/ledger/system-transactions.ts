@@ -141,7 +141,9 @@ export type SystemVerdict =
 export function checkSystem(transaction: SignedTransaction, state: SystemState): SystemVerdict {
   if (transaction.to === membershipAddress) {
     const fault = membershipFaultOf(transaction, state);
-    return fault === null ? validWithoutRecord : { ok: false, reason: `it changes no members: ${english(fault)}`, membershipFault: fault };
+    return fault === null
+      ? validWithoutRecord
+      : { ok: false, reason: `the change of validators is refused: ${english(fault)}`, membershipFault: fault };
   }
   return transaction.to === misbehaviourAddress ? checkRecord(transaction, state) : validWithoutRecord;
 }
@@ -179,11 +181,11 @@ function membershipFaultOf(
  */
 export function orderFault(order: MembershipOrder, genesisHash: Hex, epoch: LedgerEpoch): Sentence | null {
   if (order.genesisHash !== genesisHash) return say`it is for another network`;
-  if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, and this is epoch ${epoch.number}`;
+  if (order.epoch !== epoch.number) return say`it is for epoch ${order.epoch}, but the current epoch is ${epoch.number}`;
   if (order.authorities === epoch.authorities) return validatorChangeFault(epoch.validators, order.validators);
   if (epoch.authorities !== undefined) return say`it does not contain the address of the current Authorities contract`;
   const isSameList = equalBytes(encodeAs(validatorListFormat, order.validators), encodeAs(validatorListFormat, epoch.validators));
-  return isSameList ? null : say`a hand-over must keep all validators`;
+  return isSameList ? null : say`a hand-over must not change the list of validators`;
 }
 
 function decodedOrNull<T>(format: Format<T>, data: Uint8Array): T | null {

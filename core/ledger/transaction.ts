@@ -116,7 +116,7 @@ export function transactionDecoder(rules: Common): TransactionDecoder {
     try {
       decoded = createTxFromRLP(raw, { common, freeze: false });
       if (decoded.v === undefined || decoded.r === undefined || decoded.s === undefined) return refused('transaction is not signed');
-      if (kind >= 0xc0 && decoded.v < 35n) return refused('transaction names no chain (EIP-155)');
+      if (kind >= 0xc0 && decoded.v < 35n) return refused('transaction has no chain id (EIP-155)');
       sender = decoded.getSenderAddress().toString() as Hex;
     } catch (error) {
       return refused(`malformed transaction: ${error instanceof Error ? error.message.split(' (')[0] : 'unreadable'}`);

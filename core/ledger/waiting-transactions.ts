@@ -139,7 +139,7 @@ export class WaitingTransactions {
     const isLeftOut = this.#countPassedOver(included);
     for (const { hash } of included) this.#mempool.remove(hash);
     const stale = this.#mempool.advance(new Set(included.map(({ sender }) => sender)));
-    for (const hash of stale) this.#options.onDropped(hash, 'another transaction with its nonce is final');
+    for (const hash of stale) this.#options.onDropped(hash, 'another transaction with the same nonce is final');
     const gone = [...stale, ...this.#dropInvalidSystemTransactions()];
     if (gone.length > 0) await this.#write(gone.map(removalOf));
     return isLeftOut;

@@ -380,7 +380,7 @@ async function requireEmpty(folder: string): Promise<void> {
     {
       what: say`${folder} holds other files already, or is not a folder.`,
       consequence: 'Nothing was restored and nothing was changed.',
-      remedy: 'Name a folder that is empty or does not exist yet.',
+      remedy: 'Choose a folder that is empty or does not exist yet.',
     },
     { data: { folder } },
   );
@@ -392,7 +392,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
   throw new AppError(
     'DISK_FULL',
     {
-      what: say`The backup holds ${bytes} bytes, and the disk of ${folder} has no room for them.`,
+      what: say`The restore needs ${bytes} bytes, but the disk of ${folder} has less free space.`,
       consequence: 'Nothing was restored, and the backup was not changed.',
       remedy: 'Free space or choose another folder, then restore it again.',
     },

@@ -47,7 +47,7 @@ export async function requirementProblem({ random }: Pick<Participant, 'random'>
     if (!(error instanceof UnusableClaim)) throw error;
     const { claim } = error;
     return new AppError('REQUIREMENT_INVALID', {
-      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" cannot be a bound here.`,
+      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" is not a valid limit for this condition.`,
       consequence: 'Nothing was published.',
       remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
     });

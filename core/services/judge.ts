@@ -181,7 +181,7 @@ export class Judge {
       throw new AppError('OFFER_UNKNOWN', {
         what: 'There is no such offer on the chain.',
         consequence: 'Nothing was judged.',
-        remedy: 'Use the id that the lists show.',
+        remedy: 'Look up the id in the list of offers, and try again.',
       });
     const stored = await this.#options.verdicts.stored(offerId);
     if (stored !== undefined) return stored;
@@ -231,7 +231,7 @@ export class Judge {
     if (reading.kind !== 'recorded') return { reason: english(reading.reason) };
     const { header, context } = reading;
     const key = decapsulate(engine, parameters, identityKey, header, context);
-    if (key === null) return { reason: 'the header does not open' };
+    if (key === null) return { reason: 'the header cannot be decrypted' };
     return { ciphertext, folder: join(place, 'table'), key: { key, label: fileLabelOf(context) } };
   }
 

@@ -76,7 +76,7 @@ export class Metrics {
         {
           what: say`Metrics cannot be served at ${[host, port].join(':')} (${String(cause.code)}).`,
           consequence: 'Nothing was started and nothing was changed.',
-          remedy: 'Give --metrics a free port of this machine.',
+          remedy: 'Pass a free port of this machine to --metrics.',
         },
         { cause },
       );

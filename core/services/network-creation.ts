@@ -131,10 +131,12 @@ export async function createNetwork(plan: NetworkPlan): Promise<Network> {
     throw new AppError('NETWORK_EXISTS', {
       what: say`There is a network in ${plan.home} already.`,
       consequence: 'It was not changed.',
-      remedy: 'Start it, or name another folder for a new one.',
+      remedy: 'Start it, or choose another folder for a new network.',
     });
   if (plan.founding === undefined && (await addressOf(plan.home)) !== null)
-    refuse(say`${plan.home} holds the authority of a company, so a network in this folder needs other founders.`);
+    refuse(
+      say`${plan.home} contains the authority of a company. To create a network in this folder, add at least one other company as a founder.`,
+    );
   const made = await restoreNetworkFile(plan, folders);
   if (made !== null) return made;
   const ports = await checkedPorts(plan);
@@ -263,7 +265,7 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
 }
 
 function refuse(what: Sentence): never {
-  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
 }
 
 /**
@@ -283,9 +285,9 @@ function requireSameGenesis(plan: NetworkPlan, begun: GenesisDocument | null, po
     (plan.firstPort === 0 || taken.every((port, position) => port === ports[position]?.peers));
   if (isSame) return;
   throw new AppError('NETWORK_PLAN_INVALID', {
-    what: say`The network in ${plan.home} was begun with other settings, which cannot change: host ${host ?? ''}, chain id ${begun.chainId}, groups of ${groups} validators, peer ports from ${taken[0] ?? 0}.`,
-    consequence: 'Nothing was made.',
-    remedy: 'Repeat the command with its original options, or name another folder.',
+    what: say`The network in ${plan.home} was partly created with other settings. These settings cannot change: host ${host ?? ''}, chain id ${begun.chainId}, groups of ${groups} validators, peer ports from ${taken[0] ?? 0}.`,
+    consequence: 'Nothing was created.',
+    remedy: 'Repeat the command with its original options, or choose another folder.',
   });
 }
 

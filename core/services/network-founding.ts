@@ -195,5 +195,5 @@ async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefi
 }
 
 function planInvalid(what: Sentence): AppError {
-  return new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+  return new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
 }

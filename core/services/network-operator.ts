@@ -295,7 +295,7 @@ async function requireBlocksAfter(
   if (change.kind === 'replace') running.delete(change.by.key);
   if (makesBlocks(changed)) return;
   throw new AppError('MEMBERSHIP_CHANGE_REFUSED', {
-    what: 'Too many validators are down. After this change the network would make no blocks unless the new validator works.',
+    what: 'Too many validators are down. After this change, the running validators would be too few to make blocks.',
     consequence: 'Nothing was sent; the validators are as before.',
     remedy: 'Look at the list of validators. Start or replace each validator that is not connected, then repeat the change.',
   });

@@ -105,7 +105,7 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
   throw new AppError('NETWORK_FILE_NOT_APPROVED', {
-    what: 'The authorities have approved a network file that cannot follow the file in this home.',
+    what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
     consequence: 'The file in this home was kept. It may list markets that the authorities have not approved.',
     remedy: 'Try again in a minute. If this repeats, start no trade and ask two of the companies for their network file.',
   });
@@ -228,7 +228,7 @@ export async function requireKnownContracts(network: Network, known: Network, rp
       if (await isKnownCode(provider, name, address)) continue;
       throw new AppError('NETWORK_CODE_UNKNOWN', {
         what: 'The operator has signed a network file with a contract that this program does not know.',
-        consequence: 'It was not used: your money could have gone to a contract with other rules.',
+        consequence: 'The new file was not used, because an unknown contract could put your money at risk.',
         remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
       });
     }

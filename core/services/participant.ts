@@ -485,7 +485,7 @@ export class Participant {
     throw new AppError('IDENTITY_NOT_APPLIED', {
       what: 'This home has not applied at the PKG yet.',
       consequence: 'Without an application, no pseudonym can be enrolled.',
-      remedy: 'Apply under your name first; the operator approves it once.',
+      remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
     });
   }
 

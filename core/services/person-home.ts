@@ -54,14 +54,14 @@ export async function readHome(
     throw new AppError('HOME_NOT_A_PARTICIPANT', {
       what: 'This home belongs to a service, or the attempt to join a network was interrupted.',
       consequence: 'Nothing was changed.',
-      remedy: 'Name the home of a person, or join again in an empty folder.',
+      remedy: 'Choose the home of a person, or join again in an empty folder.',
     });
   const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
   const { network, signer } = readNetworkFile(text);
   if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))
     throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
       what: "The home's network file is not signed by the operator of the network that you joined.",
-      consequence: 'It was not used: keys and money would go to places that you did not agree to.',
+      consequence: 'The file was not used, because it could send your keys and money to services that you did not choose.',
       remedy: 'Restore the old network file, or join the new network in a home of its own.',
     });
   return { documents, identity, network, text };

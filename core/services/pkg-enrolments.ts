@@ -143,7 +143,7 @@ export class PkgEnrolments {
         throw new AppError('PKG_APPLICATION_EXISTS', {
           what: 'There is an application with this key already, with another name or contact.',
           consequence: 'The first application is unchanged.',
-          remedy: "Ask the PKG's operator to refuse it, then apply with a new key.",
+          remedy: "Ask the PKG's operator to refuse the first application. Then apply with a new key.",
         });
       }
       takeFromRate(applicationLimiter, networkOf(request.ip), say`PKG`);
@@ -177,7 +177,7 @@ export class PkgEnrolments {
     const application = isHex(id) ? applications.byId(id) : undefined;
     if (application === undefined)
       throw new AppError('PKG_APPLICATION_UNKNOWN', {
-        what: 'There is no such application that you may see.',
+        what: 'The application does not exist, or it belongs to someone else.',
         consequence: 'Nothing was changed.',
         remedy: 'Check the number of the application and the key that you use.',
       });

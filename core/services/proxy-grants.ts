@@ -188,7 +188,7 @@ export class ProxyGrants {
 
   async #requireOffer(offerId: bigint): Promise<ChainOffer> {
     const offer = await this.#options.chain.offer(offerId);
-    if (offer === null) throw grantRefused(say`the final chain has no such offer`);
+    if (offer === null) throw grantRefused(say`the offer is not recorded`);
     return offer;
   }
 

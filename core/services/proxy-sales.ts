@@ -201,7 +201,7 @@ export class ProxySales {
   async #openRequest(requestId: Hex): Promise<TradeRequest> {
     const { trade } = this.#options;
     const asked = await trade.request(requestId);
-    if (asked === null) throw refused(say`the final chain has no such request`);
+    if (asked === null) throw refused(say`the request is not recorded`);
     if ((await trade.blockSeconds()) > asked.deadline) throw refused(say`the request's deadline has passed`);
     return asked;
   }
@@ -276,7 +276,7 @@ export class ProxySales {
       });
     if (!isServed(offer, await trade.blockSeconds()))
       throw new AppError('PROXY_OFFER_NOT_SOLD', {
-        what: 'On the final chain this offer is not sold, or it was paid more than 30 days ago.',
+        what: 'This offer is not recorded as sold, or it was paid more than 30 days ago.',
         consequence: 'The storage node does not deliver its data.',
         remedy: 'Buy the offer first, and wait until that is final.',
       });

@@ -48,7 +48,7 @@ export class ProxyShares {
   async requireShare(context: GrantContext, grant: Grant, box: Uint8Array): Promise<void> {
     if (!commitmentsAgree(this.#options.engine, grant))
       throw new AppError('PROXY_GRANT_COMMITMENTS', {
-        what: 'The key shares of this offer do not fit together.',
+        what: 'The key shares of this offer do not belong to the same key.',
         consequence: 'This storage node refused its share, because the data might not be deliverable.',
         remedy: 'Make the offer again with the Vouchsafe app or command line.',
       });
@@ -101,7 +101,7 @@ export class ProxyShares {
     const index = grant.proxies.findIndex((key) => toHex(key) === ownKey) + 1;
     if (index === 0)
       throw new AppError('PROXY_GRANT_NOT_FOR_ME', {
-        what: 'The offer does not name this storage node.',
+        what: 'The offer does not list this storage node.',
         consequence: 'The storage node did not keep the key share.',
         remedy: 'Send each key share to its own storage node, as listed in the offer.',
       });

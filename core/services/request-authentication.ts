@@ -84,7 +84,7 @@ export class RequestAuthentication {
         found = keyId.length === 42 ? await chain.entity(keyId) : null;
         if (found === null)
           throw new AppError('REQUEST_KEY_UNKNOWN', {
-            what: say`The signer ${keyId} is not an enrolled pseudonym on the final chain.`,
+            what: say`The signer ${keyId} is not recorded as an enrolled pseudonym.`,
             consequence: 'The request was refused and changed nothing.',
             remedy: 'Enrol the pseudonym and wait until the enrolment is final.',
           });

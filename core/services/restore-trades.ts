@@ -51,7 +51,7 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
   if (known !== undefined) return { state: known.state, known: true };
   const offer = await trade.offer(item);
-  if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
+  if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
   const { requestId, datasetId, state } = offer;
   const { words, answer } = await trade.offerWords(item);
   const { requirement } = await requestNamed(participant, requestId);
@@ -72,7 +72,7 @@ export async function restoreBought(participant: Participant, { keys, item }: Ke
   const known = (await documents.load(boughtDocument(offerId), boughtWorkSchema)) !== undefined;
   if (!known) {
     const offer = await trade.offer(item);
-    if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
+    if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found' });

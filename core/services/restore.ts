@@ -264,7 +264,8 @@ class Restoration {
     if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
     if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
     const found = folder ?? (await this.#ownFolder(datasetId));
-    if (found?.seed == null) throw notRestorable(say`Its folder comes from an interrupted import and lacks the seed.`);
+    if (found?.seed == null)
+      throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
     const work: ReadyDataset = {
       version: found.version,
       state: 'ready',
@@ -364,6 +365,6 @@ class Restoration {
         if (!(error instanceof AppError)) throw error;
         reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
       }
-    throw notRestorable(say`No storage node has it: ${listed(reasons, ' ')}`);
+    throw notRestorable(say`No storage node could deliver it: ${listed(reasons, ' ')}`);
   }
 }

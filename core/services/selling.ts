@@ -391,8 +391,8 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
   if (conflict === 'reserved') {
     const until = use.exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER) ? new Date(Number(use.exclusiveUntil) * 1000) : null;
     if (until === null)
-      refuse(say`You have offered this dataset to one buyer alone.`, say`Take that offer back, or wait until it has ended.`);
-    else refuse(say`You have sold this dataset to one buyer alone, until ${until}.`, offerOther);
+      refuse(say`You have offered this dataset exclusively to one buyer.`, say`Take that offer back, or wait until it has ended.`);
+    else refuse(say`You have sold this dataset exclusively to one buyer, until ${until}.`, offerOther);
   }
   if (conflict === 'sold') refuse(say`This request is exclusive, but the dataset has already been sold.`, offerOther);
   if (conflict === 'offered')

@@ -18,7 +18,8 @@ export interface PlacePlan {
  * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`
  */
 export function placeOf({ port, reach }: PlacePlan, code: string): ServicePlace {
-  const invalid = (what: Sentence) => new AppError(code, { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+  const invalid = (what: Sentence) =>
+    new AppError(code, { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
   if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);
   if (reach === undefined) return { host: '127.0.0.1', port };
   const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;

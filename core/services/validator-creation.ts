@@ -47,7 +47,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
   const { home, lock, genesis, host, rpcPort } = plan;
   const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
   if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
-    throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Name a host and a port from 1 to 65535.');
+    throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Specify a host and a port from 1 to 65535.');
   // Refuse an existing home, unless an interrupted run of this function left it behind.
   if ((await HomeStore.exists(home)) && !isUnfinishedValidator(home)) throw homeExists(home);
   const store = await HomeStore.openOrCreate(home, lock);
@@ -99,7 +99,7 @@ export async function genesisOf(network: Network): Promise<GenesisDocument> {
     try {
       const document = await new ValidatorClient(url, answerMs, network.authority).genesis();
       if (genesisHash(document) === expected) return document;
-      failures.push(planInvalid(say`${url} answers for another chain`, 'Ask the operator for the current network file.'));
+      failures.push(planInvalid(say`${url} belongs to another chain`, 'Ask the operator for the current network file.'));
     } catch (error) {
       failures.push(error);
     }

@@ -155,7 +155,7 @@ async function open(config: ValidatorConfig, onCopied: (opened: OpenValidator) =
       store,
       clock,
       createEvm: (stateRoot) => createEthereumjsEvm({ common: rules, store, stateRoot, bn254 }),
-      onDropped: (hash, reason) => log(`Transaction ${hash} was given up: ${reason}`),
+      onDropped: (hash, reason) => log(`Transaction ${hash} was dropped: ${reason}`),
     });
     watchClock(ledger, clock, log);
     pace = new PaceHistory(ledger, clock, (raw) => toHex(crypto.keccak256(raw)));

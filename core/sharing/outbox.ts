@@ -118,7 +118,7 @@ export class Outbox {
           'CHAIN_TRANSACTION_REJECTED',
           {
             what: say`The contract refused ${call.method}: ${fate.reason}.`,
-            consequence: 'The chain is unchanged by this step; your data and keys are as before.',
+            consequence: 'This step was not done. Your data and keys are unchanged.',
             remedy: 'Fix the cause, then repeat the step.',
           },
           { data: { reason: fate.reason, method: call.method } },

@@ -180,10 +180,13 @@ function cellRefused(line: number, { problem, column, text }: RowRefusal): AppEr
     ],
     'reserved-category': [say`"${cell}" cannot be used as a category`, say`Spell the value in another way.`],
     'time-not-increasing': [
-      say`the time ${cell} is not later than that of the row before`,
-      say`Sort the rows by time and remove repetitions, or import the column as text.`,
+      say`the time ${cell} is not later than the time in the previous row`,
+      say`Sort the rows by time and remove rows with duplicate times, or import the column as text.`,
     ],
-    'time-gap': [say`the time ${cell} is 35 years or more after that of the row before`, say`Correct the time, or split the file.`],
+    'time-gap': [
+      say`the time ${cell} is about 35 years or more after the time in the previous row`,
+      say`Correct the time, or split the file.`,
+    ],
     'too-many-categories': [
       say`there are more than ${CATEGORIES_MAX} different values, or they have more than ${CATEGORY_CHARACTERS_MAX} characters together`,
       say`Import the column as text.`,

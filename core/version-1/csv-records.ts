@@ -137,7 +137,7 @@ function malformed(error: CsvError, nextLine: number, width: number): AppError {
     {
       what: say`Line ${line} of the file is malformed: ${reason}.`,
       consequence: 'Nothing was imported.',
-      remedy: 'Correct the line, or choose another delimiter if the file uses one.',
+      remedy: 'Correct the line, or choose the delimiter that the file uses.',
     },
     { data: { line }, cause: error },
   );

@@ -303,9 +303,11 @@ async function storage<Result>(path: string, operation: () => Promise<Result>): 
           error.code === 'ENOSPC'
             ? say`The disk is full: the dataset in ${path} cannot be written.`
             : say`The dataset in ${path} cannot be read or written (${String(error.code)}).`,
-        consequence: 'Nothing was changed in finished datasets.',
+        consequence: 'Your existing datasets are unchanged.',
         remedy:
-          error.code === 'ENOSPC' ? 'Free some space and try again.' : 'Check that the folder exists and may be used, then try again.',
+          error.code === 'ENOSPC'
+            ? 'Free some space and try again.'
+            : 'Check that the folder exists and that you have permission to use it, then try again.',
       },
       { cause: error },
     );

@@ -301,7 +301,7 @@ function checkHeader(
     new AppError(
       'HEADER_MISLEADING',
       {
-        what: say`The header that the owner recorded cannot be right: ${reason}.`,
+        what: say`The owner recorded an invalid header: ${reason}.`,
         consequence: 'It was not used; no money is at risk.',
         remedy: 'The owner is at fault. Do not buy this offer.',
       },
@@ -418,7 +418,7 @@ function deliveryRefused(verdict: Extract<OpenVerdict, { opened: false }>): AppE
   const culprit = {
     receiver: say`your own decryption key for this offer`,
     supplier: named,
-    proxies: verdict.faultyProxies.length > 0 ? named : say`nobody: too few storage nodes answered`,
+    proxies: verdict.faultyProxies.length > 0 ? named : say`nobody, because too few storage nodes answered`,
     owner: say`the owner of the data`,
   }[verdict.party];
   return new AppError(

@@ -65,7 +65,7 @@ async function offerOnChain({ market }: FirstHome, { keys, item }: Keyed<bigint>
   const offer = await market.marketOffer(item);
   const requirement = offer && (await market.requirement(offer.requestId));
   if (offer === null || requirement === null)
-    throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
+    throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
   const { requestId, datasetId } = offer;
   const facts = {
     version: 1 as const,
@@ -90,7 +90,7 @@ export async function restoreFirstPurchase(
   const known = before !== undefined;
   if (before === undefined) {
     const offer = await market.marketOffer(offerId);
-    if (offer === null) throw notRestorable(say`The node lists this offer but returns no details for it. Use another node.`);
+    if (offer === null) throw notRestorable(say`The chain node lists this offer but returns no details for it. Use another chain node.`);
     const { requestId, datasetId } = offer;
     const facts = { version: 1 as const, offerId: offerId.toString(), requestId, datasetId, pseudonymIndex: keys.index };
     await documents.save(name, purchaseWorkSchema, { ...facts, state: 'found' });

@@ -65,8 +65,8 @@ function readableError(error: unknown, step: TradeStep, offer: MarketOffer): unk
       what: early
         ? say`The other side still has time until ${due}.`
         : say`The offer is ${stateWords[offer.state]}, so "${step}" is not possible.`,
-      consequence: 'Nothing was sent; offer and money are as they were.',
-      remedy: early ? 'Repeat the step after that time.' : 'The activity of the offer shows the next step.',
+      consequence: 'Nothing was sent. The offer and your money are unchanged.',
+      remedy: early ? 'Repeat the step after that time.' : 'Open the offer and look under Activity for the next step.',
     },
     { data: { step, state: offer.state, reason }, cause: error },
   );
@@ -127,7 +127,7 @@ function notYours(kind: Sentence): AppError {
   return new AppError('OFFER_NOT_YOURS', {
     what: say`None of this home's pseudonyms is a party to this ${kind}.`,
     consequence: 'Nothing was sent.',
-    remedy: 'Use the home that made it.',
+    remedy: 'Use the home that made the offer or published the request.',
   });
 }
 

@@ -227,7 +227,7 @@ function requestOf(name: ChannelName, value: unknown): Record<string, unknown> {
   throw new AppError(
     'REQUEST_INVALID',
     {
-      what: say`Something that was entered cannot be used: ${request.error.issues.slice(0, 3).map(placeOf).join('; ')}.`,
+      what: say`The input is not valid: ${request.error.issues.slice(0, 3).map(placeOf).join('; ')}.`,
       consequence: 'Nothing was done and nothing was changed.',
       remedy: 'Correct it and try again.',
     },

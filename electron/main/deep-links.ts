@@ -44,7 +44,7 @@ export function readLink(
 function needsProfile(): AppError {
   return new AppError('LINK_NEEDS_PROFILE', {
     what: 'This link needs a profile in a network, and you have none yet.',
-    consequence: 'It was not followed, and nothing was changed.',
+    consequence: 'The link was not opened, and nothing was changed.',
     remedy: 'Join the network that the link belongs to, then open the link again.',
   });
 }
@@ -52,7 +52,7 @@ function needsProfile(): AppError {
 function invalid(): AppError {
   return new AppError('LINK_INVALID', {
     what: 'Vouchsafe does not recognise this link.',
-    consequence: 'It was not followed, and nothing was changed.',
+    consequence: 'The link was not opened, and nothing was changed.',
     remedy: 'Ask the sender for a new link. This one may be incomplete or changed.',
   });
 }

@@ -74,13 +74,8 @@ async function checkedSize(path: string): Promise<number> {
     throw unreadable(name, error);
   });
   if (status.isDirectory())
-    throw refusal(
-      'FILE_IS_FOLDER',
-      say`${name} is a folder; Vouchsafe takes one file at a time.`,
-      say`Open the folder and choose the file in it.`,
-    );
-  if (!status.isFile())
-    throw refusal('FILE_NOT_PLAIN', say`${name} is a device or a link, not a plain file.`, say`Choose a file with data in it.`);
+    throw refusal('FILE_IS_FOLDER', say`${name} is a folder, not a file.`, say`Open the folder and choose the file in it.`);
+  if (!status.isFile()) throw refusal('FILE_NOT_PLAIN', say`${name} is not a regular file.`, say`Choose a file with data in it.`);
   if (status.size === 0) throw refusal('FILE_EMPTY', say`The file ${name} is empty.`, say`Choose a file with data in it.`);
   return status.size;
 }

@@ -81,9 +81,10 @@ export function viewOfValidatorFile(text: string): ListedValidatorView {
   const listed = listedValidatorView.safeParse(jsonOf(text));
   if (listed.success) return listed.data;
   throw new AppError('VALIDATOR_FILE_INVALID', {
-    what: 'This is not the file of a validator: its keys or its address are missing.',
+    what: 'This is not a validator file. The keys or the address of the validator are missing.',
     consequence: 'Nothing was changed.',
-    remedy: 'Ask the person who runs the validator for its validator.json. Vouchsafe saves it under Advanced, Run a validator.',
+    remedy:
+      'Ask the person who runs the validator for its validator.json. That person can save the file in Vouchsafe, under Advanced > Run a validator.',
   });
 }
 

@@ -429,7 +429,8 @@ function hereAlready(name: string): AppError {
   return new AppError('NETWORK_HERE_ALREADY', {
     what: say`This network is already on this computer as ${name}. A network must never run twice.`,
     consequence: 'Nothing was restored, and the backup was not changed.',
-    remedy: 'Keep using the existing network. If it is broken, stop it and remove it with its profiles. Then restore the backup.',
+    remedy:
+      'Keep using the existing network. If that network is broken, stop it, and remove it together with its profiles. Then restore the backup.',
   });
 }
 

@@ -398,8 +398,9 @@ function cancelled(): DOMException {
 function restoredInPart(): AppError {
   return new AppError('RESTORE_INCOMPLETE', {
     what: 'Some of your datasets or trades could not be restored.',
-    consequence: 'You can use the profile. The page "Services and logs" in Settings lists the missing items until you quit.',
+    consequence:
+      'You can use the profile. The page "Services and logs" in Settings lists the missing items. The list is lost when you quit Vouchsafe.',
     remedy:
-      'Restore a backup if you have one. If a service was offline, restore from your recovery phrase again later, and use that new profile.',
+      'Restore a backup if you have one. If a service was offline, restore from your recovery phrase again later. That creates a new profile. Use the new profile instead of this one.',
   });
 }

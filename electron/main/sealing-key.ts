@@ -95,7 +95,7 @@ function openBySystem(system: SystemKeychain, sealed: Uint8Array): string {
       {
         what: say`The system's keychain, which holds the key to your data, cannot be reached (${system.backend}).`,
         consequence: 'Your data is intact and stays locked.',
-        remedy: 'Unlock the keyring of your desktop session and try again, or restore from your 24 words or a backup.',
+        remedy: "Unlock the system's keychain and try again. Or restore your profile from your recovery phrase or a backup.",
       },
       { data: { backend: system.backend } },
     );

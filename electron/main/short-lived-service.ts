@@ -25,7 +25,7 @@ export async function askOnce<Result>(
   child.on('exit', () =>
     link.close(
       new AppError('SERVICE_ENDED', {
-        what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended unexpectedly.`,
+        what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended unexpectedly.`,
         consequence: 'This step was not done. Your saved data is safe.',
         remedy: 'Try again.',
       }),

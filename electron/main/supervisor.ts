@@ -321,7 +321,7 @@ function newReady(): PromiseWithResolvers<Link> {
 
 function ended(kind: ServiceKind): AppError {
   return new AppError('SERVICE_ENDED', {
-    what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended unexpectedly and is being started again.`,
+    what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended unexpectedly and is being started again.`,
     consequence: 'This step was interrupted. Your saved data is safe.',
     remedy: 'Try again in a moment. The step continues where it stopped.',
   });
@@ -331,10 +331,10 @@ function failing(kind: ServiceKind, deaths: number, reason: ErrorView | null): A
   return new AppError(
     failingCode,
     {
-      what: say`The part of Vouchsafe that does this (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
-      consequence: 'Only the features that need this part are unavailable. Your saved data is safe.',
+      what: say`A background service of Vouchsafe (${serviceWords(kind)}) ended ${deaths} times within a minute, so it is not restarted.${reason === null ? '' : say` ${sentenceOf(reason.what)}`}`,
+      consequence: 'Only the features that need this service are unavailable. Your saved data is safe.',
       remedy:
-        'Open "Services and logs" in Settings and start this part again. If it still fails, save the diagnostics under "About" and report the fault.',
+        'Open "Services and logs" in Settings and start this service again. If it still fails, save the diagnostics under "About" and report the fault.',
     },
     { data: { service: kind } },
   );

@@ -71,7 +71,7 @@ export class MainWindow {
       await dialog.showMessageBox(window, {
         type: 'warning',
         title: 'Vouchsafe',
-        message: this.#words(say`The window ended unexpectedly several times in a row.`),
+        message: this.#words(say`The window crashed several times in a row.`),
         detail: this.#words(
           say`Your saved data is unchanged, and running work continues. Load the window again. If it keeps failing, restart Vouchsafe and save the diagnostics in Settings.`,
         ),

@@ -24,7 +24,7 @@ export function linkRunner(prover: () => Promise<Link>): JobRunner {
       try {
         return await (await prover()).call<ProofAnswer>('perform', job, { signal });
       } catch (error) {
-        throw isAppError(error, 'SERVICE_ENDED') ? crashed(say`it ended`, error) : error;
+        throw isAppError(error, 'SERVICE_ENDED') ? crashed(say`the process exited`, error) : error;
       }
     },
     async close() {},

@@ -35,7 +35,7 @@ async function readSample(file: string): Promise<SampleColumn[]> {
   if (reading.rows * Math.max(reading.columns.length, reading.series.length) <= CELLS_MAX) return sampleColumns(await tableOf(reading));
   throw new AppError('SAMPLE_TOO_LARGE', {
     what: say`A sample file can have at most ${CELLS_MAX} cells.`,
-    consequence: 'The request was not tried on this file. You can still publish it.',
+    consequence: 'This file was not checked against the request. You can still publish the request.',
     remedy: 'Choose a shorter file.',
   });
 }

@@ -99,9 +99,9 @@ function peerEnded(kind: string): AppError {
   return new AppError(
     'SERVICE_ENDED',
     {
-      what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) has ended.`,
+      what: say`A background service of Vouchsafe (${serviceWords(kind)}) has ended.`,
       consequence: 'This step was not finished. Your saved data is safe.',
-      remedy: 'It restarts automatically. Repeat the step.',
+      remedy: 'The service restarts automatically. Repeat the step.',
     },
     { data: { service: kind } },
   );

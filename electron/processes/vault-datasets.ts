@@ -151,7 +151,7 @@ function fileOf(document: DatasetDocument | undefined): FileFacts | undefined {
 const filesMissing: DatasetView['obstacle'] = {
   code: 'DATASET_FILES_MISSING',
   what: 'The files of this dataset are not on this machine.',
-  consequence: 'You cannot view or prove the dataset here. Its record and the copies at the storage nodes are unchanged.',
+  consequence: 'You cannot view or prove the dataset here. Its record in the network and its copies at the storage nodes are unchanged.',
   remedy: 'Restore the files from a backup.',
   data: {},
 };

@@ -68,7 +68,8 @@ export async function offerGet(vault: Vault, offerId: string): Promise<OfferView
     {
       what: 'This offer is not known here.',
       consequence: 'Nothing was changed.',
-      remedy: 'If you followed a link, check that this profile is in the same network, and that the chain answers.',
+      remedy:
+        'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.',
     },
     { data: { offerId } },
   );

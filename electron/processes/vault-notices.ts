@@ -33,10 +33,10 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner paid': [say`You were paid`, say`The price and your deposit are in your balance.`],
   'owner at-fault': [
     say`A sale ended without payment`,
-    say`The data did not match what you recorded. The buyer got a refund and your deposit.`,
+    say`The data did not match what you recorded. The buyer got the price back, and also received your deposit.`,
   ],
   'owner no-verdict': [say`A sale ended without payment`, say`Nobody confirmed or checked the data in time. You have your deposit back.`],
-  'owner refunded': [say`A sale ended without payment`, say`The buyer has the price back because time ran out.`],
+  'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
 };
 
 /** Detects changes by comparing each trade's current state with its last known state. */

@@ -318,9 +318,9 @@ function notStarted(kind: string): AppError {
   return new AppError(
     'SERVICE_ENDED',
     {
-      what: say`The part of Vouchsafe that does this work (${serviceWords(kind)}) does not start.`,
+      what: say`A background service of Vouchsafe (${serviceWords(kind)}) does not start.`,
       consequence: 'This step was not done. Your saved data is safe.',
-      remedy: 'Start this part in Settings, then repeat the step.',
+      remedy: 'Start that service in Settings, then repeat the step.',
     },
     { data: { service: kind } },
   );

@@ -9,7 +9,7 @@ import { App } from './app.tsx';
 import { ErrorBoundary } from './error-boundary.tsx';
 
 const root = document.getElementById('root');
-if (root === null) throw new Error('The page has no place for the application.');
+if (root === null) throw new Error('The page has no #root element.');
 const queries = makeQueryClient();
 connect(queries);
 createRoot(root).render(

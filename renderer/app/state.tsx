@@ -11,7 +11,7 @@ export function AppStateProvider({ value, children }: { readonly value: AppView;
 /** Returns the app state that the main process last reported. */
 export function useApp(): AppView {
   const app = useContext(AppState);
-  if (app === null) throw new Error('A screen was drawn before the application answered.');
+  if (app === null) throw new Error('useApp was called outside the provider of AppState.');
   return app;
 }
 

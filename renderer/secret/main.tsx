@@ -11,7 +11,7 @@ import { opening } from './bridge.ts';
 import { Question } from './question.tsx';
 
 const root = document.getElementById('root');
-if (root === null) throw new Error('The page has no place for the question.');
+if (root === null) throw new Error('The page has no #root element.');
 const page = createRoot(root);
 
 const dark = matchMedia('(prefers-color-scheme: dark)');

@@ -80,7 +80,7 @@ async function follow() {
   const services = main ? [] : servicesWith(files);
   if (main) startsAgain = true;
   app.send({ main, pages, services });
-  const what = main ? 'the app starts again' : [pages ? 'pages' : [], services].flat().join(', ') || 'nothing that runs';
+  const what = main ? 'the app starts again' : [pages ? 'pages' : [], services].flat().join(', ') || 'no running part is affected';
   console.log(`dev: ${files.join(', ')} changed: ${what} (${Math.round(performance.now() - begun)} ms)`);
 }
 

@@ -43,7 +43,9 @@ for (const circuit of defaultCircuits) {
   await collect(path.join(circuitFolder(circuit), 'circuit.wasm'), names.witnessCalculator);
   await collect(provingKeyPath, names.provingKey);
   if (files[names.provingKey]?.sha256 !== `0x${sha256}`)
-    throw new Error(`the cached proving key of ${circuit} has the wrong hash: remove ${provingKeyPath} and its record`);
+    throw new Error(
+      `the cached proving key of ${circuit} has the wrong hash: remove ${provingKeyPath} and the JSON file that records its hash`,
+    );
   writeFileSync(path.join(folder, names.keys), `${JSON.stringify({ kind: 'DEVELOPMENT', circuit, r1cs, verifyingKey }, null, 2)}\n`);
   await list(names.keys);
 }

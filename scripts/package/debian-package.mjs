@@ -28,7 +28,7 @@ function readWords(words) {
     } else if (!word.startsWith('-') && word.includes('=')) {
       const split = word.lastIndexOf('=');
       files.push({ from: word.slice(0, split), to: word.slice(split + 1) });
-    } else throw new Error(`fpm's option ${word} is not known here`);
+    } else throw new Error(`this script does not support fpm's option ${word}`);
   }
   return { options, files };
 }
@@ -41,7 +41,7 @@ function controlDescription(text) {
 
 function build({ options, files }) {
   const one = (name) => options.get(name)?.at(-1);
-  if (one('-t') !== 'deb') throw new Error(`only a deb can be built here, not ${one('-t')}; leave that target out`);
+  if (one('-t') !== 'deb') throw new Error(`this script builds only deb packages; remove the target ${one('-t')}`);
   const work = mkdtempSync(path.join(os.tmpdir(), 'debian-package-'));
   try {
     const root = path.join(work, 'root');

@@ -32,7 +32,8 @@ async function draw(size: number): Promise<Buffer> {
   await window.loadURL(`data:text/html;base64,${Buffer.from(page).toString('base64')}`);
   const image = await window.webContents.capturePage({ x: 0, y: 0, width: size, height: size });
   window.destroy();
-  if (image.getSize().width !== size) throw new Error(`the screen draws ${image.getSize().width} pixels for ${size}: use a scale of 1`);
+  if (image.getSize().width !== size)
+    throw new Error(`the icon is ${image.getSize().width} pixels wide instead of ${size}: set the display's scale factor to 1`);
   return image.toPNG();
 }
 

@@ -39,7 +39,7 @@ export async function packageApp(words) {
   await prepare({ steps: ['contracts', 'circuits'] });
   rmSync(outputFolder, { recursive: true, force: true });
 
-  await ended('building the windows', () => runElectronNode(['electron/build.ts', '--package']));
+  await ended('building the desktop app', () => runElectronNode(['electron/build.ts', '--package']));
   await ended('collecting circuits, keys and contracts', () => runElectronNode(['scripts/package/collect-artifacts.ts']));
   if (process.platform === 'linux') makeLinuxFiles();
   await ended(`packaging for ${process.platform}: ${targets.join(', ')}`, async () => {
@@ -133,7 +133,7 @@ function packagedApp(folder) {
 async function requireFuses(executable) {
   const { readFuses } = await import('./fuses.mjs');
   const fuses = await readFuses(executable);
-  console.log('\nfuses, read back:');
+  console.log('\nfuses in the packaged app:');
   for (const { name, state } of fuses) console.log(`  ${name.padEnd(40)} ${state}`);
   const wrong = fuses.filter(({ right }) => !right);
   if (wrong.length > 0) throw failed(`these fuses have the wrong state: ${wrong.map(({ name }) => name).join(', ')}`);
@@ -144,7 +144,7 @@ async function requireFuses(executable) {
  * Also checks that each artifact (contract, circuit or key) has the hash that the manifest lists.
  */
 async function requireArchive({ resources }) {
-  if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('default_app.asar is still beside the app');
+  if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('the package still contains default_app.asar');
   const { extractFile, listPackage } = await import('@electron/asar');
   const archive = path.join(resources, 'app.asar');
   const names = listPackage(archive, {}).map((name) => name.replaceAll('\\', '/').slice(1));

@@ -20,6 +20,6 @@ export function whyNoRelease({ named, installed, today }) {
   if (Number.parseInt(named, 10) !== electronLine.major)
     return `scripts/package/release-runtime.mjs does not say how long Electron ${named} is supported.`;
   if (today >= endOfSupport)
-    return `Electron ${named} counts as out of support since ${endOfSupport}: a major version gets security fixes for ${supportedWeeks} weeks.`;
+    return `Electron ${named} may be out of support since ${endOfSupport}. A major version gets security fixes for at least ${supportedWeeks} weeks.`;
   return undefined;
 }

@@ -26,7 +26,8 @@ async function start(unit, instance = '') {
   });
   services.push({ child, ended: once(child, 'exit') });
   for await (const entry of createInterface({ input: child.stdout }))
-    if (JSON.parse(entry).event === 'ready') return console.log(`  checked: the command of vouchsafe-${unit}${instance} serves`);
+    if (JSON.parse(entry).event === 'ready')
+      return console.log(`  checked: the command of vouchsafe-${unit}${instance} has started its service`);
   throw new Error(`the command of vouchsafe-${unit}${instance} ended before it was ready`);
 }
 
@@ -41,4 +42,4 @@ try {
   for (const { child } of services) child.kill('SIGTERM');
 }
 for (const { ended } of services) assert.deepEqual(await ended, [0, null]);
-console.log('  checked: each ends with status 0 at SIGTERM');
+console.log('  checked: each service exits with status 0 on SIGTERM');

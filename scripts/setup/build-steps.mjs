@@ -28,7 +28,7 @@ const buildSteps = {
     writes: ['build/circuits', 'build/keys', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],
   },
   windows: {
-    text: 'building the windows',
+    text: 'building the desktop app',
     program: 'electron/build.ts',
     reads: ['electron/main/main.ts', 'electron/preload', 'renderer', 'resources/icons', 'tsconfig.json'],
     // These files are not inputs of this step, because they are not bundled.

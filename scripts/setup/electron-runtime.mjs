@@ -78,7 +78,7 @@ export function reportPinnedCopy() {
 export async function installElectron(lend) {
   if (process.env.ELECTRON_OVERRIDE_DIST_PATH) {
     throw new SetUpError(
-      `ELECTRON_OVERRIDE_DIST_PATH names a folder without ${executableName()}.`,
+      `The folder in ELECTRON_OVERRIDE_DIST_PATH does not contain ${executableName()}.`,
       'Nothing was changed.',
       'Correct the variable, or unset it so that the runtime is downloaded.',
     );
@@ -93,7 +93,7 @@ export async function installElectron(lend) {
   if (runtime === undefined) {
     throw new SetUpError(
       `The Electron runtime ${namedVersion()} for ${platform} could not be downloaded.`,
-      'The packages are installed, but nothing can run without it.',
+      'The packages are installed, but nothing can run without Electron.',
       'Check that github.com can be reached (or set ELECTRON_MIRROR), then run the same command again.',
     );
   }
@@ -145,7 +145,7 @@ async function downloadCopy(copy, partial, lend) {
     if (hash.digest('base64') !== copy.sha512) {
       rmSync(partial, { recursive: true });
       throw new SetUpError(
-        `${copy.package} does not match the pinned file: its SHA-512 differs.`,
+        `The download of ${copy.package} does not have the expected SHA-512 hash.`,
         'It was deleted and never run.',
         'Find the cause before you use this network or registry mirror again.',
       );

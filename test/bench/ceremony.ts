@@ -42,8 +42,8 @@ async function runPhaseOne(): Promise<string> {
 
 async function runPhaseTwo(powers: string): Promise<void> {
   const circuits = constraints.map((path, index) => ({ constraints: path, out: keyPaths(index).first }));
-  await measure("check the members' file, compute first keys", () => ceremony.computeFirstKeys({ powers, circuits }));
-  const { fixedParts } = await measure("check the members' file, compute fixed parts", () =>
+  await measure('check the phase 1 file, compute first keys', () => ceremony.computeFirstKeys({ powers, circuits }));
+  const { fixedParts } = await measure('check the phase 1 file, compute fixed parts', () =>
     ceremony.computeFixedParts({ powers, constraints }),
   );
   for (let member = 1; member <= Number(values.members); member++) {
@@ -68,7 +68,7 @@ async function proveReadings({ sha256, bytes, verifyingKey }: ceremony.KeyFacts,
   const statement = readingsExample('readings', await loadPoseidon());
   const proof = await prover.prove('readings', statement);
   assert(await prover.verify(verifyingKey, statement.publicSignals, proof), 'the proof must be valid');
-  process.stdout.write('A proof with the new key of readings is valid.\n');
+  process.stdout.write('A proof made with the new key for the circuit "readings" is valid.\n');
   await prover.close();
 }
 

@@ -114,7 +114,7 @@ async function protocols(): Promise<void> {
 /** Compares one group of three validators with etcd. etcd runs plain Raft. The group runs Raft plus two rounds of signed votes. */
 async function besideEtcd(): Promise<void> {
   const valueBytes = transactionsPerBlock * transactionBytes;
-  print(`one group of three, ${valueBytes} bytes per write, in sequence; a write counts once a majority has it on disk`);
+  print(`one group of three, ${valueBytes} bytes per write, in sequence; a write is complete when a majority has it on disk`);
   const version = etcdVersion();
   const [own, etcd]: [Plotted[], Plotted[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
@@ -190,7 +190,7 @@ async function transfers(): Promise<void> {
     );
   }
   const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
-  print(`anvil, between the rounds      ${spread(anvil)} transfers per second${silent}`);
+  print(`anvil, after each round        ${spread(anvil)} transfers per second${silent}`);
 }
 
 async function recovery(): Promise<void> {

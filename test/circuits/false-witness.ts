@@ -251,7 +251,8 @@ export class AttackedCircuit {
       if (part !== undefined) learn(part, { kind: 'part', step: wire, wire: part, taken: plain.honest(part) !== 0n }, [wire]);
     }
     const stuck = this.#names.filter((_, wire) => unknown[wire] === 1);
-    if (stuck.length > 0) throw new Error(`no order for ${stuck.length} signals, such as ${stuck.slice(0, 5).join(', ')}`);
+    if (stuck.length > 0)
+      throw new Error(`cannot find an order in which to compute ${stuck.length} signals, such as ${stuck.slice(0, 5).join(', ')}`);
   }
 
   #publish(wire: number, unknown: Uint8Array, missing: Int32Array, ready: number[]): void {

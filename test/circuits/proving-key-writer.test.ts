@@ -78,5 +78,5 @@ it('the key writer refuses a file that is not a valid r1cs file for BN254', () =
   const otherField = Buffer.from(good);
   otherField.writeUInt8(2, good.length - 60);
   for (const bytes of [otherWire, otherField, good.subarray(0, good.length - 1), good.subarray(0, 100), Buffer.from('no constraints')])
-    expect(() => writeProvingKey(bytes, secrets(2n, 3n, 4n, 5n), file)).toThrow('not an r1cs file');
+    expect(() => writeProvingKey(bytes, secrets(2n, 3n, 4n, 5n), file)).toThrow('The r1cs file is damaged');
 });

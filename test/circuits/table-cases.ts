@@ -278,7 +278,7 @@ class Scene {
       ['denominator 0', 1, { denominator: 0n }],
       ['a denominator of 2^32 + 1', 1, { denominator: (1n << 32n) + 1n }],
       ['a shift of 2^159', 1, { shift: 1n << 159n }],
-      ['a shift of times', 0, { shift: 1n }],
+      ['a time column with a non-zero shift', 0, { shift: 1n }],
       ['a text column with a unit', 3, { quantity: 9n }],
       ['a text column with a numerator', 3, { numerator: 2n }],
       ['a text column with a denominator', 3, { denominator: 2n }],
@@ -330,7 +330,7 @@ class Scene {
     const [, pressure, temperature] = slots as [EncodedSlot, EncodedSlot, EncodedSlot];
     yield this.#case('one column for two slots', false, this.#inputs(this.#dataset, [temperature, temperature], [2, 2]));
     yield this.#case('a column of another quantity', false, this.#inputs(this.#dataset, [pressure], [2]));
-    yield this.#case('a text for a number', false, this.#inputs(this.#dataset, [pressure], [3]));
+    yield this.#case('a text column in a slot that asks for numbers', false, this.#inputs(this.#dataset, [pressure], [3]));
     yield this.#case('a used slot that is not answered', false, this.#inputs(this.#dataset, [pressure], []));
     yield this.#case('a requirement without slots', true, this.#inputs(this.#dataset, [], []));
     yield this.#case('an unused slot with a column', false, this.#inputs(this.#dataset, [], [2]));
@@ -344,7 +344,7 @@ class Scene {
       yield this.#case(`a claim about fact ${fact}`, false, this.#inputs(this.#dataset, [asking({ fact, most: false, bound: 0n })], [2]));
     for (const most of [2n, -1n])
       yield this.#case(
-        `a claim with the side ${most}`,
+        `a claim whose flag "most" is ${most}`,
         false,
         withInput(this.#inputs(this.#dataset, [slot], [2]), ['most', 0, 1], () => most),
       );

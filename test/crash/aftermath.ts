@@ -129,7 +129,9 @@ async function examineTrade(network: Network, story: string, owner: Participant,
   if (onChain.length !== 1) found.violations.push(`${story}: ${onChain.length} offers on chain`);
   const paid = await consumer.trade.offer(BigInt(purchase.offerId));
   if (paid?.state !== 'paid' || purchase.state !== 'ended' || offer.state !== 'ended')
-    found.violations.push(`${story}: the offer is ${paid?.state}, at the owner ${offer.state}, at the consumer ${purchase.state}`);
+    found.violations.push(
+      `${story}: the offer is ${paid?.state} on the chain, ${offer.state} in the owner's home and ${purchase.state} in the buyer's home`,
+    );
   await readTableDocument((await consumer.tables).receivedFolder(purchase.offerId));
   const buyer = consumer.keysOf(purchase.pseudonymIndex).account.address;
   const identities = [datasetIdentity(network, dataset), receiverOf(tradeTools(consumer).place, buyer, BigInt(purchase.offerId))];
@@ -200,7 +202,7 @@ async function examineProxy(home: string, acknowledged: readonly Acknowledgement
     if (event === 'ciphertext-stored' && !held.includes(String(data.sha256)))
       found.violations.push(`${basename(home)} said that it stored ${data.sha256} and does not hold it`);
     if (event === 'share-kept' && !grants.includes(String(data.offerId)))
-      found.violations.push(`${basename(home)} said that it kept the share of offer ${data.offerId} and does not know the offer`);
+      found.violations.push(`${basename(home)} acknowledged the share for offer ${data.offerId}, but has no record of that offer`);
   }
   for (const sha256 of held) {
     if (!files.includes(sha256.slice(2))) found.violations.push(`${basename(home)} lists ${sha256} and has no such file`);

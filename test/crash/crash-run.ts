@@ -121,7 +121,7 @@ class CrashRun {
         if (line.startsWith('ready: ') && ++ready === homes.length) this.#ready.add(name);
         const [, event, data] = /^\S+ ([a-z-]+) (\{.*\})$/.exec(line) ?? [];
         if (event !== undefined && data !== undefined) this.#acknowledged.push({ service: name, event, data: JSON.parse(data) });
-        if (/request-failed|was given up|copy-given-up/.test(line)) this.#violation(`${name} says: ${line}`);
+        if (/request-failed|was dropped|copy-given-up/.test(line)) this.#violation(`${name} says: ${line}`);
       },
       onEnd: (code, signal, tail) => {
         this.#violation(`${name} exited unexpectedly with ${signal ?? code}: ${tail}`);

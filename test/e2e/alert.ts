@@ -10,7 +10,7 @@ export async function alertOf(window: Page, code: string, msMax = 60_000): Promi
   const panel = window.getByRole('alert').filter({ hasText: code }).first();
   await panel.waitFor({ timeout: msMax });
   const sentences = await panel.locator('p').allTextContents();
-  expect(sentences, `${code} in three sentences and its code`).toHaveLength(4);
+  expect(sentences, `the panel for ${code} must show three sentences and the error code`).toHaveLength(4);
   for (const sentence of sentences) expect(sentence.trim().length, sentence).toBeGreaterThan(3);
   const text = sentences.slice(0, 3).join(' ');
   expect(text).not.toMatch(/\bundefined\b|\bnull\b|\[object|Error:|\bat .*:\d+:\d+|ZodError|stack/);

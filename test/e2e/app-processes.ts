@@ -28,7 +28,7 @@ export async function killService(app: ElectronApplication, service: ServiceKind
 export async function killAtEachStart({ app, window }: RunningApp, id: string): Promise<number> {
   const killed = new Set<number>();
   await until(
-    `the end of ${id}`,
+    `the supervisor to stop restarting ${id}`,
     async () => {
       for (const pid of await pidsOf(app, id)) {
         if (killed.has(pid)) continue;

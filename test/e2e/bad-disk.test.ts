@@ -15,7 +15,7 @@ describe('a full disk', () => {
   beforeAll(async () => {
     if (smallDisk === undefined)
       throw new Error(
-        'No disk can be filled here: run the end-to-end tests as root, or name a folder on a file system of some hundred megabytes in VOUCHSAFE_E2E_SMALL_DISK.',
+        'This test needs a small disk to fill. Run as root, or set VOUCHSAFE_E2E_SMALL_DISK to a folder on a file system of a few hundred MB.',
       );
     filler = join(smallDisk, 'filler');
     running = await launch({ userData: join(smallDisk, 'user-data') });

@@ -50,7 +50,9 @@ test('the app stays locked without the keychain, and unlocks when the keychain i
   const before = kept();
   running = await launch({ userData, keyring: 'none' });
   await running.window.getByRole('button', { name: 'Unlock' }).click();
-  expect(await alertOf(running.window, 'KEYCHAIN_UNAVAILABLE')).toMatch(/keychain.*cannot be reached.*intact.*keyring/s);
+  expect(await alertOf(running.window, 'KEYCHAIN_UNAVAILABLE')).toMatch(
+    /keychain.*cannot be reached.*intact.*Unlock the system's keychain/s,
+  );
   await picture(running.app, 'keychain-unavailable');
   await running.close();
   running = await launch({ userData });

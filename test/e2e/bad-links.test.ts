@@ -92,7 +92,7 @@ describe('with a profile', () => {
   test.each(nonsense)('%s is refused with a message, and the screen does not change', async (_, link) => {
     const before = await route();
     await openLink(link);
-    expect(await refusal()).toMatch(/does not recognise this link.*not followed, and nothing was changed.*a new link.*LINK_INVALID/s);
+    expect(await refusal()).toMatch(/does not recognise this link.*not opened, and nothing was changed.*a new link.*LINK_INVALID/s);
     expect(await question().count()).toBe(0);
     expect(await route()).toBe(before);
   });

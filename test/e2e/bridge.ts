@@ -31,7 +31,7 @@ export async function until<Value>(
   for (;;) {
     const value = await question();
     if (wanted(value)) return value;
-    if (performance.now() > end) throw new Error(`${what} did not happen; last: ${JSON.stringify(value).slice(0, 1500)}`);
+    if (performance.now() > end) throw new Error(`timed out waiting for ${what}; last result: ${JSON.stringify(value).slice(0, 1500)}`);
     await new Promise((resolve) => setTimeout(resolve, 300));
   }
 }

@@ -235,7 +235,7 @@ test('ten million rows are read in bounded memory, while the window stays respon
   let questions = 0;
   let largestKilobytes = 0;
   await until(
-    'the look at ten million rows',
+    'the preview of ten million rows',
     async () => {
       // Check that other calls are still answered, and measure the memory use.
       await ask(window, 'dataset.list', {});
@@ -246,7 +246,7 @@ test('ten million rows are read in bounded memory, while the window stays respon
     (isThere) => isThere,
     850_000,
   );
-  process.stdout.write(`ten million rows: ${questions} questions answered meanwhile, the largest process had ${largestKilobytes} kB\n`);
+  process.stdout.write(`ten million rows: ${questions} calls were answered meanwhile; the largest process used ${largestKilobytes} kB\n`);
   await picture(running.app, 'ten-million-rows');
   expect(questions).toBeGreaterThan(3);
   expect(largestKilobytes).toBeLessThan(1_500_000);

@@ -188,7 +188,7 @@ describe('kill -9', () => {
       app.evaluate(({ BrowserWindow }, script) => BrowserWindow.getAllWindows()[0]?.webContents.executeJavaScript(script), code);
     await killPage(app);
     await until(
-      'the screen that was there',
+      'the reload of the previous screen',
       () => inPage('document.querySelector("main")?.textContent ?? ""'),
       (text) => String(text).includes('Few rows'),
       120_000,

@@ -114,7 +114,7 @@ function overflows(window: Page): Promise<string[]> {
       // in the page as transparent text for screen readers.
       const cuts = ['hidden', 'clip'].includes(overflowX) && !color.endsWith(', 0)');
       if (cuts && element.matches('h1, h2, button, label') && element.scrollWidth > element.clientWidth + 1)
-        faults.push(`${told(element)} cuts its words off: ${element.scrollWidth} in ${element.clientWidth}`);
+        faults.push(`${told(element)} clips its text: the text is ${element.scrollWidth} px wide, the element ${element.clientWidth} px`);
     }
     const words = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
     for (let text = words.nextNode(); text !== null; text = words.nextNode()) {
@@ -123,7 +123,8 @@ function overflows(window: Page): Promise<string[]> {
       const range = document.createRange();
       range.selectNodeContents(text);
       const [end, edgeOfHolder] = [range.getBoundingClientRect().right, holder.getBoundingClientRect().right];
-      if (end > edgeOfHolder + 1) faults.push(`${told(holder)}: words end at ${Math.round(end)} of ${Math.round(edgeOfHolder)}`);
+      if (end > edgeOfHolder + 1)
+        faults.push(`${told(holder)}: the text ends at x = ${Math.round(end)}, but the element ends at x = ${Math.round(edgeOfHolder)}`);
     }
     for (const over of document.querySelectorAll('[role="dialog"], [role="alertdialog"], aside:not(main *)')) {
       const { top, bottom } = over.getBoundingClientRect();
@@ -142,7 +143,7 @@ function overflows(window: Page): Promise<string[]> {
           holder.scrollHeight > holder.clientHeight + 1 &&
           holder.clientHeight < 64
         )
-          faults.push(`${told(holder)} shows ${holder.clientHeight} of ${holder.scrollHeight}`);
+          faults.push(`${told(holder)} shows only ${holder.clientHeight} px of its ${holder.scrollHeight} px of content`);
     }
     return faults;
   });

@@ -101,7 +101,7 @@ describe('with the network stopped', () => {
     await recorded(window, fresh);
     await offered(window, offerId);
     await until(
-      'the end of what waits',
+      'an empty outbox',
       () => ask(window, 'outbox.list', {}),
       (steps) => steps.length === 0,
     );

@@ -24,7 +24,7 @@ async function expectNothingLeft(): Promise<void> {
   expect({ networks, profiles, activeProfile }).toEqual({ networks: [], profiles: [], activeProfile: null });
   // Wait for the folders to disappear. The app first removes a network or profile from its list, and deletes the folder afterwards.
   await until(
-    'the end of the folders',
+    'the deletion of the folders',
     async () => ['networks', 'profiles'].flatMap((folder) => readdirSync(join(running.userData, folder))),
     (left) => left.length === 0,
   );

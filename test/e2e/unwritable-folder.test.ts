@@ -16,7 +16,7 @@ describe('a read-only data folder', () => {
     chmodSync(userData, 0o500);
     const start = startBare(userData);
     await until(
-      'the words',
+      'the error message in the output',
       async () => start.output(),
       (text) => text.includes('DISK_NOT_WRITABLE'),
       60_000,

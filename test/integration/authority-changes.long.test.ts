@@ -115,7 +115,9 @@ test('an authority restored from an old backup deletes its outdated share, and g
   rmSync(b.pkg, { recursive: true });
   cpSync(join(net.folder, 'backup'), b.pkg, { recursive: true });
   await net.start(b.pkg);
-  expect((await vouchsafe(['authorities', 'list', '--home', a.home])).output).toMatch(/B +has no share.*3 of 4\. No more may fail/s);
+  expect((await vouchsafe(['authorities', 'list', '--home', a.home])).output).toMatch(
+    /B +has no share.*3 of 4\. Further failures that the network can survive: none/s,
+  );
   expect(await stored(b)).toEqual([[]]);
   await expectKey();
   await propose(a, { renew: true });

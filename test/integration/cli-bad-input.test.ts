@@ -166,7 +166,7 @@ describe('the command line', () => {
     const ownerOnly = join(homes, 'owner-only');
     await enrolled(ownerOnly, ['owner']);
     await isRefused(`requirement publish --column value --between 0 3 --price 5 --home ${ownerOnly}`, 'IDENTITY_NOT_LIVE');
-    expect(await succeeds(`requirement list --home ${ownerOnly}`)).toContain('No requirement yet');
+    expect(await succeeds(`requirement list --home ${ownerOnly}`)).toContain('No request yet');
   });
 
   test('reports a port in use, stops cleanly, and starts once the port is free', async () => {

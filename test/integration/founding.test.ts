@@ -106,7 +106,7 @@ test('refuses invalid founders before it creates a folder', async () => {
 });
 
 test('while a company waits for an invitation, it can neither create a network alone nor save a backup', async () => {
-  await expect(createNetwork(site.plan)).rejects.toThrow('needs other founders');
+  await expect(createNetwork(site.plan)).rejects.toThrow('add at least one other company as a founder');
   await expect(save(birch)).rejects.toMatchObject({ code: 'BACKUP_BEFORE_JOINING' });
 });
 
@@ -145,7 +145,8 @@ test('refuses the first network file if it has a wrong sender, unapproved settin
     { pkg: { ...content.pkg, parameters: '0x00' } },
     { pkg: { ...content.pkg, enrolmentAddress: alder.card.account } },
   ];
-  for (const change of changes) await expect(send(change)).rejects.toThrow('differs from the founding');
+  for (const change of changes)
+    await expect(send(change)).rejects.toThrow('does not describe the network that the operator agreed to create');
   await expect(send({})).rejects.toMatchObject({ code: 'NETWORK_CHAIN_MISMATCH' });
   expect(hasJoined(birch.home)).toBe(false);
 });

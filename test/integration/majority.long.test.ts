@@ -200,7 +200,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       { ...revocation, data: `${revocation.data}00` },
       orderEffect(contract, '0x0102'),
     ];
-    for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('cannot describe');
+    for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('does not know what the proposal would do');
   });
 
   test('pay starting coins once if all promise the same amount, and revoke all of a member’s pseudonyms in one proposal', async () => {
@@ -243,7 +243,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     await expect(propose(file({}), known.text)).rejects.toThrow('is missing');
     await expect(propose(file({}), file({}), firstFile)).rejects.toThrow('not based on the current network file');
     for (const change of [{ name: 'Other' }, { serial: 99 }, { chain: { ...content.chain, confirmations: 9 } }])
-      await expect(propose(file({}, change))).rejects.toThrow('only by one new market');
+      await expect(propose(file({}, change))).rejects.toThrow('may only add one market');
     for (const market of [{}, { address: contract }]) await expect(propose(file(market))).rejects.toThrow('was not deployed from code');
 
     const text = file({}, { contracts: content.contracts });
@@ -288,7 +288,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       return askBirch(nameEffect(contract, networkFileHash(known.text), networkFileHash(text)), text);
     };
     for (const change of [{ rpcUrls: rpcUrls.toReversed() }, { rpcUrls: rpcUrls.slice(1), confirmations: 9 }])
-      await expect(propose(change)).rejects.toThrow('only by added or removed chain nodes');
+      await expect(propose(change)).rejects.toThrow('may only add or remove chain nodes');
     await expect(propose({ rpcUrls: [...rpcUrls, network.pkg.url] })).rejects.toThrow('is not available at');
   });
 

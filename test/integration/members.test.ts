@@ -164,7 +164,7 @@ describe('an invalid membership order', () => {
     );
     expect(await send('0x1234')).toContain('its data is not a list of validators');
     expect(await send(order(replaced), treasury, 1n)).toContain('it sends coins');
-    expect(await send(order(replaced, { epoch: 1 }))).toContain('it is for epoch 1, and this is epoch 0');
+    expect(await send(order(replaced, { epoch: 1 }))).toContain('it is for epoch 1, but the current epoch is 0');
     expect(await send(order(replaced, { genesisHash: `0x${'03'.repeat(32)}` }))).toContain('it is for another network');
     expect(await send(order(validators))).toContain('it changes nothing');
     expect(await send(order([others, ...rest]))).toContain('a group must have 3 to 64 validators');
@@ -260,7 +260,7 @@ describe('a validator that is replaced', () => {
     const { listed } = await makeValidator('not started');
     await expect(operator.changeValidators({ kind: 'replace', key: validators[1]?.[2]?.key as Hex, by: listed })).rejects.toMatchObject({
       code: 'MEMBERSHIP_CHANGE_REFUSED',
-      message: expect.stringContaining('would make no blocks'),
+      message: expect.stringContaining('would be too few to make blocks'),
     });
   });
 

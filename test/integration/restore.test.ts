@@ -202,7 +202,7 @@ describe('restoring a lost home', () => {
     await late.participant.close();
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')).toMatchObject({ id: datasetId });
     expect(late.report.missing.find(({ kind }) => kind === 'dataset')?.why).toMatch(
-      /No storage node has it: storage node 1: .*SHA-256 differs.*storage node 4/,
+      /No storage node could deliver it: storage node 1: .*SHA-256 differs.*storage node 4/,
     );
     expect(late.report.missing).toContainEqual(
       expect.objectContaining({ what: `The next steps of offer ${left}`, why: 'Its dataset could not be restored.' }),

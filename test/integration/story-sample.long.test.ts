@@ -15,7 +15,7 @@ test('the demo passes every stage and check with all 22,695 readings', async () 
   const sample = readFileSync(new URL('../../resources/sample/machine-temperature.csv', import.meta.url));
   expect(output).toContain(`checked: the received file equals the sent one: SHA-256 ${createHash('sha256').update(sample).digest('hex')}`);
   // The number in the demo's summary line must equal the number of checks that the demo printed.
-  const [, announced] = /^All (\d+) checks hold\./m.exec(output) ?? [];
+  const [, announced] = /^All (\d+) checks passed\./m.exec(output) ?? [];
   expect(output.match(/^ {2}checked: /gm)).toHaveLength(Number(announced));
   expect(code).toBe(0);
 }, 3_600_000);

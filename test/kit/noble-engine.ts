@@ -56,7 +56,7 @@ function decodePoint<P extends Point>(group: string, length: number, fromBytes: 
   } catch (error) {
     throw new DecodeError(`not an element of ${group}`, { cause: error });
   }
-  if (point.is0()) throw new DecodeError(`the identity of ${group} is refused`);
+  if (point.is0()) throw new DecodeError(`the neutral element of ${group} is refused`);
   if (!equalBytes(point.toBytes(true), bytes)) throw new DecodeError(`not the encoding of an element of ${group}`);
   return point;
 }

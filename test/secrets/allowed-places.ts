@@ -40,7 +40,7 @@ export const allowedPlaces: readonly AllowedPlace[] = [
   {
     file: /^consumer\/received\/\d+\//,
     secret: /^(a reading|readings) as |^the seed of the dataset$/,
-    reason: 'the received data, with the seed that recomputes its root (file mode 0400, folder mode 0700)',
+    reason: 'the received data, with the seed that is needed to recompute the root hash of the data (file mode 0400, folder mode 0700)',
   },
   {
     file: /^traffic\/PKG-\d+-request$/,

@@ -191,12 +191,12 @@ export const appPlaces: readonly AllowedPlace[] = [
   {
     file: /^crashes\/data$/,
     secret: /^a reading as text$/,
-    reason: "the processor's registers in a core file: the last bytes that were copied",
+    reason: "the processor's registers in a core dump: the last bytes that were copied",
   },
   {
     file: /^user-data\/profiles\/[a-z0-9]+\/received\/\d+\//,
     secret: /^(a reading|readings) as |^the seed of the dataset$/,
-    reason: 'the received data, with the seed that recomputes its root',
+    reason: 'the received data, with the seed that is needed to recompute the root hash of the data',
     mustHold: true,
   },
 ];

@@ -293,7 +293,7 @@ class AppRun {
   async #keepCores(name: string): Promise<boolean> {
     const cores = (await readdir(this.#path('user-data'))).filter((file) => /^core(\.\d+)?$/.test(file));
     for (const core of cores) await packSparse(this.#path('user-data'), core, this.#path(join('crashes', name)));
-    this.#onNote(`the crash of ${name} left ${cores.length === 0 ? 'no core file' : 'a core file'}`);
+    this.#onNote(`the crash of ${name} left ${cores.length === 0 ? 'no core dump' : 'a core dump'}`);
     return cores.length > 0;
   }
 

@@ -42,7 +42,7 @@ export const authoritiesPlaces: readonly AllowedPlace[] = [
   may('memory/change/C-keeper', `change: blinding of C-keeper${orItsBytes}`, 'a leaving authority may deal its share'),
   ...['phase 1', 'phase 2'].flatMap((phase) => {
     const [file, secret] = [`memory/${phase}/member-job`, `${phase}: contribution of member-job`];
-    const reason = "a contribution's own process, which exits before the command does";
+    const reason = 'each contribution runs in a separate process, which exits before the command ends';
     return [must(file, secret, reason), may(file, secret + orItsBytes, reason)];
   }),
   // The search must find these public values, which proves that the traffic was recorded.

@@ -7,13 +7,13 @@ import { readFileSync } from 'node:fs';
  * If the machine does not allow core dumps, returns the reason.
  */
 export function allowCoreFiles(folder: string): string | undefined {
-  if (process.platform !== 'linux') return `core files on ${process.platform} are not supported by this check`;
+  if (process.platform !== 'linux') return `core dumps on ${process.platform} are not supported by this check`;
   const pattern = readFileSync('/proc/sys/kernel/core_pattern', 'utf8').trim();
-  if (/[|/]/.test(pattern)) return `the kernel gives core files to "${pattern}", not to the folder of the process`;
+  if (/[|/]/.test(pattern)) return `the kernel gives core dumps to "${pattern}", not to the folder of the process`;
   try {
     execFileSync('prlimit', ['--pid', String(process.pid), '--core=unlimited:unlimited'], { stdio: 'pipe' });
   } catch (error) {
-    return `the limit on core files cannot be raised: ${error instanceof Error ? error.message.split('\n')[0] : error}`;
+    return `the limit on core dumps cannot be raised: ${error instanceof Error ? error.message.split('\n')[0] : error}`;
   }
   process.chdir(folder);
   return undefined;

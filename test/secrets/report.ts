@@ -14,7 +14,7 @@ export function printFindings(
   console.log(`\n${secrets} secrets in ${patterns} forms. The search was first tested with deliberate leaks in a copy of ${leakedInto}.`);
   console.log('searched:');
   for (const [kind, { files, bytes }] of [...searched].sort()) console.log(`  ${kind}: ${files} files, ${bytes} bytes`);
-  if (coresMissing !== undefined) console.log(`  NOT searched: core files, because ${coresMissing}`);
+  if (coresMissing !== undefined) console.log(`  NOT searched: core dumps, because ${coresMissing}`);
   console.log('found in allowed places:');
   for (const [reason, names] of expected) console.log(`  ${reason}\n    ${[...names].sort().join(', ') || 'nothing'}`);
   console.log(`leaks: ${violations.length}`);

@@ -155,7 +155,8 @@ export class Invariants {
     const known = this.#chain[height - 1];
     if (known !== undefined && known.hash !== blockHash)
       throw new Violation(`S2: two final blocks at ${height}: ${known.hash} and ${blockHash}`);
-    if (known !== undefined && known.stateRoot !== stateRoot) throw new Violation(`S4: two states after block ${height}`);
+    if (known !== undefined && known.stateRoot !== stateRoot)
+      throw new Violation(`S4: two honest nodes have different state roots after block ${height}`);
     if (known === undefined) {
       if (height !== this.#chain.length + 1)
         throw new Violation(`S2: node ${node} went to height ${height}, but no node has reached ${height - 1}`);
@@ -307,6 +308,8 @@ export class Invariants {
     if (committed === undefined || committedView === undefined) return;
     for (const [preparedView, hash] of prepared)
       if (preparedView > committedView && hash !== committed.hash)
-        throw new Violation(`S7: height ${height}: a COMMIT in view ${committedView}, another PREPARE in view ${preparedView}`);
+        throw new Violation(
+          `S7: at height ${height}, one block can be final in view ${committedView}, but another block has a PREPARE certificate in view ${preparedView}`,
+        );
   }
 }

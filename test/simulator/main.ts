@@ -23,7 +23,7 @@ const failuresMax = Number(values.failures);
 
 if (values.seed !== undefined) {
   const { violation, traceHash, coverage } = runSeed(Number(values.seed), values.trace ? print : undefined);
-  print(`seed ${values.seed}: ${violation ?? 'holds'}; trace ${traceHash}`);
+  print(`seed ${values.seed}: ${violation ?? 'all invariants hold'}; trace ${traceHash}`);
   for (const name of coverageNames) print(`  ${name}: ${coverage[name]}`);
   process.exitCode = violation === null ? 0 : 1;
 } else {

@@ -167,7 +167,9 @@ class Run {
       if (this.#options.byzantine.length > 0 && world.random.chance(0.05)) world.adversary.act();
       world.turn();
     }
-    throw new Violation(`not live ${healedTicksMax} ticks after healing:\n${world.describe()}`);
+    throw new Violation(
+      `not live: transactions are pending, or nodes lag, ${healedTicksMax} ticks after the faults ended:\n${world.describe()}`,
+    );
   }
 
   /** Checks that view changes and elections stop when no work is pending. */
@@ -180,7 +182,7 @@ class Run {
       coverage.idleChecks++;
       return;
     }
-    throw new Violation(`an idle chain is not quiet:\n${world.describe()}`);
+    throw new Violation(`elections or view changes continue although no work is pending:\n${world.describe()}`);
   }
 
   /** Checks that a group replaces an idle leader while transactions arrive. Only groups with a working honest majority are checked. */
@@ -218,7 +220,7 @@ class Run {
     let pending = groups.filter((members) => members.some(ledByIdle));
     coverage.idleLeaders += pending.length;
     for (let tick = 0; pending.length > 0; tick++) {
-      if (tick > deposedTicksMax) throw new Violation(`a leader that only sends heartbeats is not deposed:\n${world.describe()}`);
+      if (tick > deposedTicksMax) throw new Violation(`a leader that only sends heartbeats was not replaced:\n${world.describe()}`);
       if (tick % 40 === 0) world.submit();
       world.turn();
       pending = pending.filter((members) => !members.some((node) => node.runtime.machine?.status.leader !== null && !ledByIdle(node)));

@@ -48,7 +48,7 @@ export async function examineChain(
       for (const [position, block] of blocks.entries())
         if (block === null || JSON.stringify(partsOf(block)) !== JSON.stringify(partsOf(first as FinalBlock)))
           onViolation(
-            `block ${at} of ${members[position]?.name} is ${JSON.stringify(block)}, that of ${members[0]?.name} ${JSON.stringify(first)}`,
+            `block ${at} differs: ${members[position]?.name} has ${JSON.stringify(block)}, but ${members[0]?.name} has ${JSON.stringify(first)}`,
           );
       for (const hash of first?.transactions ?? []) {
         if (finalIn.has(hash)) onViolation(`transaction ${hash} is final twice`);

@@ -23,7 +23,7 @@ seed ${seed}, ${minutes} minutes: ${[...report.byKind.values()].reduce((total, t
   ${report.viewChanges} view changes, ${report.leaderChanges} leader changes
   ${[...new Set(report.diskErrors)].map((message) => `disk error: ${message}`).join('\n  ')}
 load: ${report.acknowledged} transactions acknowledged, ${report.tradeSteps} of them steps of trades, ${report.retries} resent to another validator; final after ${seconds[0]} (median), ${seconds[1]} (p99), ${seconds[2]} (max)
-memory of a process: ${memoryMiB?.[0]} MiB when warm, at most ${memoryMiB?.[1]} MiB at the end
+memory of a process: ${memoryMiB?.[0]} MiB after the warm-up, at most ${memoryMiB?.[1]} MiB at the end
 present afterwards on each validator: ${aftermath.blocks} blocks with ${aftermath.transactions} transactions; ${aftermath.certificates} certificates verified with the genesis document
 violations: ${violations.length}`);
 for (const violation of violations) print(`  ${violation}`);

@@ -147,7 +147,7 @@ class SoakRun {
     this.#processes = processes;
     for (const process of processes.processes) processes.start(process);
     await processes.untilReady();
-    onNote(`${processes.processes.length} validators run`);
+    onNote(`${processes.processes.length} validators are running`);
     const counter = await deployCounter(network, wallets[0] as HDNodeWallet);
     const load = new TransferLoad({
       wallets,
@@ -220,7 +220,7 @@ class SoakRun {
     if (good) await rm(this.#folder, { recursive: true });
     else
       this.#options.onNote(
-        `everything is kept in ${this.#folder}, where small disks may still be mounted; the passphrase is "${passphrase}"`,
+        `the validators' files are kept in ${this.#folder}; tmpfs disks may still be mounted there; the passphrase is "${passphrase}"`,
       );
   }
 
@@ -260,7 +260,7 @@ class SoakRun {
     process.mayEnd = (code, tail) => {
       const message = /(There is no room on the disk|could not be written|LEDGER_DISK_FAILED|VOTE_LOG_FAILED)[^\n]*/.exec(tail)?.[0];
       if (code !== 1 || message === undefined)
-        this.#violation(`${name} ended with ${code} on its full disk (expected status 1 and a disk error): ${tail}`);
+        this.#violation(`${name} exited with status ${code} when its disk was full (expected status 1 and a disk error): ${tail}`);
       else this.#diskErrors.push(message.replaceAll(home, name));
       ended.resolve();
     };
@@ -310,7 +310,8 @@ class SoakRun {
       const heights = [...statuses.values()].map(({ height }) => height);
       goal ??= heights.length === processes.members.length ? Math.max(...heights) : null;
       if (goal !== null && heights.length === processes.members.length && Math.min(...heights) >= goal) return statuses;
-      if (performance.now() - begunMs > recoveryMsMax) throw new Error(`not recovered ${when}: ${stateOf(processes, statuses)}`);
+      if (performance.now() - begunMs > recoveryMsMax)
+        throw new Error(`the validators did not recover ${when}: ${stateOf(processes, statuses)}`);
       await delay(followMs);
     }
   }
@@ -325,7 +326,7 @@ class SoakRun {
       }
       await delay(followMs);
     }
-    await this.#untilRecovered(processes, 'when all was final');
+    await this.#untilRecovered(processes, 'after all transactions were final');
     // A lagging validator can know that a block is final before it has executed the block.
     // This loop therefore waits until all validators have executed the same blocks.
     // `examineChain` reports any validator that stays behind.
@@ -365,7 +366,7 @@ class SoakRun {
     const warm = median(this.#warm);
     for (const [name, bytes] of memory)
       if (bytes > growthMax * warm)
-        this.#violation(`${name} holds ${mebi(bytes)} MiB of memory; the median after warm-up was ${mebi(warm)}`);
+        this.#violation(`${name} uses ${mebi(bytes)} MiB of memory; the median after warm-up was ${mebi(warm)}`);
     return [mebi(warm), mebi(Math.max(...memory.values()))];
   }
 
@@ -378,7 +379,7 @@ class SoakRun {
 
   /** Checks a log line. All validators are honest, so a line about misbehaviour, an invalid block or a lost transaction is a violation. */
   #hear(process: string, line: string): void {
-    if (/misbehaviour|invalid-block|votes-lost|refused-message|was given up|copy-given-up|request-failed/.test(line))
+    if (/misbehaviour|invalid-block|votes-lost|refused-message|was dropped|copy-given-up|request-failed/.test(line))
       this.#violation(`${process} says: ${line}`);
   }
 

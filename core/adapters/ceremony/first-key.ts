@@ -36,7 +36,9 @@ export function requireFit(powers: Powers, circuit: Constraints): void {
   requireContribution(powers);
   if (!isPrepared(powers.sections)) throw powersInvalid(say`The phase 1 file has not been prepared for phase 2.`);
   if (powers.power < circuit.power)
-    throw powersInvalid(say`The phase 1 file fits ${2 ** powers.power} constraints, but the circuit needs ${2 ** circuit.power}.`);
+    throw powersInvalid(
+      say`The phase 1 file supports at most ${2 ** powers.power} constraints, but the circuit needs ${2 ** circuit.power}.`,
+    );
 }
 
 export async function computeFixedPart(arithmetic: Arithmetic, powers: Sections, circuit: Constraints): Promise<Hex> {

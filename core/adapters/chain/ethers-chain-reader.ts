@@ -132,7 +132,7 @@ function chainSilent(cause: unknown): AppError {
     {
       what: 'The chain does not answer.',
       consequence: 'Nothing was changed. You can repeat the request.',
-      remedy: 'Check that the validator runs and that its address is right, then try again.',
+      remedy: 'Check that the validator is running and that its address is correct, then try again.',
     },
     { cause },
   );

@@ -133,7 +133,7 @@ export class ChainProvider extends JsonRpcProvider {
           this.#agents.get(asked)?.destroy();
           if (count > 1) {
             triesMax = count + 1;
-            tellSlowService(say`The validator at ${asked} does not answer in time. Trying another validator.`);
+            tellSlowService(say`The validator at ${asked} did not answer in time. Trying another validator.`);
           }
         }
         if (tried >= triesMax || this.destroyed) throw networkFailure(error);

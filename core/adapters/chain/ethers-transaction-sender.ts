@@ -55,9 +55,9 @@ export function chainFailure(error: unknown): unknown {
           ? say`The chain does not answer: ${fault.reason}.`
           : silent
             ? 'The chain does not answer.'
-            : say`The answer of the chain cannot be used (${String((error as { code?: unknown }).code)}).`,
-      consequence: 'Pending transactions are kept, and are sent when the chain is back.',
-      remedy: fault === null ? 'Check that the validator runs and that its address is right, then repeat the step.' : fault.remedy,
+            : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
+      consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+      remedy: fault === null ? 'Check that the validator is running and that its address is correct, then repeat the step.' : fault.remedy,
     },
     { cause: error },
   );
@@ -175,7 +175,7 @@ export class EthersTransactionSender implements TransactionSender {
     const { to, data, value } = Transaction.from(transaction.raw);
     try {
       await this.provider.call({ from: transaction.from, to, data, value });
-      return { kind: 'reverted', reason: 'the state of the chain changed before it was included', hash: transaction.hash };
+      return { kind: 'reverted', reason: 'the state changed before the transaction was added to a block', hash: transaction.hash };
     } catch (error) {
       const reason = revertReason(error, Object.values(this.#abis));
       if (reason === undefined) throw error;

@@ -30,6 +30,6 @@ export function changeRefused(fault: Sentence): AppError {
   return new AppError('MEMBERSHIP_CHANGE_REFUSED', {
     what: say`This change of the validators is not possible: ${fault}.`,
     consequence: 'Nothing was sent; the validators are as before.',
-    remedy: 'Look at the list of validators. If a group has its minimum size, replace a validator instead of removing it.',
+    remedy: 'Check the list of validators. If a group is already at its minimum size, replace the validator instead of removing it.',
   });
 }

@@ -40,7 +40,7 @@ async function* differences(provider: JsonRpcProvider, network: Network): AsyncG
     if (authorities.contract !== pkg.enrolmentAddress) yield say`its registry trusts another enrolment account`;
     for (const name of ['entityRegistry', 'dataRecords'] as const)
       if ((await ask(name, contracts[name], 'earlier')) !== (earlier?.[name] ?? noContract))
-        yield say`its contracts refer to earlier contracts that differ from those in the file`;
+        yield say`the addresses of its earlier contracts differ from those in the network file`;
   }
   if (sharingMarket !== noContract)
     yield* marketDifferences(
@@ -102,7 +102,7 @@ async function* marketDifferences(
 function mismatch(difference: Sentence): AppError {
   return new AppError('NETWORK_CHAIN_MISMATCH', {
     what: say`The chain is not the one that the network file describes: ${difference}.`,
-    consequence: 'Nothing was signed for it and nothing was sent; your keys and data are as before.',
+    consequence: 'Nothing was signed or sent. Your keys and data are unchanged.',
     remedy: 'Check the address of the node. If it is right, ask the operator for the network file of this chain.',
   });
 }

@@ -41,7 +41,7 @@ export async function copyToNewFile(
     throw new AppError(
       exists ? 'FILE_EXISTS' : 'FILE_NOT_WRITABLE',
       {
-        what: exists ? say`There is a file ${target} already.` : say`${target} cannot be written (${reason}).`,
+        what: exists ? say`The file ${target} already exists.` : say`${target} cannot be written (${reason}).`,
         consequence: exists ? 'It was not changed, and nothing was copied.' : 'No copy was made. The received data is kept.',
         remedy: exists
           ? 'Choose another file name, or move the existing file.'

@@ -283,7 +283,7 @@ export class TableDatasets {
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
       throw new AppError('RECEIVED_DATA_DAMAGED', {
-        what: 'The encrypted file was changed on this disk since it was downloaded.',
+        what: 'The encrypted file has changed on this disk since it was downloaded.',
         consequence: 'It was deleted; nothing was confirmed.',
         remedy: 'Repeat the step: the file is downloaded again. If this happens again, check the disk.',
       });

@@ -26,7 +26,7 @@ export function exportFormatOf(path: string, decimalComma: boolean): ExportForma
   if (ending === 'csv') return decimalComma ? 'csv-comma' : 'csv';
   if (ending === 'xlsx' || ending === 'parquet') return ending;
   throw new AppError('EXPORT_FORMAT_UNKNOWN', {
-    what: say`The name ${path} does not end in a supported format.`,
+    what: say`The file name ${path} does not have a supported extension.`,
     consequence: 'No file was written.',
     remedy: 'End the name with .csv, .xlsx or .parquet.',
   });

@@ -424,7 +424,7 @@ function shown(name: string): string {
 }
 
 const untouched = say`Nothing was restored, and the backup was not changed.`;
-const anotherCopy = say`Use another copy of the backup, or an earlier one. Your recovery phrase restores the data that the network holds.`;
+const anotherCopy = say`Use another copy of the backup, or an earlier backup. With your recovery phrase, you can also restore the data that is stored in the network.`;
 
 function notReadable(path: string, cause: unknown): AppError {
   const reason = (cause as NodeJS.ErrnoException).code ?? 'unknown';
@@ -471,7 +471,7 @@ function damaged(defect: FileDefect, chunk: number, cause?: unknown): AppError {
   const what = {
     truncated: say`The backup ends early: a part of the file is missing.`,
     trailing: say`The backup is too long: something was appended to the file.`,
-    changed: say`The backup was changed after it was saved (in its part ${chunk}), or its disk is failing.`,
+    changed: say`The backup was changed after it was saved, or its disk is failing. The damage is in part ${chunk} of the file.`,
   }[defect];
   return new AppError('BACKUP_DAMAGED', { what, consequence: untouched, remedy: anotherCopy }, { data: { defect, chunk }, cause });
 }

@@ -14,7 +14,7 @@ export function homeDocuments(home: HomeStore): Documents {
           'DOCUMENT_NOT_SAVED',
           {
             what: say`The document ${name} would be unreadable after saving (${placesOf(error)}).`,
-            consequence: 'It was not saved; its last saved state is unchanged.',
+            consequence: 'The document was not saved. The last saved version is unchanged.',
             remedy: 'Repeat the step with shorter names and texts. If that does not help, report the fault.',
           },
           { data: { name } },

@@ -62,7 +62,7 @@ function inUse(folder: string, fileName: string, cause: unknown): AppError {
         holder === null
           ? say`Another Vouchsafe process uses the home directory ${folder}.`
           : say`Process ${String(holder.id)} uses the home directory ${folder}: ${holder.command}.`,
-      consequence: 'Nothing in it was read or changed.',
+      consequence: 'Nothing in the home directory was read or changed.',
       remedy: 'Close the other process, or choose another home directory.',
     },
     { data: { folder, ...(holder && { process: holder.id }) }, cause },
@@ -88,7 +88,7 @@ function unreadable(folder: string, cause: unknown): AppError {
     'HOME_UNREADABLE',
     {
       what: say`The home directory ${folder} cannot be locked: ${cause instanceof Error ? cause.message : String(cause)}.`,
-      consequence: 'Nothing in it was read or changed.',
+      consequence: 'Nothing in the home directory was read or changed.',
       remedy: 'Check that the folder belongs to you and that the disk has room and is healthy.',
     },
     { data: { folder }, cause },

@@ -253,8 +253,8 @@ async function requireOwnFolder(folder: string): Promise<void> {
     'HOME_FOLDER_OCCUPIED',
     {
       what: say`The folder ${folder} holds other files already.`,
-      consequence: 'Nothing was made and nothing was changed.',
-      remedy: 'Name a folder that is empty or does not exist yet.',
+      consequence: 'Nothing was created or changed.',
+      remedy: 'Choose a folder that is empty or does not exist yet.',
     },
     { data: { folder } },
   );
@@ -340,7 +340,7 @@ async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLo
 
 /** Returns the paths of the invalid fields. Zod's own message is not used, because it may quote a secret value. */
 export function placesOf(error: z.ZodError): string {
-  return error.issues.map((issue) => issue.path.join('.') || 'the whole').join(', ');
+  return error.issues.map((issue) => issue.path.join('.') || 'the whole document').join(', ');
 }
 
 function parseDocument<T>(name: string, schema: z.ZodType<T>, value: unknown): T {

@@ -46,8 +46,9 @@ export async function readPassphrase(request: PassphraseRequest = {}): Promise<s
 export async function readNewPassphrase(request: PassphraseRequest = {}): Promise<string> {
   for (;;) {
     const passphrase = await readPassphrase(request);
-    if (request.fd !== undefined || passphrase === (await readSecretLine({ ...request, prompt: 'The same again: ' }))) return passphrase;
-    (request.terminal?.output ?? stderr).write('The passphrases do not match. Nothing was locked yet.\n');
+    if (request.fd !== undefined || passphrase === (await readSecretLine({ ...request, prompt: 'Repeat the passphrase: ' })))
+      return passphrase;
+    (request.terminal?.output ?? stderr).write('The passphrases do not match. Enter them again.\n');
   }
 }
 
@@ -55,7 +56,7 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
 export async function readPhrase(request: PassphraseRequest = {}): Promise<string> {
   let text = await readPassphrase(request);
   while (wordsOf(text).length < phraseWordCount) {
-    const more = await readSecretLine({ ...request, prompt: `${wordsOf(text).length} words so far. The next ones: ` });
+    const more = await readSecretLine({ ...request, prompt: `${wordsOf(text).length} words so far. Enter the remaining words: ` });
     if (more === '') break;
     text += `\n${more}`;
   }

@@ -26,7 +26,7 @@ export function openServiceDatabase(home: string, fileName: string, migrations: 
       throw new AppError(
         'HOME_FORMAT_NEWER',
         {
-          what: say`The service's data has format ${format}; this program knows up to format ${migrations.length}.`,
+          what: say`The service's data has format ${format}, but this program supports only formats up to ${migrations.length}.`,
           consequence: 'The service was not started and its data was not touched.',
           remedy: 'Start it with the version of Vouchsafe that wrote it, or a newer one.',
         },

@@ -195,7 +195,7 @@ export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
   });
   app.setNotFoundHandler(() => {
     throw new AppError('NOT_FOUND', {
-      what: say`The ${name} has nothing at this address.`,
+      what: say`The ${name} does not know this URL.`,
       consequence: 'The request changed nothing.',
       remedy: 'Check the address. The service may run another version of Vouchsafe.',
     });
@@ -394,7 +394,7 @@ export async function startHttpService(
         consequence: say`The ${options.name} was not started; its data was not touched.`,
         remedy: taken
           ? 'Stop the other program and start again. Other machines expect this service on this port.'
-          : 'Check the address and the rights of this user.',
+          : 'Check the address, and that this user is allowed to listen on this port.',
       },
       { data: { host, port }, cause: error },
     );

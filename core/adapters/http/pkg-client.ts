@@ -237,7 +237,7 @@ export function keyInvalid(): AppError {
   return new AppError('PKG_KEY_INVALID', {
     what: 'The key from the PKG does not match this identity and the public parameters of the network.',
     consequence: 'It was thrown away; no money was put at risk.',
-    remedy: 'Ask again. If this repeats, the PKG runs with another master secret: tell the operator of the network.',
+    remedy: 'Try again. If the error repeats, the PKG is using the wrong master secret. Tell the operator of the network.',
   });
 }
 

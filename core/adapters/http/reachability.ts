@@ -29,7 +29,7 @@ export async function requireReachable(host: string, port: number, files?: Certi
       'HOST_NOT_REACHED',
       {
         what: say`Other machines cannot reach this one as ${host}: ${reason}.`,
-        consequence: 'Nothing was made.',
+        consequence: 'Nothing was created.',
         remedy:
           files === undefined
             ? say`Use a name or an address that leads to this machine.`

@@ -128,7 +128,7 @@ export function readSignatureClaim(request: Pick<SignableRequest, 'headers'>, cl
     throw new AppError('REQUEST_STALE', {
       what: say`The request was signed at ${timeOf(createdMs)}; the service's clock says ${timeOf(nowMs)}.`,
       consequence: 'It was refused and changed nothing: a request is valid for five minutes.',
-      remedy: 'Send it again. If this repeats, set the clock of your computer.',
+      remedy: 'Send the request again. If the error repeats, correct the clock of your computer.',
     });
   return { keyId, nonce, createdMs };
 }
@@ -158,7 +158,7 @@ function parseSignatureInput(field: string): { components: string[]; parameters:
   }
   const member = members.get(signatureLabel);
   if (members.size !== 1 || member === undefined || !isInnerList(member))
-    throw malformed(say`There is not exactly one signature, named "${signatureLabel}".`);
+    throw malformed(say`The request must have exactly one signature, with the name "${signatureLabel}".`);
   const components = member[0].map(([name, parameters]) => {
     if (typeof name !== 'string' || parameters.size > 0) throw malformed(say`A covered component has parameters.`);
     return name;

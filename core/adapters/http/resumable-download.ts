@@ -87,7 +87,7 @@ async function downloadAlone(connection: ServiceConnection, download: FileDownlo
       {
         what: say`The ${connection.serviceName} sent a different file than requested: its SHA-256 differs.`,
         consequence: 'It was thrown away; nothing was opened and nothing was paid.',
-        remedy: 'Download the file from another storage node. If all send the same wrong file, its owner is at fault.',
+        remedy: 'Download the file from another storage node. If all nodes send the same wrong file, the owner of the file is at fault.',
       },
       { data: { service: english(connection.serviceName), sha256 } },
     );

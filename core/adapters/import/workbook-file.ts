@@ -261,7 +261,7 @@ function withoutPrefix(name: string): string {
 
 function tooLarge({ fileName, uncompressedSize }: Entry): Error {
   return notATable(
-    say`The workbook unpacks to ${Math.round(uncompressedSize / 1e6)} MB in ${fileName}, far more than its cells need.`,
+    say`A part of the workbook unpacks to ${Math.round(uncompressedSize / 1e6)} MB (${fileName}). It is too large or too highly compressed to import.`,
     'Save the table as CSV and import that file.',
   );
 }

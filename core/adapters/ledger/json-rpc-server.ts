@@ -68,7 +68,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
 
   server.addHook('onRequest', async (request, reply) => {
     if (!isForThisServer(request, publicHosts))
-      return reply.code(403).type('application/json').send(refuseRpc(rpcErrorCodes.request, 'Host or Origin is not this machine'));
+      return reply.code(403).type('application/json').send(refuseRpc(rpcErrorCodes.request, 'the Host or Origin header is not allowed'));
     if (refusal !== undefined) return reply.code(503).type('application/json').send(refuseRpc(rpcErrorCodes.limit, refusal));
     const waitSeconds = tls === undefined ? 0 : limiter.take(networkOf(request.ip));
     if (waitSeconds > 0) return refuseBusy(reply, waitSeconds);

@@ -137,7 +137,7 @@ async function requireRoom(folder: string, bytes: number): Promise<void> {
     {
       what: say`Copying the ledger from other validators would leave less than ${bytes} bytes free on the disk of ${folder}.`,
       consequence: 'The copy was cancelled. The existing ledger catches up block by block.',
-      remedy: 'If that takes too long, free space and start the validator again.',
+      remedy: 'If that takes too long, free some disk space and start the validator again.',
     },
     { data: { path: folder, bytes } },
   );

@@ -164,7 +164,7 @@ function witnessRefused(circuit: string, reason: string): AppError<'PROOF_WITNES
   return new AppError(
     'PROOF_WITNESS_REFUSED',
     {
-      what: say`The circuit ${circuit} refuses the statement: it is not true of this data.`,
+      what: say`The data does not meet the statement that the circuit ${circuit} proves.`,
       consequence: 'No proof was made.',
       remedy: 'Check the dataset against the request, in the app or with `vouchsafe offer check`. The check shows which condition fails.',
     },
@@ -207,7 +207,7 @@ function memoryShort(): AppError<'PROOF_MEMORY_SHORT'> {
 
 function queueFull(): AppError<'PROOF_QUEUE_FULL'> {
   return new AppError('PROOF_QUEUE_FULL', {
-    what: say`More than ${JOBS_MAX} proofs are queued.`,
+    what: say`The queue is full: ${JOBS_MAX} proofs are waiting.`,
     consequence: 'This proof was not queued.',
     remedy: 'Wait until some are done, then try again.',
   });

@@ -209,10 +209,10 @@ export async function* fileSource(path: string): AsyncGenerator<Uint8Array> {
 function sourceChanged(how: 'longer' | 'shorter' | 'other', expectedBytes: number, readBytes: number): AppError {
   const what =
     how === 'other'
-      ? say`The source has the announced length, but its content has changed since the import.`
+      ? say`The source has the expected length, but its content has changed since the import.`
       : how === 'longer'
-        ? say`The source is longer than announced (${expectedBytes} bytes expected, at least ${readBytes} read).`
-        : say`The source is shorter than announced (${expectedBytes} bytes expected, ${readBytes} read).`;
+        ? say`The source is longer than expected (${expectedBytes} bytes expected, at least ${readBytes} read).`
+        : say`The source is shorter than expected (${expectedBytes} bytes expected, ${readBytes} read).`;
   return new AppError(
     'FILE_SOURCE_CHANGED',
     {

@@ -40,8 +40,8 @@ export async function requireFreePorts(host: string, first: number, count: numbe
       throw new AppError(
         'SERVICE_PORT_TAKEN',
         {
-          what: say`Port ${String(port)} of ${host} cannot be used. Another program uses it, or this user may not open it.`,
-          consequence: 'Nothing was made.',
+          what: say`Port ${String(port)} of ${host} cannot be used. Another program uses it, or you lack permission to open it.`,
+          consequence: 'Nothing was created.',
           remedy: say`Stop the other program, or choose ${count} other ports with --first-port.`,
         },
         { data: { host, port } },
@@ -61,7 +61,7 @@ function heldAt(port: number, host = '127.0.0.1'): Promise<Server | null> {
 function noneFree(count: number): AppError {
   return new AppError('PORTS_NOT_FREE', {
     what: say`Fewer than ${count} ports between ${portsFrom} and ${portsTo} can be opened on this machine.`,
-    consequence: 'Nothing was made.',
+    consequence: 'Nothing was created.',
     remedy: 'Check whether a firewall or a sandbox blocks these ports, and try again.',
   });
 }

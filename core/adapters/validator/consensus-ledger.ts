@@ -226,7 +226,8 @@ function diverged({ height, hash }: ProposedBlock, reason: string): AppError {
     'LEDGER_DIVERGED',
     {
       what: say`The other validators made block ${height} final, but this validator finds it invalid: ${reason}.`,
-      consequence: 'This validator stopped at the previous block. Its votes and its ledger are unchanged, and it confirmed nothing wrong.',
+      consequence:
+        'This validator stopped at the previous block. Its votes and its ledger are unchanged. It did not accept the invalid block.',
       remedy:
         "Check that all validators run the same version of Vouchsafe. If they do, report the fault with this validator's log, and rebuild its ledger.",
     },

@@ -65,7 +65,7 @@ export function readLog(file: Uint8Array, logId: Uint8Array, path: string): Read
   while (offset < file.length) {
     const payload = batchAt(file, offset, marker, batches);
     if (payload === null) {
-      if (hasBatchAfter(file, offset, marker)) throw damaged(path, `batch ${batches} at byte ${offset} is not what was written`);
+      if (hasBatchAfter(file, offset, marker)) throw damaged(path, `batch ${batches} at byte ${offset} is corrupt`);
       break;
     }
     try {

@@ -44,7 +44,7 @@ export function wordQuestion(word: string, isMissing: boolean): Question {
 
 export function sentinelQuestion(value: number): Question {
   return {
-    about: say`Is ${String(value)} a reading? It lies far from all others.`,
+    about: say`Is ${String(value)} a reading? It is far from all other values in its column.`,
     choices: [missing, say`a reading`],
     suggested: missing,
     answers: [{}, { readings: [String(value)] }],
@@ -65,7 +65,7 @@ export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipp
 export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout): Question[] {
   if (!isHeaderGuessed || headerLine === null) return [];
   const header = say`the header`;
-  const about = say`Line ${headerLine} ("${names.slice(0, 4).join(' ').trim()}") does not fit the rows below it. Is it the header or a row of data?`;
+  const about = say`Line ${headerLine} ("${names.slice(0, 4).join(' ').trim()}") looks different from the rows below it. Is it the header or a row of data?`;
   return [{ about, choices: [header, say`a row of data`], suggested: header, answers: [{}, { headerLine: 0 }] }];
 }
 
@@ -77,7 +77,9 @@ export function rowDecisions({ footers, shortRows, undated, between, misdated, f
   if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
   if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
   if (firstMisdated !== null)
-    decisions.push(say`Rows without a time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`);
+    decisions.push(
+      say`Number of rows with an invalid time: ${misdated}. The first is in line ${firstMisdated.line}: "${firstMisdated.text}".`,
+    );
   return decisions;
 }
 
@@ -87,7 +89,7 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   const [{ column, part }] = time.parts as [TimePlan['parts'][number]];
   if (part === 'days since 1900') decisions.push(say`The numbers in "${nameOf(plan.layout, column)}" are read as Excel dates.`);
   if (part === 'seconds since the start' || time.start.seconds !== 0)
-    decisions.push(say`The times count from ${isoTime(time.start, null)}.`);
+    decisions.push(say`The times are measured from ${isoTime(time.start, null)}.`);
   const second = plan.dates
     .map((date) => date.parts[0]?.column ?? 0)
     .find((other) => plan.series === null && other > column + time.parts.length && other < plan.layout.width - 1);
@@ -106,7 +108,7 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
     });
   else if (time.example !== '') decisions.push(say`Dates such as "${time.example}" are read with the ${orders[time.order]}.`);
   if (offset !== null) return;
-  decisions.push(say`The times are local, because the file names no time zone.`);
+  decisions.push(say`The times are local, because the file does not give a time zone.`);
   questions.push({ about: say`In which time zone are the times?`, choices: [say`local`, 'UTC'], suggested: say`local`, answers: [] });
 }
 
@@ -124,7 +126,7 @@ export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decision
   if (single.size === 0 || plan.singleHours.size > 0) return;
   const choices = [say`summer time`, say`standard time`];
   questions.push({
-    about: say`One hour repeats when summer time ends, but the file has it only once (cases: ${single.size}). Is that hour in summer time or standard time?`,
+    about: say`One hour repeats when summer time ends, but the file has that hour only once (number of such hours: ${single.size}). Is that hour in summer time or standard time?`,
     choices,
     suggested: choices[isDescending ? 1 : 0] as Sentence,
     answers: [{ repeatedHour: 'summer' }, { repeatedHour: 'standard' }],
@@ -150,10 +152,12 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
   if (series !== null) {
     const [keys, value] = [series.keys.map((column) => nameOf(layout, column)).join(', '), nameOf(layout, series.value)];
-    return [say`Each sensor in "${keys}" becomes a column with its values from "${value}". Other columns stay in the original file only.`];
+    return [
+      say`Each sensor in "${keys}" becomes a column with its values from "${value}". The other columns are not imported. They remain in the original file.`,
+    ];
   }
   const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
-  return isSplit ? [say`The last column has no name. Check whether a decimal comma has split the numbers before it.`] : [];
+  return isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
 }
 
 export function markDecisions({ layout, columnMarks, time }: Plan): Sentence[] {

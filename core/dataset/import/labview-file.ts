@@ -44,7 +44,10 @@ export function labviewRows(source: RowSource): RowSource {
   return {
     ...source,
     decimals: { mark, open: null },
-    decisions: [...source.decisions, say`The file is a LabVIEW measurement. Start, step and units come from its header.`],
+    decisions: [
+      ...source.decisions,
+      say`The file is a LabVIEW measurement. The start time, the sampling interval and the units come from its header.`,
+    ],
     header: { names, units, titles: isTimed ? startRows(entries) : [] },
     first,
     last: [],

@@ -322,7 +322,7 @@ function timeWarnings({ rows, notes, times, offset, series, isPartlyZoned }: Pas
   const { order, stepsBack, hoursBack, count, repeated } = times;
   const empty = rows - count - notes.misdated;
   if (empty > 0) warnings.push(say`Number of rows with an empty time: ${empty}. They are kept.`);
-  if (isPartlyZoned) warnings.push(say`Only some times name a zone. The others are read as UTC.`);
+  if (isPartlyZoned) warnings.push(say`Only some of the times include a time zone. The others are read as UTC.`);
   if (offset === null && order === 'unsorted' && stepsBack === hoursBack && stepsBack * 1000 < count + 1000)
     warnings.push(say`The times jump back by up to an hour, perhaps because summer time ended. Number of such jumps: ${stepsBack}.`);
   if (series.size === 0 && repeated > 0) warnings.push(say`Number of rows that repeat an earlier time: ${repeated}. They are kept.`);

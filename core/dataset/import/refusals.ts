@@ -10,7 +10,11 @@ export function unreadable(file: string, error: unknown): unknown {
   const code = 'code' in error ? String(error.code) : 'unknown';
   return new AppError(
     'DATASET_SOURCE_UNREADABLE',
-    { what: say`The file ${file} cannot be read (${code}).`, consequence: nothing, remedy: 'Check that the file exists and may be read.' },
+    {
+      what: say`The file ${file} cannot be read (${code}).`,
+      consequence: nothing,
+      remedy: 'Check that the file exists and that you have permission to read it.',
+    },
     { data: { code }, cause: error },
   );
 }
@@ -87,7 +91,7 @@ export function noFile(path: string): AppError {
   return new AppError('DATASET_SOURCE_UNREADABLE', {
     what: say`${path} is a folder, a pipe or a device, not a file.`,
     consequence: nothing,
-    remedy: 'Choose a file, or several files of one kind.',
+    remedy: 'Choose a file, or several files with the same columns.',
   });
 }
 
@@ -205,7 +209,7 @@ export function notATable(what: Said, remedy: Said): AppError {
 
 export function noPoint(line: number): AppError {
   return new AppError('DATASET_CSV_MALFORMED', {
-    what: say`Line ${line} of the file is not an InfluxDB point with fields and a time.`,
+    what: say`Line ${line} of the file is not a valid InfluxDB data line with values and a time.`,
     consequence: nothing,
     remedy: 'Check that the file is complete, or save the data again.',
   });

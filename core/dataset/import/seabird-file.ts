@@ -48,7 +48,7 @@ export function seabirdRows(lines: RowSource): RowSource {
     decimals: { mark: '.', open: null },
     decisions: [
       ...lines.decisions,
-      say`The file is a Sea-Bird measurement. Names, units, start and the mark for missing values come from its header.`,
+      say`The file is a Sea-Bird measurement. The column names, the units, the start time and the placeholder for missing values come from its header.`,
     ],
     header: clock?.column === null ? { names: ['time', ...names], units: [null, ...units] } : { names, units },
     first,

@@ -34,7 +34,7 @@ export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, ro
     }
   }
   requireTable(least <= greatest, 'a number column must have a value');
-  requireTable(greatest - least <= SPREAD_MAX, 'the numbers of a column must lie within 2^32 - 3 steps');
+  requireTable(greatest - least <= SPREAD_MAX, 'the stored integers of a column must differ by at most 2^32 - 3');
   const collected = new Collector(rows);
   for await (const block of blocks()) for (const value of block) collected.add(value === EMPTY ? null : Number(value - least));
   return { ...collected.finish(), least };
@@ -59,7 +59,7 @@ export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows
       else {
         const gap = value - last;
         requireTable(gap >= 0n, 'times must never decrease');
-        requireTable(gap <= SPREAD_MAX, 'neighbouring times must be within 2^32 - 3 steps');
+        requireTable(gap <= SPREAD_MAX, 'the stored integers of neighbouring times must differ by at most 2^32 - 3');
         collected.add(Number(gap));
       }
       last = value;

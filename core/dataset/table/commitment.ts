@@ -158,7 +158,10 @@ async function commitColumn(
 /** Returns a column's description, which becomes public when the owner offers the column. @throws MalformedTable */
 export function describe(column: Column): Description {
   const conversion = conversionOf(column);
-  requireTable(conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER, 'the conversion of a unit must fit the field');
+  requireTable(
+    conversion.numerator < FIELD_ORDER && conversion.denominator < FIELD_ORDER,
+    'the numerator and denominator of a unit conversion must be below the field order',
+  );
   const heading = new Encoder()
     .text(column.title)
     .text(column.unit)

@@ -86,7 +86,7 @@ export class Approvals {
       if (outcome === 'approved') return known;
       throw new AppError('APPROVAL_FINAL', {
         what: 'The proposal is already approved.',
-        consequence: 'The approval stays valid, because other companies may hold its signature.',
+        consequence: 'The approval stays valid, because your authority may already have sent its signature to other companies.',
         remedy: 'If the proposal has no majority yet, ask the other operators to refuse it.',
       });
     });

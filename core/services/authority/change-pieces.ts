@@ -30,7 +30,8 @@ export async function makePiece(tools: Tools, change: ChangeRounds, isInvited: b
   const secondsLeft = change.attempt.until - Math.max(clock.nowMs() / 1000, change.state.blockSeconds);
   if (secondsLeft < 0 || secondsLeft > 2 * ATTEMPT_SECONDS)
     throw changeInvalid(say`The attempt has expired, or the clock of an authority is wrong.`);
-  if (!change.missing.includes(keys.account.address)) throw changeInvalid(say`The change does not involve this authority.`);
+  if (!change.missing.includes(keys.account.address))
+    throw changeInvalid(say`This round of the change needs no answer from this authority.`);
   return signPiece(keys.account, documentId(change.document), toHex(await contentOf(tools, change, isInvited)));
 }
 

@@ -148,7 +148,7 @@ async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): 
   const { network, contract } = proposal;
   const provider = providerOf(network, rpcUrl);
   const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
-  if (!isKnown) throw changeInvalid(say`The invitation names a contract that this program does not know.`);
+  if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
 }
 
 export function notProposer(): Error {

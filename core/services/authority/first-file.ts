@@ -40,7 +40,7 @@ export function addFirstFile(app: FastifyInstance, base: AuthorityBase, changes:
     const foundings = (await changes.founded()).filter(({ proposal }) => proposal.next[0]?.requestKey === sender);
     if (foundings.length === 0) throw fileRefused(say`The sender has not founded a network with this authority.`);
     if (!foundings.some(({ proposal, parameters }) => matchesFounding(network, proposal, withHash(base.engine, parameters))))
-      throw fileRefused(say`The network file differs from the founding that the operator approved.`);
+      throw fileRefused(say`The network file does not describe the network that the operator agreed to create.`);
     await asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, base.rpcUrl);
     await storeNetworkFile(base.home, file);
     await base.documents.save(signedDocument, signedSchema, { version: 1, file });

@@ -88,5 +88,9 @@ async function createHomes({ home, lock, name }: AuthorityPlan, listen: ServiceP
 }
 
 function planInvalid(what: Sentence): AppError {
-  return new AppError('AUTHORITY_PLAN_INVALID', { what, consequence: 'Nothing was made.', remedy: 'Correct it and try again.' });
+  return new AppError('AUTHORITY_PLAN_INVALID', {
+    what,
+    consequence: 'Nothing was created.',
+    remedy: 'Correct the settings and try again.',
+  });
 }

@@ -124,9 +124,9 @@ export class KeyIssuer {
       throw new AppError(
         'PKG_PARAMETERS_MISMATCH',
         {
-          what: 'The public parameters on the chain do not match the master secret of this PKG.',
-          consequence: 'No key is issued, because the key could not decrypt any data. The master secret was not touched.',
-          remedy: 'Start the PKG with the home and the network file that belong together.',
+          what: 'The public parameters on the chain do not match the secret or the network file of this authority.',
+          consequence: 'No key is issued, because the key could not decrypt any data. The secret of this authority is unchanged.',
+          remedy: 'Check that the home and the network file belong to the same network. Then start the authority again.',
         },
         { data: { onChain, own } },
       );

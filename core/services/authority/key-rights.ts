@@ -46,7 +46,7 @@ export class KeyRights {
     const { applications } = this.#context;
     if (identity.pseudonym !== entity.pseudonym)
       throw new AppError('PKG_IDENTITY_NOT_YOURS', {
-        what: 'The pseudonym in the identity is not the one that signed.',
+        what: 'The request was signed by a different pseudonym than the one in the identity.',
         consequence: 'No key was issued.',
         remedy: 'Sign with the pseudonym in the identity.',
       });
@@ -79,9 +79,9 @@ export class KeyRights {
       if (turn !== null) throw notInTurn(turn, offer);
     }
     throw new AppError('PKG_OFFER_NOT_YOURS', {
-      what: 'On the final chain this offer is not sold to the pseudonym that signed.',
+      what: 'This offer is not recorded as sold to the pseudonym that asks for the key.',
       consequence: 'No key was issued.',
-      remedy: 'Buy the offer first, wait until that is final, and sign with the pseudonym that bought it.',
+      remedy: 'Buy the offer first, and wait until the sale is recorded. Then sign the request with the pseudonym that bought the offer.',
     });
   }
 
@@ -144,7 +144,7 @@ export class KeyRights {
       throw new AppError('PKG_IDENTITY_OTHER_NETWORK', {
         what: 'The chain or contract in the identity does not belong to this network.',
         consequence: 'No key was issued.',
-        remedy: 'Use the PKG of the network that the identity names.',
+        remedy: 'Ask the PKG of the network to which the identity belongs.',
       });
     return identity;
   }

@@ -36,10 +36,10 @@ export function networkFilePolicy(context: AuthorityContext, checkKeys: KeysChec
     async rule(call, text, { networkFile }) {
       if (!isNaming(call)) return null;
       if (text === undefined || !isSameEffect(call, nameEffect(call.target, networkFile, networkFileHash(text))))
-        return refuse(say`its network file is missing or is not based on the current network file`);
+        return refuse(say`the proposed network file is missing or is not based on the current network file`);
       const isCurrent = () => networkFileHash(followed.text) === (networkFile ?? networkFileHash(text));
       if (!isCurrent()) await followed.refresh();
-      if (!isCurrent()) return refuse(say`its network file is missing or is not based on the current network file`);
+      if (!isCurrent()) return refuse(say`the proposed network file is missing or is not based on the current network file`);
       if (networkFile === null) return { kind: 'ask', words: say`Require a majority of the authorities for changes to the network file.` };
       const keepsNodes = isDeepStrictEqual(readNetworkFile(text).network.chain.rpcUrls, followed.network.chain.rpcUrls);
       return keepsNodes ? ruleOnMarket(context, text, checkKeys) : ruleOnNodes(followed, text);
@@ -66,7 +66,7 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
     !isDeepStrictEqual(rawContent(text), { ...present, serial: network.serial + 1, chain: { ...present.chain, rpcUrls } }) ||
     isPadded(text)
   )
-    return refuse(say`its network file must differ only by added or removed chain nodes`);
+    return refuse(say`the proposed network file may only add or remove chain nodes`);
   await requireServingNodes(network, rpcUrls);
   return { kind: 'ask', words: chainNodeWords(known, rpcUrls) };
 }
@@ -74,14 +74,15 @@ async function ruleOnNodes({ network, text: presentText }: AuthorityContext['fol
 async function ruleOnMarket({ followed, provider }: AuthorityContext, text: string, checkKeys: KeysCheck): Promise<Ruling> {
   const known = followed.network;
   const { network: next } = readNetworkFile(text);
-  if (!addsOnlyMarket(followed.text, text) || isPadded(text)) return refuse(say`its network file must differ only by one new market`);
+  if (!addsOnlyMarket(followed.text, text) || isPadded(text))
+    return refuse(say`the proposed network file may only add one market to the current file`);
   const [present, market] = next.markets.slice(-2) as [TradeMarket, TradeMarket];
   const { address, verifier } = market;
   const isGenuine =
     known.markets.every((other) => other.address !== address) &&
     (await isKnownCode(provider, 'tradeMarket', address)) &&
     (verifier === present.verifier || (await isKnownCode(provider, 'groth16Verifier', verifier)));
-  if (!isGenuine) return refuse(say`its market was not deployed from code that this program knows`);
+  if (!isGenuine) return refuse(say`the proposed market was not deployed from code that this program knows`);
   await checkNetworkOnChain(provider, next);
   const words = marketWords(present, market);
   if (isDeepStrictEqual(provingKeysOf(present), provingKeysOf(market))) return { kind: 'ask', words };

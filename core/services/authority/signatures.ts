@@ -81,7 +81,7 @@ export class Signatures {
       requireSignedBody(request);
       const { call, support, signatures } = readJsonBody(bodyBytes(request), signatureRequestSchema);
       const state = await this.consider(call, support, senders.get(request) as AuthorityCard, signatures);
-      if (state === 'refused') throw callRefused(say`its operator refused it`);
+      if (state === 'refused') throw callRefused(say`the operator refused the proposal`);
       return { version: 3, signature: state === 'approved' ? await this.#sign(call, support) : null };
     });
   }
@@ -213,7 +213,7 @@ export class Signatures {
       const ruling = await policy.rule(call, support, state);
       if (ruling !== null) return ruling;
     }
-    return { kind: 'refuse', reason: say`this program cannot describe its effect` };
+    return { kind: 'refuse', reason: say`this version of Vouchsafe does not know what the proposal would do` };
   }
 
   async #sign(call: AuthoritiesCall, support: string | undefined): Promise<Hex> {

@@ -64,7 +64,7 @@ export class Verdicts implements CallPolicy {
     const [offer, verdict] = [await this.#context.trade.offer(offerId), await this.stored(offerId)];
     if (offer === null || verdict === undefined) return { kind: 'wait' };
     const isOwn = this.#signatures.idOf(call) === this.#signatures.idOf(verdictCall(offer, !verdict.ok));
-    return isOwn ? { kind: 'sign' } : { kind: 'refuse', reason: say`its judge reached another verdict` };
+    return isOwn ? { kind: 'sign' } : { kind: 'refuse', reason: say`the judge of this authority reached a different verdict` };
   }
 
   /**

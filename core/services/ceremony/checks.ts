@@ -114,7 +114,8 @@ export async function checkNewKeys(
   if (ceremony === undefined) throw ceremonyInvalid(say`they do not come from a ceremony`);
   const calculators = ({ circuits }: typeof previous) =>
     new Map(Object.entries(circuits).map(([name, entry]) => [name, entry.witnessCalculator]));
-  if (!isDeepStrictEqual(calculators(market), calculators(previous))) throw ceremonyInvalid(say`they come with different circuits`);
+  if (!isDeepStrictEqual(calculators(market), calculators(previous)))
+    throw ceremonyInvalid(say`they are not for the same circuits as the current keys`);
   const listed = listedKeys(market);
   const keys = listed.map(({ provingKey }) => provingKey);
   const { contributors, outcome } = await checkFiles(space, { ...ceremony, keys, phase: 2, isRehearsal: false }, watch);

@@ -41,6 +41,6 @@ export function proposedKeysCheck(host: CeremonyHost): (known: Network, next: Ne
 function ceremonyWords(ceremony: Ceremony): Sentence {
   const namesIn = (wanted: number) =>
     ceremony.contributors.flatMap(({ phase, name, code }) => (phase === wanted ? `"${name}" (${code})` : [])).join(', ');
-  const first = usesPublicFile(ceremony) ? say`the public file` : say`not the public file, but ${namesIn(1)}`;
+  const first = usesPublicFile(ceremony) ? say`the public file` : say`made by ${namesIn(1)} (the public file was not used)`;
   return say`Use the proving keys of a ceremony. Each phase needs a contributor that you trust. The contributors chose their own names, so ask them to confirm the codes shown here. Phase 1: ${first}. Phase 2: ${namesIn(2)}.`;
 }

@@ -83,7 +83,7 @@ export function changeWords({ proposal, proposer }: Pick<Attempt, 'proposal' | '
     [
       present === null ? invitation : differenceWords(proposer.name, present, next),
       say`The majority will be ${majorityOf(next.length)} of ${next.length}.`,
-      say`Before you approve, check by phone that each of these companies sees the same code ${proposalCode(proposal)}: ${[...witnesses].join(', ')}.`,
+      say`Before you approve, call these companies: ${[...witnesses].join(', ')}. Check that each of them sees the code ${proposalCode(proposal)}.`,
     ],
     ' ',
   );

@@ -108,7 +108,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           if (end !== undefined) return end;
           const { offer, record } = await onChain(tools, work);
           const key = await openHeader(tools, ports, work, offer, record);
-          if (key === null) return { ...factsOf(work), state: 'refused', reason: 'the header does not open' };
+          if (key === null) return { ...factsOf(work), state: 'refused', reason: 'the header cannot be decrypted' };
           return { ...work, state: 'opened', key: toHex(key) };
         },
       },
@@ -211,7 +211,7 @@ async function fetchFile(
 
 function misleading(reason: ReturnType<typeof say>): AppError {
   return new AppError('HEADER_MISLEADING', {
-    what: say`The header that the owner recorded cannot be right: ${reason}.`,
+    what: say`The owner recorded an invalid header: ${reason}.`,
     consequence: 'It was not used; no money is at risk.',
     remedy: 'The owner is at fault. Do not buy this offer.',
   });

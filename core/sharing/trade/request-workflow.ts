@@ -63,7 +63,7 @@ export function draftRequest(
     });
   if (BigInt(terms.price) < 10n)
     throw new AppError('TERMS_INVALID', {
-      what: 'The price is too low for a deposit, which is a tenth of the price.',
+      what: 'The price is too low. The deposit is a tenth of the price, and would be zero.',
       consequence: 'Nothing was proved and nothing was published.',
       remedy: 'Set a higher price.',
     });

@@ -188,7 +188,7 @@ test('a command reports a hung validator, switches to another validator and stil
   try {
     expect(await provider.getBlockNumber()).toBe(7);
     await closed.promise;
-    expect(notices).toEqual([`The validator at ${urls[0]} does not answer in time. Trying another validator.`]);
+    expect(notices).toEqual([`The validator at ${urls[0]} did not answer in time. Trying another validator.`]);
   } finally {
     provider.destroy();
     for (const server of [hanging, answering]) server.close();

@@ -30,7 +30,7 @@ describe('the demo', () => {
     expect(output).toContain('every reading is proved, and three proxies signed storage receipts');
     expect(output).toContain('checked: the contract refuses the offer: ExclusivelyTaken');
     expect(output).toContain('checked: the received file equals the sent one');
-    expect(output).toContain('All 14 checks hold.');
+    expect(output).toContain('All 14 checks passed.');
     expect(code).toBe(0);
     expect(readdirSync(temporary)).toEqual([]);
   });
@@ -40,7 +40,7 @@ describe('the demo', () => {
     expect(output).toMatch(/FAILS {2}value: the greatest value at most 20; found: 94\.367446/);
     expect(output).toContain('Stopped before anything was offered.');
     expect(output).not.toContain('the offer is proved');
-    expect(output).not.toContain('checks hold');
+    expect(output).not.toContain('checks passed');
     expect(code).toBe(1);
   });
 

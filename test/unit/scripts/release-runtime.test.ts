@@ -26,7 +26,7 @@ test('knows the release date of the Electron version in package.json', () => {
 test('allows a release of the app for 24 weeks after the major version of Electron was published', () => {
   expect(whyNoRelease({ named, installed: named, today: electronLine.since })).toBeUndefined();
   expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7 - 1) })).toBeUndefined();
-  expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7) })).toContain('counts as out of support');
+  expect(whyNoRelease({ named, installed: named, today: dayAfter(24 * 7) })).toContain('may be out of support');
 });
 
 test('refuses a major version without a known release date', () => {

@@ -48,7 +48,7 @@ describe('when summer time ends', () => {
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');
     expect(open.questions.map(({ about, suggested }) => [english(about), english(suggested)])).toEqual([
       [
-        'One hour repeats when summer time ends, but the file has it only once (cases: 1). Is that hour in summer time or standard time?',
+        'One hour repeats when summer time ends, but the file has that hour only once (number of such hours: 1). Is that hour in summer time or standard time?',
         'summer time',
       ],
     ]);

@@ -105,7 +105,7 @@ describe('read-only contract calls', () => {
     const ledger = await openLedger(memoryStore());
     const answers = await Promise.all(Array.from({ length: callsWaitingMax + 2 }, () => run(ledger, '00')));
     expect(answers.slice(0, -1).every(({ kind }) => kind === 'returned')).toBe(true);
-    expect(answers.at(-1)).toMatchObject({ kind: 'failed', reason: expect.stringContaining('too many calls') });
+    expect(answers.at(-1)).toMatchObject({ kind: 'failed', reason: expect.stringContaining('too many queued calls') });
     expect(await run(ledger, '00')).toMatchObject({ kind: 'returned' });
   });
 

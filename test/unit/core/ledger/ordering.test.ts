@@ -202,7 +202,7 @@ describe("the ledger's interface to consensus", () => {
     const verdict = await ours.verify((await theirs.propose(place)).block, { checkClock: true });
     if (!verdict.ok) throw new Error(verdict.reason);
     await ours.commit(verdict.executed, certificate);
-    expect(dropped).toEqual([expect.stringContaining('another transaction with its nonce')]);
+    expect(dropped).toEqual([expect.stringContaining('another transaction with the same nonce')]);
     expect(ours.hasExecutable()).toBe(false);
   });
 });

@@ -161,8 +161,8 @@ describe('a transaction that changes the validators', () => {
     const ledger = await openLedger();
     expect(await ledger.submit(await send(ledger, { epoch: 3 }))).toMatchObject({
       ok: false,
-      reason: 'it changes no members: it is for epoch 3, and this is epoch 0',
-      membershipFault: { template: 'it is for epoch {0}, and this is epoch {1}', values: [3, 0] },
+      reason: 'the change of validators is refused: it is for epoch 3, but the current epoch is 0',
+      membershipFault: { template: 'it is for epoch {0}, but the current epoch is {1}', values: [3, 0] },
     });
   });
 
@@ -173,7 +173,7 @@ describe('a transaction that changes the validators', () => {
     const late = await send(ledger, { validators: replaced(5, listed(21)) }, { nonce: 1 });
     expect(await ledger.submit(late)).toMatchObject({ ok: true });
     expect((await next(ledger)).transactions).toHaveLength(1);
-    expect(dropped).toEqual(['it changes no members: it is for epoch 0, and this is epoch 1']);
+    expect(dropped).toEqual(['the change of validators is refused: it is for epoch 0, but the current epoch is 1']);
     expect([ledger.hasExecutable(), ledger.isWaiting(late), ledger.take(late)]).toEqual([false, false, false]);
   });
 
@@ -313,7 +313,7 @@ describe('the validator list under the control of the authorities', () => {
     const refused = async (wallet: number, fields: Partial<MembershipOrder>) =>
       refusal(ledger, await signed(wallet, order(ledger, { epoch: 0, validators, authorities, ...fields })));
     expect(await refused(2, {})).toContain('is not the operator account');
-    expect(await refused(0, { validators: change.validators })).toContain('must keep all validators');
+    expect(await refused(0, { validators: change.validators })).toContain('must not change the list of validators');
     expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
   });
 

@@ -193,7 +193,7 @@ describe('phase 1', () => {
   it.each([
     ['has no contribution', empty, 'No member has contributed'],
     ['is not prepared', open, 'has not been prepared'],
-    ['is too small', prepared, 'fits 4 constraints, but the circuit needs 32'],
+    ['is too small', prepared, 'supports at most 4 constraints, but the circuit needs 32'],
   ])('computes no key from a file that %s', async (_, source, message) => {
     await expect(jobs.computeFirstKeys(arithmetic, { powers: source, circuits: [{ constraints, out }] })).rejects.toThrow(message);
   });

@@ -8,7 +8,7 @@ const questions = { passphrase: readPassphrase, new: readNewPassphrase, phrase: 
 
 try {
   const secret = await questions[(process.argv[2] ?? 'passphrase') as keyof typeof questions]({ prompt: 'Secret: ' });
-  process.stdout.write(`length ${secret.length}, digest ${secret === expected ? 'equal' : 'different'}, ${wordsOf(secret).length} words\n`);
+  process.stdout.write(`length ${secret.length}, secret ${secret === expected ? 'matches' : 'differs'}, ${wordsOf(secret).length} words\n`);
 } catch (error) {
   if (!isAppError(error)) throw error;
   process.stdout.write(`${error.code}\n`);

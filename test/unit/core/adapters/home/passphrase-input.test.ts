@@ -80,21 +80,21 @@ if (process.platform === 'linux')
     test('does not echo, and supports backspace and Ctrl-U', async () => {
       const screen = await type('wrong\u0015corrrect\u007f\u007f\u007f\u007fect höfse\u007f\u007f\u007frse\r');
       expect(screen).toContain('length 13');
-      expect(screen).toContain('digest equal');
+      expect(screen).toContain('secret matches');
       expect(screen).not.toMatch(/corr|wrong/);
     });
 
     test('applies editing keys and keeps other special keys out of the secret', async () => {
       // The input contains these special keys: Up, F5, Home, Delete, End, Left, Right, Tab and Alt-x.
       expect(await type('\u001b[A\u001b[15~Xcorrect hrse\u001b[H\u001b[3~\u001b[F\u001b[D\u001b[D\u001b[Dö\u001b[C\t\u001bx\r')).toContain(
-        'digest equal',
+        'secret matches',
       );
     });
 
     test('asks for a new passphrase twice, and starts again if the two entries differ', async () => {
       const screen = await type('correct hörse\rcorect hörse\rcorrect hörse\rcorrect hörse\r', 'new');
       expect(screen).toContain('The passphrases do not match');
-      expect(screen).toContain('digest equal');
+      expect(screen).toContain('secret matches');
     });
 
     test('accepts a recovery phrase that is typed on several lines', async () => {

@@ -44,7 +44,7 @@ test.each<[string, string | Uint8Array, what: string, remedy: string]>([
     'remove the password',
   ],
   ['an old workbook', Buffer.concat([office, Buffer.alloc(2000)]), 'the old format', 'save it as an Excel workbook'],
-  ['a zip bomb', workbookOf({ Data: row.repeat(1_000_000) }), 'far more than its cells need', 'Save the table as CSV'],
+  ['a zip bomb', workbookOf({ Data: row.repeat(1_000_000) }), 'too large or too highly compressed', 'Save the table as CSV'],
   ['a truncated Parquet file', parquet.subarray(0, -100), 'The Parquet file is damaged', 'save it again'],
   ['a Parquet file with damaged pages', Buffer.from(parquet).fill(0x5a, 10, 300), 'The Parquet file is damaged', 'save it again'],
   [

@@ -44,7 +44,7 @@ describe('a workbook', () => {
     await expect(read(workbookOf({ Data: '' }))).rejects.toMatchObject(what('no rows of data'));
     await expect(read(workbookOf({ Data: '<row><c><v>1</c></row>' }))).rejects.toMatchObject(what('The Excel file is damaged'));
     await expect(read(workbookOf({ Data: header }, texts).subarray(0, 500))).rejects.toMatchObject(what('The Excel file is damaged'));
-    await expect(read(workbookOf({ Data: '<row/>'.repeat(5_000_000) }))).rejects.toMatchObject(what('far more than its cells need'));
+    await expect(read(workbookOf({ Data: '<row/>'.repeat(5_000_000) }))).rejects.toMatchObject(what('too large or too highly compressed'));
   });
 });
 

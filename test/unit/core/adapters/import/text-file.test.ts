@@ -39,7 +39,7 @@ describe('the answers of the user', () => {
     expect(reading.time?.first).toBe('2026-03-04T10:00:00');
     const said = reading.questions.map(({ about, choices, answers }) => [english(about), choices.length, answers.length]);
     expect(said).toEqual([
-      ['Is -200 a reading? It lies far from all others.', 2, 2],
+      ['Is -200 a reading? It is far from all other values in its column.', 2, 2],
       ['Is "1,234" a number with three decimals, or a number above a thousand?', 2, 2],
       ['Is "03/04/2026 10:00" written with the month first or the day first?', 2, 2],
       ['In which time zone are the times?', 2, 0],

@@ -73,8 +73,8 @@ test('refuses a reordered list, because the operator would mistake it for a rene
 test('asks the operator to check that the proposer and every new or changed authority see the same 160-bit fingerprint', () => {
   const proposal = proposalOf([a, b, c]);
   const words = (present: AuthorityCard[] | null) => english(changeWords({ proposal, proposer: a }, present));
-  expect(words([a, b])).toMatch(/same code .*: Company 1, Company 3\.$/);
-  expect(words(null)).toMatch(/same code .*: Company 1, Company 2, Company 3\.$/);
+  expect(words([a, b])).toMatch(/call these companies: Company 1, Company 3\. Check that each of them sees the code .*\.$/);
+  expect(words(null)).toMatch(/call these companies: Company 1, Company 2, Company 3\. Check that each of them sees the code .*\.$/);
   expect(proposalCode(proposal)).toMatch(/^[0-9A-F]{4}(-[0-9A-F]{4}){9}$/);
 });
 
