@@ -51,7 +51,7 @@ const saltBytes = 32;
 const headerDigestBytes = 8;
 const checkBytes = 16;
 const prefixBytes = magic.length + 2;
-/** The header starts with the prefix (magic bytes and version). The kind of lock, the three Argon2id parameters and the salt follow. */
+/** The header starts with the prefix (magic bytes and version). Next come the lock type, the three Argon2id parameters and the salt. */
 const headerBytes = prefixBytes + 1 + 4 + 4 + 1 + saltBytes;
 const overheadBytes = headerBytes + headerDigestBytes + checkBytes + aeadTagBytes;
 

@@ -103,7 +103,7 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
 
 /**
  * Lists the files to save for a whole network. Each home gets its own folder in the backup.
- * The operator's copy of the network's files, the proving keys and the ledger go to the top level, and are saved only once.
+ * Three things are saved only once, at the top level: the ledger, the proving keys, and the operator's copy of the network's files.
  */
 async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
   const keys: Record<string, Hex> = {};

@@ -49,7 +49,7 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
 
 /**
  * Returns the URL of the company's own chain node, if there is one.
- * Through that node, the operator can reach the chain even if all nodes that the network file lists are lost.
+ * Through that node, the operator can reach the chain even after losing all nodes in the network file.
  */
 async function ownNode(home: string): Promise<string | undefined> {
   return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;

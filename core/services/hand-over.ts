@@ -1,4 +1,4 @@
-/** Passes control of the validators, the treasury and the network file from the operator's keys to the contract `Authorities`. */
+/** Passes control from the operator's keys to the contract `Authorities`, which then controls the validators, treasury and network file. */
 
 import { getCreateAddress, Wallet } from 'ethers';
 import { nameEffect } from '../adapters/chain/call-effects.ts';

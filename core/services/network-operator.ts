@@ -276,7 +276,7 @@ function isDone(present: ValidatorList, change: ValidatorChange): boolean {
 
 /**
  * Checks that the currently running validators can still form a quorum after the change.
- * The validator that the change adds does not count towards this quorum, because it may fail.
+ * If the change adds a validator, that validator does not count towards this quorum, because it may fail.
  * Losing the quorum would halt the chain, and the operator could then not undo the change.
  * The check is skipped if the quorum is already lost before the change.
  */

@@ -2,7 +2,7 @@
  * Fetches a newer network file from the network's services.
  * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only the file with that hash.
  * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the file that is in use.
- * Each contract that a new file adds must have bytecode that this program knows.
+ * If a new file adds a contract, this program must know that contract's bytecode.
  */
 
 import { addAbortListener } from 'node:events';

@@ -360,7 +360,7 @@ function reusable(
 /**
  * Returns the expiry of a new enrolment. All enrolments that are made in one calendar quarter (UTC) get the same expiry.
  * So the expiry does not reveal which pseudonyms belong to the same person.
- * A renewed enrolment always expires later than the enrolment that it replaces, because the contract `EntityRegistry` requires that.
+ * A renewed enrolment always expires later than the previous one, as the contract `EntityRegistry` requires.
  */
 function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
   const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));

@@ -67,7 +67,7 @@ const defaultProxyLimits: ProxyLimits = {
 
 export interface ProxyConfig {
   readonly listen: ListenAddress;
-  /** Folder of the database, the uploads and the ciphertexts. */
+  /** The folder that holds the database, the uploads and the ciphertexts. */
   readonly home: string;
   /** The store of sealed documents that contains the proxy's keys. The store must be unlocked. */
   readonly documents: Documents;

@@ -12,7 +12,7 @@ import type { Participant } from './participant.ts';
 /**
  * The contract calls that begin a trade or lock money.
  * Before it sends one of these calls, the client checks the ceremony's contributions to the market's proving keys.
- * Calls that pay money back are sent even if that check would fail.
+ * The client skips this check for calls that pay money back.
  */
 const needCheckedKeys = ['publish', 'offer', 'buy'];
 

@@ -57,7 +57,7 @@ export async function createValidator(plan: ValidatorPlan): Promise<ListedValida
     await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
     await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
     // Write `service.json` last, because it marks the home as complete.
-    // The address on which the validator listens can differ from `host`, because `host` may be the address of a router.
+    // The validator's listening address can differ from `host`, because `host` may be the address of a router.
     await writeServiceDescription(home, {
       version: 1,
       service: 'validator',

@@ -19,7 +19,7 @@ export async function networkOf(text: string) {
 }
 
 /**
- * Returns a key that identifies a network. The key consists of the hash of the PKG's public parameters, the chain id and the genesis hash.
+ * Returns a key that identifies a network. The key combines the chain id, the genesis hash, and the hash of the PKG's public parameters.
  * These values are the same in every version of the network file.
  * @throws AppError `NETWORK_FILE_*`
  */

@@ -5,7 +5,7 @@ import { executableVariable } from '../../core/adapters/system/own-process.ts';
 import { serviceProgram } from './places.ts';
 import type { ServicePorts, ServiceProcess } from './supervisor.ts';
 
-/** Returns the environment variables for a service. Variables that change how Node runs are left out. */
+/** Returns the environment variables for a service. The result omits variables that change Node's behaviour. */
 export function environment(): Record<string, string> {
   const dropped = new Set(['NODE_OPTIONS', 'ELECTRON_RUN_AS_NODE', 'NODE_EXTRA_CA_CERTS']);
   // A packaged app must run only the code in its ASAR archive. It must never run compiled code from a cache folder.

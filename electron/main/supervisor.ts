@@ -49,7 +49,7 @@ export interface ServicePlan {
 const deathsMax = 4;
 const deathsWindowMs = 60_000;
 const restartDelayMs = { first: 250, max: 8_000 } as const;
-/** A service that takes longer than this to stop is killed. */
+/** If a service has not stopped after this time, the supervisor kills it. */
 const stopMsMax = 10_000;
 /** The error code of a service that crashed too often. */
 const failingCode = 'SERVICE_FAILING';

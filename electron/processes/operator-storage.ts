@@ -6,7 +6,7 @@ import { everyProxy, firstProxies } from '../../core/sharing/network-proxies.ts'
 import { type ProxyStorageView, secondsMax } from '../views.ts';
 import type { Surroundings } from './service-process.ts';
 
-/** A node that takes longer than this to answer counts as unreachable. */
+/** A node counts as unreachable if it has not answered within this time. */
 const ANSWER_MS = 5000;
 const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
 

@@ -23,7 +23,7 @@ export interface StartedService {
   readonly handlers: Handlers;
   /**
    * Handlers for calls from peers. By default, a service accepts no calls from peers.
-   * The reason is that a peer that parses untrusted files could be compromised.
+   * This is a precaution: a peer could be compromised if it parses untrusted files.
    */
   readonly peerHandlers?: Handlers;
   /** Stops all work and releases resources before the process exits. */

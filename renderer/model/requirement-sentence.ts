@@ -32,7 +32,7 @@ const close = '\ue001';
 /**
  * The pairs of bounds that the sentence combines into one clause, as in "between 0 and 3.5".
  * Each bound limits a "fact". A fact is a statistic of a column, such as the column's smallest value.
- * Each row has three entries: the fact that has the lower bound, the fact that has the upper bound, and the key of the UI text.
+ * Each row has three entries: the fact with the lower bound, the fact with the upper bound, and the key of the UI text.
  */
 const ranges = [
   ['least', 'greatest', 'range'],

@@ -137,6 +137,6 @@ function decodeChain(bytes: Uint8Array): Chain | null {
     rest = rest.subarray(end);
   }
   const chain = { seed: bytes.subarray(0, SEED_BYTES), links };
-  // Encode the result again and compare it with the input. This checks the number of links, the length fields and all constant bytes.
+  // Encode the result again and compare it with the input. This checks the length fields, all constant bytes and the number of links.
   return links.every(({ name }) => isName(name)) && equalBytes(encodeChain(chain), bytes) ? chain : null;
 }

@@ -110,7 +110,7 @@ async function runIn(vm: VM, overlay: StateOverlay, block: RunBlock, transaction
     });
   } catch (error) {
     if (isAppError(error) || error instanceof AssertionError) throw error;
-    // A transaction that the EVM cannot run must not stop the chain.
+    // The chain must continue even if the EVM cannot run a transaction.
     // The proposer leaves such a transaction out of its block, and validators reject a block that contains one.
     overlay.undoTransaction();
     return { kind: 'invalid', reason: `the EVM cannot run it: ${error instanceof Error ? error.message : String(error)}` };

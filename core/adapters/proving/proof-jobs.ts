@@ -36,7 +36,7 @@ export type ProofAnswer =
   | { readonly kind: 'verdict'; readonly holds: boolean }
   /** Identifies the engine that made the last proof. Before the first proof, it identifies the engine that will be tried. */
   | { readonly kind: 'engine'; readonly name: ProofEngineName }
-  /** The statement that the job asked to prove is false. */
+  /** The job's statement is false, so it cannot be proved. */
   | { readonly kind: 'refused'; readonly reason: string }
   /** The witness calculator or the proving key is missing or damaged. */
   | { readonly kind: 'damaged'; readonly reason: string }

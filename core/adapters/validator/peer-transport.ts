@@ -192,7 +192,8 @@ export class PeerTransport {
 
   /**
    * Dials each disconnected peer to announce that this node is online.
-   * A peer whose role is to dial closes that connection and dials back at once, without waiting for its retry delay.
+   * Normally only one of the two nodes dials. If that is the peer's role, the peer closes this connection.
+   * The peer then dials back at once, without waiting for its retry delay.
    */
   announce(): void {
     for (const peer of this.#peers.values()) if (isIdle(peer)) this.#call(peer);

@@ -323,7 +323,7 @@ export class Replica {
   tick(): void {
     // V3: after a member has sent a VIEW-CHANGE, its view timer stays stopped until a quorum has requested that view or a higher one.
     // An isolated member therefore moves at most one view ahead.
-    // A member that has just recovered its lost votes has sent no VIEW-CHANGE for its view, so its timer is not stopped.
+    // Right after a member recovers its lost votes, its timer keeps running, because the member has sent no VIEW-CHANGE for its view.
     const mayLeave =
       this.#isEntered || this.ownViewChange === null || this.#viewChanges.groupsAtOrAbove(this.view) >= this.#committee.quorum;
     if (!this.hasPendingWork || !mayLeave) {

@@ -115,7 +115,7 @@ function isTermVote(
 }
 
 /**
- * Checks the signatures of a Raft message, and that its term and log index do not exceed `counterMax`.
+ * Checks the signatures of a Raft message. Also checks that its term and log index do not exceed `counterMax`.
  * The transport has already checked that the message comes from the member `from`.
  */
 export function isRaftMessage<Entry>(

@@ -39,7 +39,7 @@ export class ExpectedEntries {
     const key = keyOf(entry);
     if (this.#done.has(key) || this.#pending.has(key) || this.#pending.size >= expectedEntriesMax) return;
     // Expect only one COMMIT certificate at a time: the one that arrived first.
-    // The leader meets the deadline by replicating that certificate, or any entry that shows that the certificate's height is final.
+    // To meet the deadline, the leader must replicate that certificate or any other proof that the certificate's height is final.
     if (isFinality(entry) && [...this.#pending.values()].some((expected) => isFinality(expected.entry))) return;
     this.#pending.set(key, { entry, since: now, isBroadcast: false });
   }

@@ -77,7 +77,7 @@ export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): str
 
 /**
  * Returns a name for each sensor. If several columns identify a sensor, the name starts with the value in the first such column.
- * The value in a further column is appended only if that column tells apart sensors that would otherwise share a name.
+ * Several sensors may then share a name. The value in a further column is appended only if it tells some of them apart.
  */
 export function sensorNames(sensors: readonly string[]): readonly string[] {
   const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));

@@ -23,7 +23,7 @@ function entries({ titles }: Titled, label: RegExp): readonly string[] {
   });
 }
 
-/** Returns the start time of the measurement, or null if unknown. A start that the user entered overrides the title lines. */
+/** Returns the start time of the measurement, or null if unknown. If the user entered a start, it overrides the title lines. */
 export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, isEuropean: boolean): Start | null {
   const named = entries(layout, /start|begin|trigger/i);
   const plain = [/^(date|datum|date.?time)$/i, /^(time|zeit|uhrzeit)$/i].map((label) => entries(layout, label)[0] ?? '');

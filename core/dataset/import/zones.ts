@@ -33,8 +33,8 @@ export class Zone {
 
   /**
    * Returns the possible offsets of a local time.
-   * The hour that repeats when summer time ends has two offsets, and the summer offset comes first.
-   * The hour that is skipped when summer time begins has no offset.
+   * When summer time ends, one hour repeats. That hour has two offsets, and the summer offset comes first.
+   * When summer time begins, one hour is skipped. That hour has no offset.
    */
   offsetsOf(clock: number): readonly number[] {
     if (this.#format === null) return this.#fixed;

@@ -1,5 +1,5 @@
 /**
- * The constants of the table, its commitment and the circuits (docs/data-and-proofs.md). These constants are part of the format.
+ * The constants that the table, its commitment and the circuits use (docs/data-and-proofs.md). These constants are part of the format.
  * Changing one that the commitment or the circuits use invalidates the existing root hashes, proofs or proving keys.
  */
 

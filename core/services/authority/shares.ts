@@ -23,7 +23,10 @@ export const PENDING_SHARES_MAX = 16;
  * The keeper's process therefore need not load the modules for that check.
  */
 const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: z.unknown().optional() });
-/** Describes the attempt that created a share. This description is stored with the share until the change is final. */
+/**
+ * Describes the attempt that created a share. An attempt is one pass through the five rounds that change the list of authorities.
+ * This description is stored with the share until the change is final.
+ */
 export type Pending = z.infer<typeof pendingSchema>;
 const heldSchema = z.strictObject({
   number: z.int().positive(),

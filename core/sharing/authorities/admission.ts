@@ -16,7 +16,7 @@ export interface Admission extends ApplicationStatus {
  * Returns the combined status of an application.
  * The application is approved for a set of roles if a majority of the authorities has granted that set.
  * Each authority in that majority must have granted every role in the set.
- * The application counts as refused or revoked once so many authorities oppose it that the others are not a majority.
+ * The application counts as refused or revoked once the refusals and revocations leave too few authorities to form a majority.
  */
 export function jointStatus(
   { size, threshold }: Pick<Panel, 'size' | 'threshold'>,

@@ -1,4 +1,4 @@
-/** Shows the origin of received data, the proved conditions and the terms of use. */
+/** Shows where received data came from. Also shows the proved conditions and the terms of use. */
 import type { ReceivedView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
