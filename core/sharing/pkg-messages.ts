@@ -40,7 +40,6 @@ export const applicationRequestSchema = z.strictObject({
   contact: personText(300),
   roles: rolesSchema,
 });
-export type ApplicationRequest = z.infer<typeof applicationRequestSchema>;
 
 /** The answer to `GET /v3/applicant`. It contains the name, contact and roles from the caller's own application. */
 export const applicantSchema = applicationRequestSchema.omit({ version: true });
