@@ -47,7 +47,7 @@ import {
   type OpenNetwork,
 } from './backup-content.ts';
 import { networkFolders } from './network-folders.ts';
-import { noteBackup } from './pkg-backups.ts';
+import { type KnownBackup, noteBackup } from './pkg-backups.ts';
 import { beginVotesAnew } from './validator-state.ts';
 
 /** Progress, measured in bytes. Saving reads each file twice: once to hash it, and once to write it. */
@@ -144,8 +144,7 @@ export async function saveBackup(
       ...(cost ? { cost } : {}),
       onProgress: (written, all) => onProgress?.({ step: 'write', done: written, total: all }),
     });
-    if (kind === 'pkg' || kind === 'network')
-      await noteBackup(kind === 'pkg' ? opened.folder : join(opened.folder, 'pkg'), { path, savedAtMs: createdAtMs });
+    await notePkgBackup(kind, opened.folder, { path, savedAtMs: createdAtMs });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
   } finally {
     await rm(staging, { recursive: true, force: true });
@@ -239,18 +238,24 @@ export async function restoreBackup(
       if (isValidatorHome(name)) await beginVotes(home, fromHex(key));
       await HomeStore.adopt(home, lock, fromHex(key));
     }
+    const kind = kindOfBackup(manifest);
+    await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
     for (const folder of foldersOf(manifest)) await flushFolder(join(partial, folder));
     await requireEmpty(target);
     await writing(target, async () => {
       if (existsSync(target)) await rmdir(target);
       await renameDurably(partial, target);
     });
-    const kind = kindOfBackup(manifest);
     if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);
     return summaryOf(kind, manifest);
   } finally {
     await rm(partial, { recursive: true, force: true });
   }
+}
+
+/** If the backup of `folder` contains a PKG, adds the backup to that PKG's list of known backups. */
+async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup: KnownBackup): Promise<void> {
+  if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
 }
 
 async function beginVotes(home: string, key: Uint8Array): Promise<void> {

@@ -15,6 +15,7 @@ import type { ListedValidator } from '../../../core/ledger/validators.ts';
 import { openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../../core/services/backup.ts';
 import type { Participant } from '../../../core/services/participant.ts';
 import { createParticipant } from '../../../core/services/participant-home.ts';
+import { knownBackups } from '../../../core/services/pkg-backups.ts';
 import { createValidator, genesisAt } from '../../../core/services/validator-creation.ts';
 import { openValidatorKeys } from '../../../core/services/validator-state.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
@@ -338,6 +339,7 @@ describe('a network hosted in the app', () => {
     expect(atRest.summary.kind).toBe('network');
     const place = { home: join(folder, 'restored', 'network'), key: new Uint8Array(32).fill(8) };
     expect(await restoreBackup(backup, passphrase, place.home, { key: place.key })).toMatchObject({ kind: 'network' });
+    expect(await knownBackups(join(place.home, 'pkg'))).toMatchObject([{ path: backup }]);
     rmSync(home, { recursive: true });
 
     for (const group of [1, 2, 3, 4]) await serveAt(place, 'validator', ...[1, 2, 3].map((member) => `validator-${group}-${member}`));
