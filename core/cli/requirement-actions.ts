@@ -1,4 +1,5 @@
 /** Implements `vouchsafe requirement ...`. */
+import { AppError } from '../base/app-error.ts';
 import type { Participant } from '../services/participant.ts';
 import { offersFor, requirements } from '../version-1/buying.ts';
 import type { RequirementDocument } from '../version-1/requirement-document.ts';
@@ -48,7 +49,18 @@ export async function publish(options: PublishOptions): Promise<void> {
 
 /** Resumes publishing a request. */
 export async function goOn(requestId: string, options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await version2()).goOnPublishing(participant, requestId, options.home));
+  await trading(options, async (participant) => {
+    const old = (await requirements(participant)).find((work) => work.requestId === requestId.toLowerCase());
+    if (old === undefined) return (await version2()).goOnPublishing(participant, requestId, options.home);
+    if (old.state !== 'published')
+      throw new AppError('REQUIREMENT_OUTDATED', {
+        what: 'This request was drafted before the network was upgraded, so it cannot be finished.',
+        consequence: 'Nothing was sent.',
+        remedy: 'Publish a new request with `vouchsafe requirement publish`.',
+      });
+    addResult({ requestId: old.requestId, state: old.state, block: old.publishedInBlock });
+    print(`Published in block ${old.publishedInBlock}, before the network was upgraded. To get new offers, publish a new request.`);
+  });
 }
 
 /** Lists the member's own requests. */

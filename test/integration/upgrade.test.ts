@@ -15,7 +15,8 @@ import { requireUpgraded } from '../../core/services/trade-tools.ts';
 import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.ts';
 import { advanceOffer } from '../../core/version-1/offers.ts';
 import { reclaimEscrow } from '../../core/version-1/trade-steps.ts';
-import { type FirstNetwork, startFirstNetwork } from '../kit/first-network.ts';
+import { vouchsafe } from '../kit/command-line.ts';
+import { type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -98,4 +99,10 @@ test('the buyer reclaims the money locked for a requirement without offers', asy
   const before = await buyer.credit(address);
   await reclaimEscrow(buyer, net.contents.unused);
   expect((await buyer.credit(address)) - before).toBe(2n * PRICE);
+});
+
+test('`requirement continue` recognises a request that version 1 published', async () => {
+  await buyer.close();
+  const { code, output } = await vouchsafe(['requirement', 'continue', net.contents.unused, '--home', buyer.home], lock);
+  expect([code, output]).toEqual([0, expect.stringContaining('before the network was upgraded')]);
 });
