@@ -300,7 +300,7 @@ export class ProxyUploads {
     if (ofOwner + size > limits.ownerBytesMax)
       refuse(
         say`The file has ${size} bytes. Your quota at this storage node is ${limits.ownerBytesMax} bytes, and ${limits.ownerBytesMax - ofOwner} are free.`,
-        say`Remove encrypted files that you no longer offer, or use another storage node.`,
+        say`Each pseudonym has its own quota. Import the data again under another of your pseudonyms.`,
       );
     if (uploads >= limits.ownerUploadsMax)
       refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
