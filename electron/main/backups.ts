@@ -73,10 +73,11 @@ export class Backups {
     if (passphrase === null) throw new DOMException('cancelled', 'AbortError');
     const id = newLocalId();
     const request = { ...this.#home(places.profile(id)), network: places.network(id), file, passphrase };
-    const { groups } = await askOnce<{ groups: number[] | null }>('backup', 'restore', request, { ...context, log });
+    type Restored = { groups: number[] | null; createdAtMs: number };
+    const { groups, createdAtMs } = await askOnce<Restored>('backup', 'restore', request, { ...context, log });
     if (groups === null) return this.#takeIn(id, file);
     try {
-      await networks.takeIn(id, groups);
+      await networks.takeIn(id, groups, createdAtMs);
     } catch (error) {
       await rm(places.network(id), { recursive: true, force: true });
       throw error;

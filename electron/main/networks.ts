@@ -304,7 +304,7 @@ export class Networks {
   }
 
   /** Registers a network after a backup has been restored into the network's folder. @throws AppError `NETWORK_HERE_ALREADY` */
-  async takeIn(id: string, groups: readonly number[]): Promise<void> {
+  async takeIn(id: string, groups: readonly number[], lastBackupAtMs: number): Promise<void> {
     const { installation, places } = this.#ports;
     const text = await readNetworkText(networkFileIn(places.network(id)));
     const { network } = await networkOf(text);
@@ -322,7 +322,7 @@ export class Networks {
         groups: [...groups],
       },
       stage: 'ready',
-      ...{ wanted: true, lastBackupAtMs: Date.now() },
+      ...{ wanted: true, lastBackupAtMs },
     };
     // Some profiles of this network may have been restored before the network. Link those profiles to the network by setting `networkId`.
     const identity = await networkIdentity(text);
@@ -394,6 +394,8 @@ export class Networks {
       peers: [],
       onEvent: (event, value) => {
         if (['pseudonyms-enrolled', 'network-joined', 'network-file-renewed'].includes(event)) this.#catchUp(id);
+        // Earlier backups lack the authority's new share, so the app asks for a new backup.
+        if (event === 'share-received') this.#ports.installation.updateNetwork(id, { lastBackupAtMs: null });
         this.#ports.onEvent(name, event, value);
       },
     });

@@ -60,6 +60,7 @@ const eventNames = [
   'approval-needed',
   'network-joined',
   'network-file-renewed',
+  'share-received',
   'changed',
   'data.changed',
   'work',

@@ -50,16 +50,16 @@ runService(async (_, { main }) => ({
       const tell = tellOf(context);
       const kind = kindOfBackup(await readBackupManifest(file, passphrase));
       if (kind !== 'person' && kind !== 'network') throw ofOneService(kind);
-      await restoreBackup(
+      const { createdAtMs } = await restoreBackup(
         file,
         passphrase,
         kind === 'network' ? network : home,
         { key },
         { signal: context.signal, onProgress: (progress) => tell(named('backup', progress)) },
       );
-      if (kind === 'person') return { groups: null };
+      if (kind === 'person') return { groups: null, createdAtMs };
       const { networkShape } = await import('../../core/services/network-creation.ts');
-      return { groups: (await networkShape(network)).groups };
+      return { groups: (await networkShape(network)).groups, createdAtMs };
     },
     rebuild: async (value: unknown, context: CallContext) => {
       const { home, key, artifactFolder } = homeRequest.parse(value);

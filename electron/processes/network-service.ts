@@ -17,7 +17,14 @@ const configSchema = z.strictObject({
 });
 
 /** The PKG's events that this process forwards. The main process and the operator's screens react to them. */
-const operatorEvents = ['application-received', 'pseudonyms-enrolled', 'approval-needed', 'network-joined', 'network-file-renewed'];
+const operatorEvents = [
+  'application-received',
+  'pseudonyms-enrolled',
+  'approval-needed',
+  'network-joined',
+  'network-file-renewed',
+  'share-received',
+];
 
 export function runNetworkService(kind: ServiceName): void {
   runService((config, surroundings) => startNetworkService(kind, config, surroundings));

@@ -17,17 +17,23 @@ import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 
 /** The timeout for one computation of the ceremony on a busy machine. */
 const COMPUTING_MS = 900_000;
+const passphrase = 'seven pumps hum in the valley tonight';
 let alder: RunningApp;
 
-/** Saves a company's backup, quits its app, and restores the backup in a new installation. */
-async function moved(company: RunningApp): Promise<RunningApp> {
+/** Saves a company's backup and returns its path. */
+async function backedUp(company: RunningApp): Promise<string> {
   const backup = join(newFolder(), 'company.vouchsafe-backup');
-  const passphrase = 'seven pumps hum in the valley tonight';
   await handsAt(company.window).open('Overview');
   await willSaveTo(company.app, backup);
   await handsAt(company.window).press('Back up network…');
   await choosePassphrase(company.app, passphrase);
   await says(company, /^The last backup is from/);
+  return backup;
+}
+
+/** Saves a company's backup, quits its app, and restores the backup in a new installation. */
+async function moved(company: RunningApp): Promise<RunningApp> {
+  const backup = await backedUp(company);
   await company.close();
   const next = await start();
   const { token } = await chooseFile(next.app, next.window, 'backup', backup);
@@ -48,7 +54,9 @@ test('an invited company restores its backup, approves a payment, and is removed
   let birch = await start();
   onTestFinished(() => birch.close());
   const address = await runAuthority(birch, 'Birch', 'localhost');
-  const { press, pick, type, agree } = handsAt(alder.window);
+  const { open, press, pick, type, agree } = handsAt(alder.window);
+  await backedUp(alder);
+  await open('Authorities');
   await says(alder, 'This network has one authority');
   await press('Invite a company');
   await type({ 'Name of your company': 'Alder', 'Addresses of the other companies': address });
@@ -59,6 +67,10 @@ test('an invited company restores its backup, approves a payment, and is removed
   await says(alder, 'Waits for others');
   await approveProposal(birch, /Birch/);
   for (const company of [alder, birch]) await says(company, '2 of 2 authorities work, and 2 are needed');
+  await open('Overview');
+  await says(alder, 'There is no current backup of this network');
+  await open('Authorities');
+  await says(alder, /^These earlier backups contain the network’s whole secret/);
 
   await handsAt(birch.window).open('Members');
   await birch.window.getByRole('row', { name: /Ada/ }).waitFor();

@@ -105,7 +105,7 @@ describe('backup and restore', () => {
     await window.evaluate(() => {
       location.hash = '/overview';
     });
-    await window.getByText('There is no backup of this network').waitFor();
+    await window.getByText('There is no current backup of this network').waitFor();
     expect(await lookAt(first, 'network-without-backup')).toEqual([]);
     const save = async (path: string) => {
       await willSaveTo(app, path);

@@ -56,6 +56,7 @@ export class ChangeAnswers {
     const piece = await makePiece(this.#base, change, state === null);
     // The consent round is not logged, because a proposer that waits for approvals repeats this round every few seconds.
     if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
+    if (change.round === 'part') log({ event: 'share-received', data: { number: terms.number } });
     return piece;
   }
 

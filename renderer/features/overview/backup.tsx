@@ -6,7 +6,7 @@ import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 
-/** Saves the whole network to one file. Shows a warning until the first backup exists. */
+/** Saves the whole network to one file. Shows a warning if no backup contains the authority's latest share. */
 export function Backup({
   network: { id: networkId, lastBackupAtMs },
   kind,
