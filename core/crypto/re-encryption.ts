@@ -31,7 +31,7 @@ import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } fro
 
 /**
  * The re-encryption key rk = (K1, K2, R).
- * The whole key must stay secret. A receiver who learned it could compute the dataset's identity key.
+ * The whole key must stay secret. With the whole key, the receiver could compute the dataset's identity key.
  */
 export interface ReEncryptionKey {
   readonly k1: G2Element;

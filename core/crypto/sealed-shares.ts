@@ -2,7 +2,7 @@
  * Publicly verifiable secret sharing of a point in G2 (docs/authorities.md). A *deal* has one encrypted share for each authority.
  * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write group operations as multiplications.
  * Invariant: an authority uses a *sealing key* for only one change of the authorities, and then deletes the matching secret key.
- * The encrypted shares stay public for ever, so a secret key that was kept and leaked later would still decrypt them.
+ * The encrypted shares stay public for ever. If the authority kept that secret key, a later leak would reveal the authority's share.
  */
 import { assert } from '../base/assert.ts';
 import type { Random } from '../base/ports.ts';

@@ -47,7 +47,7 @@ export function withPoints(source: RowSource): RowSource {
   return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
-/** Finds the columns that use the other decimal mark than `mark`, which is the decimal mark of the file as a whole. */
+/** Finds the columns whose decimal mark differs from `mark`, the decimal mark of the file as a whole. */
 export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): ReadonlyMap<number, DecimalMark> {
   const other = mark === '.' ? ',' : '.';
   const needs = (cell: string, one: DecimalMark, not: DecimalMark) =>
@@ -61,7 +61,7 @@ export function columnMarksOf({ names, sample }: Layout, mark: DecimalMark): Rea
 
 /**
  * Looks for a column in which all cells look like `52.121`. Returns the column's first cell, or null if there is no such column.
- * In such a column, the point may be a decimal mark or a thousands separator. Decimal commas in other columns do not rule out either.
+ * In such a column, the point may be a decimal mark or a thousands separator, even if other columns use decimal commas.
  */
 function ambiguousCell(sample: readonly (readonly string[])[]): string | null {
   return sample[0]?.find((_, column) => sample.every((cells) => /^-?[1-9]\d{0,2}\.\d{3}$/.test(cells[column] ?? ''))) ?? null;

@@ -91,7 +91,7 @@ function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
 
 /**
  * Assigns output rows when the file has one row per sensor and time.
- * Readings that different sensors took at the same time go into the same output row.
+ * If readings from different sensors have the same time, they go into the same output row.
  */
 class SharedRows {
   /** The index of the first output row for the time that is being processed. */

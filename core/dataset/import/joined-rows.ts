@@ -38,7 +38,7 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
     ...new Map(parts.flatMap(({ source }) => source.decisions).map((decision) => [english(decision), decision])).values(),
-    // Files without a header need no report here. The code that reads the joined rows reports the missing header once for all files.
+    // Files without a header need no report here. Later, `readTable` reports the missing header once for all files.
     ...(layout.hasNames ? layoutDecisions(layout) : []),
   ];
   /** The reports on each file's skipped rows. A file's entry is added after the file has been read. */

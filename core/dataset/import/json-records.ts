@@ -235,8 +235,8 @@ export function rowsOfRecord(text: string, inner: readonly string[] | null): rea
 
 /**
  * Returns one row for each element of the list at `path`.
- * The other properties of the objects that enclose the list, such as a sensor name, are copied into each row.
- * A property called `columns` supplies the column names instead, as in InfluxDB.
+ * The objects around the list may have other properties, such as a sensor name. These properties are copied into each row.
+ * A property called `columns` is not copied. It supplies the column names, as in InfluxDB.
  */
 function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
   const [name, ...rest] = path;

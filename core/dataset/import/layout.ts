@@ -224,7 +224,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
-  // A title may contain numbers too. If the table has no time column, only the number of cells tells such a title from a data row.
+  // A title may contain numbers too. If the table has no time column, such a title differs from a data row only in its cell count.
   const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
   const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
   const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;

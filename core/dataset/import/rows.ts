@@ -91,7 +91,7 @@ export interface RowNotes {
 /** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
 
-/** Rows that do not look like data wait in a buffer, because they may be a footer. This is the maximum number of rows in that buffer. */
+/** If a row does not look like data, it may belong to a footer, so it waits in a buffer. The buffer holds at most this many rows. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
 const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };

@@ -59,7 +59,7 @@ export function seabirdRows(lines: RowSource): RowSource {
 
 /**
  * Splits a line at spaces. A long number can fill its whole field and leave no space before it.
- * So if splitting at spaces gives too few cells, splits the line at fixed widths instead.
+ * So if splitting at spaces gives too few cells, the function splits the line at fixed widths instead.
  */
 function cellsOf(text: string, width: number): readonly string[] {
   const cells = text.split(/\s+/);

@@ -7,7 +7,7 @@ import { TimeReader } from './time-reader.ts';
 /**
  * Returns a function that tests whether a row without a time holds column sums.
  * Only a sample of the rows has been read, so the exact sums are not known yet.
- * So the function takes a number for a sum if the number is at least as large as the sum of the column's sampled values.
+ * The function therefore treats a number as a sum if the number is at least as large as the sum of the column's sampled values.
  */
 export function sumTest({ layout, time, mark }: Plan): (cells: readonly string[]) => boolean {
   if (time === null) return () => false;

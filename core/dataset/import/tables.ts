@@ -21,7 +21,7 @@ const HEADERS_MAX = 10;
 /** Finds the tables in a stream of rows. For speed, it classifies cells only after an empty line or a header. */
 export class TableFinder {
   readonly #found: TableLines[] = [];
-  /** The rows above the current table that contain only text. */
+  /** The text-only rows above the current table. */
   #headers: readonly (readonly string[])[] = [];
   #firstTime: string | undefined;
   /** Describes the lines since the last data row: the first line number and the text-only rows. Null while inside a table. */

@@ -206,7 +206,7 @@ function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): 
   return packed === undefined ? [] : [[packed, 'hour and minute']];
 }
 
-/** Checks whether the columns from index `first` on contain the given `parts`, in order. Returns the parts before the first mismatch. */
+/** Checks whether the columns, starting at index `first`, contain `parts` in order. Returns the parts before the first mismatch. */
 function following(
   { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
   cells: Columns,

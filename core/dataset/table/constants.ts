@@ -1,6 +1,6 @@
 /**
  * The constants that the table, its commitment and the circuits use (docs/data-and-proofs.md). These constants are part of the format.
- * Changing one that the commitment or the circuits use invalidates the existing root hashes, proofs or proving keys.
+ * If the commitment or the circuits use a constant, changing that constant invalidates the existing root hashes, proofs or proving keys.
  */
 
 /** The column kinds. In the commitment, a kind is encoded as its index in this list plus one. */
