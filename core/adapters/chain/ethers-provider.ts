@@ -51,7 +51,8 @@ async function waitAsTold(request: FetchRequest, response: FetchResponse): Promi
 }
 
 /**
- * This provider sends all requests to the same node, so that reads see earlier writes. If that node fails, the provider uses the next one.
+ * This provider sends all requests to the same node, so that a query always sees the effects of our earlier transactions.
+ * If that node fails, the provider uses the next one.
  * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
  * The caller supplies the chain id, so ethers does not ask a node for it.
  */

@@ -32,7 +32,8 @@ const ledgerPath = 'ledger/(?:CURRENT|MANIFEST-[0-9]{6,20}|[0-9]{6,20}\\.(?:ldb|
 
 /**
  * For each kind of home, `paths` matches the files that a backup may contain, and `needed` lists the files that it must contain.
- * The patterns reject absolute paths and `..`. They also reject names that a file system could treat as equal, such as "a" and "A".
+ * The patterns reject absolute paths and `..`.
+ * They also allow each name in only one letter case, because a file system could treat "a" and "A" as the same name.
  */
 const homeKinds = {
   person: {

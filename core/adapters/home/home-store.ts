@@ -38,7 +38,7 @@ interface HomeSnapshot {
   readonly documents: ReadonlyMap<string, Uint8Array>;
 }
 
-/** The values that a child process needs to use a home that its parent has opened. */
+/** With these values, a child process can use a home that its parent has opened. */
 export interface HomeAccess {
   readonly folder: string;
   readonly key: Uint8Array;
@@ -178,7 +178,7 @@ export class HomeStore {
     return documentNames(this.folder);
   }
 
-  /** Reads all documents for a backup. Writes wait until the reading is done, so the snapshot is consistent. */
+  /** Reads all documents for a backup. No write can start until the reading is done, so the snapshot is consistent. */
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home must be open');

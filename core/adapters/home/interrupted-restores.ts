@@ -8,7 +8,7 @@ import { partialSuffix } from '../system/atomic-file.ts';
 export const restoringSuffix = `.restoring${partialSuffix}`;
 
 /**
- * Removes the files that interrupted restores have left in `folder`. These files hold unencrypted data.
+ * Removes the leftover files of every interrupted restore in `folder`. These files hold unencrypted data.
  * Never call this function during a restore.
  */
 export async function clearInterruptedRestores(folder: string): Promise<void> {

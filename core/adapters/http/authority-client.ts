@@ -63,7 +63,8 @@ export class AuthorityOperatorClient {
   }
 
   /**
-   * Approves a contract call. Waits until the call is final on the chain, or until all other authorities have been asked to approve it.
+   * Approves a contract call. If a majority of the authorities approves the call, this method waits until the call is final on the chain.
+   * Otherwise the method returns once all other authorities have been asked for their approval.
    * @throws AppError `CALL_REFUSED`, `CHAIN_*`
    */
   async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {

@@ -28,7 +28,7 @@ export interface BlobStore {
   /**
    * Lists all blobs, so that the service can remove orphans. An orphan is a blob that is missing from the service's database.
    * The S3 store omits this method on purpose. An operator may restore an older database from a backup while the bucket stays unchanged.
-   * The service would then treat all newer blobs in the bucket as orphans, and remove them.
+   * If the service could list that bucket, it would treat all newer blobs as orphans and remove them.
    */
   list?(): Promise<Hex[]>;
   close?(): void;

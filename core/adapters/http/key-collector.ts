@@ -78,8 +78,8 @@ export class KeyCollector {
   ): Promise<PanelAnswers<IdentityKey>> {
     const fetchPart = async (client: PkgClient, signal: AbortSignal) => {
       const { changes, box } = await client.keyPart(pseudonymSigner(keys), { version: 3, ...wanted }, signal);
-      // `changes` is the number of times that the list of authorities has changed. If the authority's number differs from ours,
-      // the authority need not be lying. It may have seen a change slightly earlier or later than we did.
+      // `changes` is the number of times that the list of authorities has changed.
+      // A number that differs from ours is no proof of a lie. The authority may have seen a change slightly earlier or later than we did.
       if (changes !== (authorities.panel.state?.changes ?? 0)) throw shareMissing();
       const plaintext = await openBox(keys.messageKey, keyPartLabel(wanted.identity), fromHex(box));
       return plaintext === null ? null : decodedKey(this.#engine, plaintext);

@@ -206,7 +206,7 @@ export class PkgClient {
 
   /**
    * Fetches the private key of an identity, and checks the key against the public parameters.
-   * According to the chain, the identity must belong to the pseudonym in `keys`.
+   * The chain must show that the identity belongs to the pseudonym in `keys`.
    * @throws AppError `PKG_KEY_INVALID`, `PKG_IDENTITY_*`, `REQUEST_*`, `SERVICE_*`
    */
   async identityKey(

@@ -30,7 +30,7 @@ import { uploadFile } from './resumable-upload.ts';
 import { ServiceConnection } from './service-connection.ts';
 
 interface ProxyClientOptions extends Destination {
-  /** The number by which messages to the user refer to this proxy. The first proxy has the number 1. */
+  /** This proxy's number, as shown to the user. The first proxy has the number 1. */
   readonly index: number;
   /** The proxy's public Ed25519 key, from the network file. */
   readonly signingKey: Hex;

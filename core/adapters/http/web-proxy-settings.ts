@@ -83,7 +83,7 @@ export function runProxyScriptsWith(runner: ScriptRunner): void {
   runScript = runner;
 }
 
-/** Whether the latest connection used no web proxy only because this process cannot run the system's proxy script. */
+/** Whether the latest connection fell back to a direct route because this process cannot run the system's proxy script. */
 export function skippedProxyScript(): boolean {
   return skippedScript;
 }

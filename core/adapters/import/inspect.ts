@@ -32,7 +32,7 @@ export async function inspectTable(inputs: Inputs, options: TransferOptions = {}
 
 /**
  * Reads a file's column names. The names are the key for looking up a preset (saved import settings).
- * That lookup happens before the user has chosen any settings, so this function reads the file with the default settings.
+ * That lookup must also work if the user has not chosen any settings yet. This function therefore tries the default settings first.
  * It applies the user's `answers` only if reading with the defaults fails. Throws the same errors as {@link inspectTable}.
  */
 export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Promise<readonly string[]> {

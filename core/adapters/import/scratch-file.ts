@@ -20,7 +20,7 @@ export async function withScratchFile(work: (scratch: Scratch) => Promise<void>,
   }
 }
 
-/** Wraps a scratch file so that each read checks for cancellation. Otherwise the merge phase of a sort could not be cancelled. */
+/** Wraps a scratch file, and checks for cancellation before each read. Otherwise the merge phase of a sort could not be cancelled. */
 export function cancellable(scratch: Scratch, signal: AbortSignal | undefined): Scratch {
   return {
     get size() {

@@ -60,7 +60,7 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
   const isWhole = size <= beginning.length;
   const encoding = chosen ?? encodingOf(withoutPadding(beginning), end, !isWhole);
   const text = new TextDecoder(encoding).decode(beginning);
-  // `end` starts in the middle of a line, so drop that incomplete line.
+  // The sample in `end` starts in the middle of a line, so drop that incomplete line.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
   return {
     file,

@@ -191,7 +191,7 @@ async function readFormats(zip: ZipFile, styles: Entry | undefined): Promise<rea
 }
 
 /**
- * Returns whether a number format, such as `dd/mm/yyyy hh:mm`, shows a date or a time of day. Returns null if it shows neither.
+ * Classifies a number format, such as `dd/mm/yyyy hh:mm`, as a date or a time of day. Returns null if the format is neither.
  * A duration format such as `[h]:mm` gives null, so a duration is imported as a number of days.
  */
 function formatOf(code: string): TimeFormat | null {

@@ -11,11 +11,11 @@ import type { LedgerStore, StoreView, StoreWrite } from '../../ledger/ledger-sto
 const checksumBytes = 4;
 const firstKey = Uint8Array.of(0);
 /**
- * The entry with this key records the progress of the upgrade that adds checksums to an older store. The key sorts after all ledger keys.
+ * The key of the entry that tracks the upgrade of an older store. The upgrade adds the checksums. This key sorts after all ledger keys.
  * During the upgrade, the entry's value is the key at which the upgrade must continue. Afterwards, the value is `progressKey` itself.
  */
 const progressKey = Uint8Array.of(255);
-/** The entry with this key stores the sum of the checksums of all ledger entries, modulo 2^32. */
+/** The key of the entry that holds the sum of the checksums of all ledger entries, modulo 2^32. */
 const totalKey = Uint8Array.of(255, 0);
 const batch = { limit: 10_000, bytesMax: 4_194_304 };
 
