@@ -18,7 +18,7 @@ import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
 
 /**
- * Returns the store writes that save a final block. Do not use this function for the genesis block.
+ * Returns the writes that save a final block in the store. Do not use this function for the genesis block.
  * The writes also remove the block's transactions from the journal of pending transactions.
  */
 export function blockWrites(

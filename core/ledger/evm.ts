@@ -31,7 +31,7 @@ export type TransactionOutcome =
 /** The state changes of an executed block. The changes are not yet part of the committed state. */
 export interface StateChange {
   readonly stateRoot: Hex;
-  /** The store updates. They must be written in the same batch as the block. */
+  /** The updates to the store. They must be written in the same batch as the block. */
   readonly writes: readonly StoreWrite[];
 }
 

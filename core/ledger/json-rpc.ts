@@ -38,7 +38,7 @@ export interface RpcClient {
 export interface RpcGuest {
   /**
    * Waits until the client has time left in its budget, then calls `piece`.
-   * Subtracts the time until `piece` returns from the budget. If `piece` returns a promise, the wait for that promise is not subtracted.
+   * Subtracts the running time of `piece` from the budget. If `piece` returns a promise, the wait for that promise is not subtracted.
    */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
   /** Subtracts the running time of asynchronous work from the budget. */

@@ -309,7 +309,7 @@ class GrowingTrie {
     this.#trie.set(this.#keccak256(name), value);
   }
 
-  /** Returns the store updates. The caller must write them before the next `set`. */
+  /** Returns the updates to the store. The caller must write them before the next `set`. */
   commit(): StoreWrite[] {
     const { root, writes } = this.#trie.commit();
     this.#root = root;

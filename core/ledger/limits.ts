@@ -62,7 +62,7 @@ export const answerLengthMax = 33_554_432;
 export const callGasMax = blockGasMax;
 /**
  * Maximum gas of one eth_call from a remote client. The limit is high enough for every step of the protocol.
- * A call that reaches the limit blocks the process for about a third of a second.
+ * If a call reaches the limit, it blocks the process for about a third of a second.
  */
 export const guestCallGasMax = 6_000_000n;
 /** Maximum number of calls that wait for the EVM, across all clients. */
@@ -73,7 +73,7 @@ export const logQueryBlocksMax = 10_000;
 export const logResultsMax = 10_000;
 /** Maximum total size of the log data that one query returns. */
 export const logResultBytesMax = 8_388_608;
-/** Maximum number of addresses in a log query. The same limit applies to the values that the query lists for one topic. */
+/** Maximum number of addresses in a log query. The same limit applies to the alternative values for one topic. */
 export const logAlternativesMax = 256;
 /** Maximum number of filters across all clients. */
 export const filtersMax = 1_024;

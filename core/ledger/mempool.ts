@@ -89,7 +89,7 @@ export class Mempool {
 
   /**
    * Restores a transaction that was acknowledged before a restart. Quotas do not apply here.
-   * The account may have become unfunded in the meantime, and its smaller quota could then make the pool lose the transaction.
+   * Otherwise the pool could lose the transaction, because the account may now be unfunded and have a smaller quota.
    */
   restore(transaction: SignedTransaction): MempoolVerdict {
     return this.#add(transaction, () => null);

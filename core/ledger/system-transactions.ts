@@ -53,10 +53,10 @@ export const ledgerEpochFormat: Format<LedgerEpoch> = withAuthorities(
   fields<Omit<LedgerEpoch, 'authorities'>>({ number: uint(8), startHeight: uint(8), validators: validatorListFormat }),
 );
 
-/** A membership change. Names in the code call it an *order*, in the sense of a command. */
+/** A membership change. Its name in the code is *order*, in the sense of a command. */
 export interface MembershipOrder {
   readonly genesisHash: Hex;
-  /** The epoch that the change ends. The change is invalid in any other epoch. */
+  /** The change ends this epoch, and is invalid in any other epoch. */
   readonly epoch: number;
   readonly validators: ValidatorList;
   /** The contract that approves all later membership changes. The hand-over is the first change that sets this field. */

@@ -12,12 +12,12 @@ import { passingErrors } from '../sharing/service-ports.ts';
 /** The intervals at which the agenda polls the chain. It uses `open` while any entry is running or waiting, and `quiet` otherwise. */
 const POLL_MS = { open: 2000, quiet: 10_000 };
 /**
- * An entry that waits for another party runs again after each new block, and at the latest after this time.
+ * If an entry waits for another party, the entry runs again after each new block, and at the latest after this time.
  * New blocks alone are not enough, because a deadline can pass while the chain makes no blocks.
  */
 const LOOK_MS = 30_000;
 const RETRY_MS = { first: 2000, most: 60_000 };
-/** The maximum number of automatic retries if the helper process that runs a step crashes. */
+/** A helper process can crash while it runs a step. The agenda then retries the entry automatically, at most this many times. */
 const REPETITIONS_MAX = 3;
 
 const documentName = 'agenda';

@@ -136,8 +136,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
-    // Store a copy of the proposed file for the operator.
-    // The change may remove every authority that the current file lists. The operator would then know no service that has the new file.
+    // Store a copy of the proposed file for the operator, because the change may remove every authority in the current file.
+    // In that case the operator knows no service that has the new file, and needs this copy.
     await storeNetworkFile(home, file);
     ({ faulty } = await runChange({ home, keys, proposal: { kind: 'change', number, file }, signal }));
   }

@@ -15,7 +15,7 @@ const ANSWER_MS = 4000;
 type Listed = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
 
 export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
-  /** Whether the authority answered. An authority that cannot read the chain counts as not answering. */
+  /** Whether the authority answered. If an authority cannot read the chain, it counts as not answering. */
   readonly answers: boolean;
   readonly hasShare: boolean;
   readonly isOwn: boolean;

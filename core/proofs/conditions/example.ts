@@ -27,7 +27,7 @@ import type { Requirement, RequirementSlot } from './words.ts';
 
 const MILLION = 1_000_000n;
 /**
- * The numbers of rows to try for the invented table. The numbers that the conditions mention are tried too.
+ * The numbers of rows to try for the invented table. Row counts from the conditions are tried too.
  * The large numbers are needed for conditions on percentages and on long time spans.
  */
 const rowsTried = [1n, 2n, 3n, 10n, 100n, 1000n, MILLION, BigInt(ROWS_MAX)];

@@ -1,4 +1,4 @@
-/** Checks whether a sample table that the buyer supplies meets a requirement. Uses the same rules as for an owner's data. */
+/** Checks whether the buyer's sample table meets a requirement. Uses the same rules as for an owner's data. */
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { describe } from '../../dataset/table/commitment.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';

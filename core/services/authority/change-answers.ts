@@ -54,7 +54,7 @@ export class ChangeAnswers {
     if (proposal.kind === 'change' && (change.round === 'part' || change.round === 'signature'))
       await storeNetworkFile(home, proposal.file);
     const piece = await makePiece(this.#base, change, state === null);
-    // The consent round is not logged, because a proposer that waits for approvals repeats this round every few seconds.
+    // The consent round is not logged, because the proposer repeats this round every few seconds while it waits for approvals.
     if (change.round !== 'consent') log({ event: 'change-piece-made', data: { number: terms.number, round: change.round } });
     if (change.round === 'part') log({ event: 'share-received', data: { number: terms.number } });
     return piece;

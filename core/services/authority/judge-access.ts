@@ -41,7 +41,7 @@ export class JudgeAccess {
     );
   }
 
-  /** Returns the sales that the buyer has not confirmed and that it is now this judge's turn to check. */
+  /** Returns the sales that are due. A sale is due if the buyer has not confirmed it, and it is now this judge's turn. */
   async dueSales(): Promise<TradeOffer[]> {
     const { trade } = this.#context;
     const [state, now] = [await this.#issuer.state(), await trade.timeSeconds()];

@@ -21,7 +21,7 @@ export type AuthorityKeys = Pick<PseudonymKeys, 'account' | 'requestKey' | 'mess
 /**
  * Loads the authority's keys. The first call generates and stores them.
  * @param accountKey The account's private key. A running service gets this key from its share keeper, the process that holds the share.
- * The service therefore never opens the document with that key. This matters because the document may also contain a master secret.
+ * The service therefore never opens the document that holds the key. This matters because that document may also contain a master secret.
  */
 export async function openAuthorityKeys(documents: Documents, random: Random, accountKey?: Hex): Promise<AuthorityKeys> {
   const privateKey = fromHex(accountKey ?? (await openAccountKey(documents, random)));
