@@ -1,4 +1,4 @@
-/** Limits that files, forms and messages share. */
+/** The limits that are common to files, forms and messages. */
 
 /** Maximum number of proxies in a network. */
 export const proxiesMax = 32;

@@ -27,7 +27,7 @@ interface Scene {
   readonly home: string;
   readonly companies: DemoCompanies;
   readonly listener: StoryListener;
-  /** The warnings about faulty authorities that the owner and the buyer received. */
+  /** The warnings that the owner and the buyer received about faulty authorities. */
   readonly warnings: string[];
 }
 

@@ -89,7 +89,7 @@ function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, min
     );
 }
 
-/** Returns a progress listener that prints each step when it starts. While the step runs, it prints a percentage every ten seconds. */
+/** Returns a progress listener. The listener prints each new step, and then a percentage every ten seconds while that step runs. */
 function printedProgress(): CeremonyWatch {
   let last = { text: '', atMs: 0 };
   return {

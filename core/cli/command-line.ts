@@ -48,7 +48,7 @@ export function commandLine(): Command {
   return program;
 }
 
-/** Adds `--json` to every command. Also makes the library commander throw an error where it would otherwise exit the process. */
+/** Adds `--json` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
 function addSharedRules(command: Command): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');

@@ -99,7 +99,7 @@ export async function startJsonRpcServer({ listen, handler, refusal }: ServerOpt
       const answer = await answerRpc(handler, typeof request.body === 'string' ? request.body : '', { guest, session: null });
       if (answer === null) reply.code(204).send();
       else reply.type('application/json').send(answer);
-      // Wait until the response is sent. A slow client can then make us keep only one long response in memory.
+      // Wait until the response is sent, so that we keep at most one long response in memory for a slow client.
       if (guest !== null && (answer?.length ?? 0) > answerAheadMax && !reply.raw.destroyed) await once(reply.raw, 'close');
     };
     if (tls === undefined) await answerFor(null);

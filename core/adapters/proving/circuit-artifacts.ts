@@ -32,7 +32,8 @@ const keysSchema = z.object({ verifyingKey: z.unknown() });
 
 /**
  * Builds missing circuits in a source checkout. If another process is already building them, this function waits for that process.
- * In a packaged app, the function does nothing. If the caller cancels, it throws `signal.reason`, but a build that has started continues.
+ * In a packaged app, the function does nothing.
+ * If the caller cancels, the function throws `signal.reason`. Cancelling does not stop a build that has already started.
  * @throws AppError `CIRCUIT_NOT_MADE`
  */
 export async function makeMissingCircuits(

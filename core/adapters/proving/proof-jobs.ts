@@ -118,7 +118,7 @@ export class ProofJobs {
       return await this.#verifiedProof(engine, job, witness, signal);
     } catch (error) {
       signal.throwIfAborted();
-      // Do not retry with snarkjs. It would fail too, because it needs the same files and even more memory.
+      // After these two errors, do not retry with snarkjs. It would fail too, because it needs the same files and even more memory.
       if (error instanceof DamagedFileError || error instanceof RangeError) throw error;
       await engine.close();
       return null;

@@ -1,6 +1,7 @@
 /**
  * Uses snarkjs to verify every proof. snarkjs also makes the proofs that the fast prover (wasm-prover.ts) cannot make.
- * snarkjs must run in a separate process. It would block the caller's event loop for seconds, and it crashes in a worker thread.
+ * snarkjs must run in a separate process. In the caller's thread it would block the event loop for seconds.
+ * In a worker thread it crashes.
  */
 import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';

@@ -191,7 +191,7 @@ export class PeerConnection {
 }
 
 /**
- * Counts the signed parts of an envelope whose signatures this node must verify on arrival.
+ * Counts the signed parts that this node must verify when the envelope arrives.
  * The blocks in a snapshot reply are not counted. This node requested those blocks, so it must not ban the peer for sending them quickly.
  */
 function partsIn({ messages }: Envelope): number {

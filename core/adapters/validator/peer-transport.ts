@@ -132,7 +132,7 @@ export class PeerTransport {
   readonly #peers = new Map<Hex, Peer>();
   /** The observers by transport key, oldest first. */
   readonly #observers = new Map<Hex, Peer>();
-  /** Whether this node is in the validator list. A node that is not in the list dials every peer. */
+  /** Whether this node is in the validator list. If it is not, it dials every peer. */
   #isMember = true;
   readonly #lies: RateLimiter;
   readonly #ownKey: Hex;
@@ -321,7 +321,7 @@ export class PeerTransport {
   }
 
   #connect(peer: Peer, socket: TLSSocket): void {
-    // A peer that reconnects has abandoned its old connection, so close that connection. Also cancel our own attempt to dial the peer.
+    // If a peer reconnects, it has abandoned its old connection, so close that connection. Also cancel our own attempt to dial the peer.
     peer.connection?.close();
     hangUp(peer);
     const connection: PeerConnection = new PeerConnection({

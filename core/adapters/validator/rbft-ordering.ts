@@ -96,7 +96,7 @@ export interface OrderingStatus {
   readonly term: number;
   /** The leader of this validator's group, if known. */
   readonly leader: Hex | null;
-  /** The supervisor of this validator's group. Other groups send their votes to this follower as well as to the leader. */
+  /** The supervisor of this validator's group. It is a follower, and other groups send their votes both to it and to the leader. */
   readonly supervisor: Hex | null;
   readonly peers: readonly PeerStatus[];
   readonly strangers: StrangerStatus;
@@ -213,7 +213,7 @@ export async function openVoteLog(
   // If the vote log was truncated, do not add records from the ledger.
   // The ledger lacks the lost votes, so the validator must first recover those votes from its peers.
   // There is one exception: a restore from backup leaves an empty vote log, and such a log does get the ledger's records.
-  // The reason is that all peers may have been restored too. Their vote logs would then be empty as well.
+  // The reason is that all peers may have been restored too. Their vote logs would then be empty, and could not supply these records.
   const copied = isCut && records.length > 0 ? [] : recordsOfLedger(ledger, records);
   log.append(copied, () => undefined);
   const voter = {
@@ -327,7 +327,7 @@ class LedgerPeers {
 function peersOf(ledger: OrderedLedger): { readonly version: string; readonly peers: ReadonlyMap<Hex, PeerAddress> } {
   const { number, validators: present } = ledger.epoch;
   // Removed validators stay connected until the new epoch has a final block.
-  // A node that missed the change of validators may know only the removed ones. It needs them in order to catch up.
+  // If a node missed the change of validators, it may know only the removed ones. It needs them in order to catch up.
   const leaving = ledger.head().header.epoch < number ? ledger.epochAt(number - 1) : undefined;
   const connections = new Set(present.flat().map(({ transportKey }) => transportKey));
   const left = (leaving?.validators ?? []).flat().filter(({ transportKey }) => !connections.has(transportKey));

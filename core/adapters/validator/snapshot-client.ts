@@ -151,7 +151,8 @@ export class SnapshotClient {
       const blocks = answer?.blocks.slice(0, height - copy.height) ?? [];
       if (!(await copy.addBlocks(blocks))) return this.#refuse(node, 'past');
       // Give up on a peer that sends no blocks.
-      // During the download, the existing ledger keeps catching up block by block. Also give up if it has reached the height of the copy.
+      // Also give up if the existing ledger has reached the height of the copy.
+      // This can happen because that ledger keeps catching up block by block during the download.
       if (blocks.length === 0 || copy.height <= this.#options.height()) return false;
     }
     return true;

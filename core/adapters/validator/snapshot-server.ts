@@ -12,7 +12,7 @@ import { pastBlocks, statePart } from '../../ledger/ledger-copy.ts';
 import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-store.ts';
 import { RateLimiter } from '../http/rate-limiter.ts';
 
-/** After a reply the server pauses nine times as long as it worked, so snapshots use a tenth of the validator's time. */
+/** The pause after a reply is nine times as long as the work on that reply, so snapshots use a tenth of the validator's time. */
 const restShare = 9;
 /**
  * The maximum pause after a reply. If the machine stalls during a reply, the server measures the stall as working time.

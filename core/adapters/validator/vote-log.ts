@@ -1,5 +1,5 @@
 /**
- * The vote log on disk. It batches its writes: all appends that arrive during one fsync become durable together, in the next fsync.
+ * The vote log on disk. It batches its writes: if several appends arrive during one fsync, the next fsync makes them durable together.
  * An append's `done` callback runs once the append's records are durable. The callbacks run in the order of the appends.
  * The lock on the validator's home ensures that only one process opens the log.
  */
