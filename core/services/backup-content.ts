@@ -63,7 +63,7 @@ const serviceShape = z.looseObject({
   artifactsFolder: z.string().optional(),
   card: z.unknown().optional(),
 });
-/** How long to wait for a finished import to rename the dataset's folder. */
+/** The interval at which the backup checks whether a finished import has renamed the dataset's folder. */
 const settleMs = 100;
 const settleAttempts = 50;
 /** Suffix of a dataset's folder during the import. */
@@ -198,7 +198,7 @@ async function personsFiles(home: string, documents: ReadonlyMap<string, unknown
   for (const kind of ['datasets', 'received'])
     for (const folder of await namesIn(join(home, kind))) {
       // An interrupted import counts as complete if the dataset's document was saved.
-      // Such a folder would be renamed at the next use of the home, so save it under its final name.
+      // The folder of such an import would be renamed at the next use of the home, so save the folder under its final name.
       const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
       if (name !== folder && !documents.has(`dataset-${name}`)) continue;
       for (const file of await namesIn(join(home, kind, folder)))

@@ -50,7 +50,7 @@ import { networkFolders } from './network-folders.ts';
 import { type KnownBackup, noteBackup } from './pkg-backups.ts';
 import { beginVotesAnew } from './validator-state.ts';
 
-/** Progress, measured in bytes. Saving reads each file twice: once to hash it, and once to write it. */
+/** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
 interface BackupProgress {
   readonly step: 'read' | 'write' | 'verify';
   readonly done: number;

@@ -1,6 +1,6 @@
 /**
  * Checks a change to the network file's list of chain nodes.
- * The operator who proposes the change runs these checks, and so does every authority that signs the change.
+ * An operator runs these checks before proposing the change, and each authority runs them before signing the change.
  */
 import { providerOf } from '../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../adapters/chain/network-check.ts';

@@ -253,8 +253,8 @@ export class Judge {
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
     this.#stopped.signal.throwIfAborted();
     const thread = new Worker(script, {
-      // The Poseidon library loads a package that mistakes every thread for one of its own workers, and runs the script at `mod`.
-      // So pass an empty script.
+      // The Poseidon library loads a package that mistakes every thread for one of its own workers.
+      // That package then runs the script at the URL `mod`, so pass an empty script.
       workerData: { ...data, mod: 'data:,' },
       resourceLimits: JUDGE_LIMITS,
     });

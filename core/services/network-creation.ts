@@ -82,7 +82,7 @@ export interface NetworkPlan {
   readonly founding?: Founding;
   /** Called with a description of each part that is created. */
   readonly onStep?: (step: Sentence) => void;
-  /** Reports progress while missing proving keys are built. Building takes minutes, and happens only in a source checkout. */
+  /** Reports the progress of building any missing proving keys. Building takes minutes, and happens only in a source checkout. */
   readonly onProvingKeys?: (text: string, fraction: number) => void;
   /** Cancels the wait for the proving keys or for the founders' approvals. */
   readonly signal?: AbortSignal;
@@ -258,7 +258,7 @@ async function describeServices(plan: NetworkPlan, { keys }: NetworkSite, file: 
     await writeFileAtomically(join(folder, 'network.json'), utf8(file));
   }
   if (plan.founding) return;
-  // The PKG's files are written last, because the PKG's copy of the network file marks the network as complete.
+  // The PKG gets its files after the proxies. Once the PKG has the network file, `restoreNetworkFile` treats the network as complete.
   const operatorKey = toHex(requestKeyFrom(fromHex(keys.decisionKey)).publicKey);
   await writeServiceDescription(folders.pkg, { version: 1, service: 'pkg', listen: listenAt(network.pkg.url), operatorKey });
   await writeFileAtomically(join(folders.pkg, 'network.json'), utf8(file));

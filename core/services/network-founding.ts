@@ -54,7 +54,7 @@ export interface Founding {
   /** The addresses of the other founders' authorities. */
   readonly founders: readonly string[];
   /**
-   * Called when the list of companies that have not approved yet changes.
+   * Called with the names of the companies that have not approved yet. Called again whenever that list changes.
    * `code` is a short fingerprint of the proposal. Before approving, the operators check that they all see the same code.
    */
   readonly onWaiting?: (names: readonly string[], code: string) => void;
@@ -109,7 +109,7 @@ export async function foundTogether(site: NetworkSite, founders: AuthorityCard[]
 }
 
 /**
- * Returns the proposal for the founding. The proposal of an interrupted run is reused, so the approvals already given stay valid.
+ * Returns the proposal for the founding. The proposal of an interrupted run is reused, so the existing approvals stay valid.
  * If there is no such proposal or the settings have changed, deploys a new contract `Authorities` and creates a new proposal.
  */
 async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
@@ -181,7 +181,7 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
 
 /**
  * Waits up to `JOIN_MS` until a founder's authority has read the chain and joined the network.
- * The validators stop when the founding ends. An authority that has not joined by then joins when the network is started again.
+ * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
  */
 async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
   for (const untilMs = performance.now() + JOIN_MS; performance.now() < untilMs; await delay(JOIN_POLL_MS)) {

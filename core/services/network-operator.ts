@@ -1,7 +1,7 @@
 /**
  * Implements the operator's actions: approve or refuse applicants, send coins from the treasury, change validators and list blocks.
  * To revoke a member, the PKG signs revocations. These take effect only on the chain, so the operator also submits them there.
- * If this step is interrupted, revoking the member again submits the remaining revocations.
+ * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
  */
 
 import { join } from 'node:path';

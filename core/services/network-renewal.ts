@@ -146,7 +146,7 @@ async function currentHash(known: HeldNetwork, network: Network, asking: Asking)
 }
 
 /**
- * Returns a newer file if a majority of the authorities in the known file serve that same file.
+ * Asks the authorities in the known file for a newer file. If a majority of them serve the same newer file, returns that file.
  * If there is only one authority, the newer file must instead have the same signer as the known file.
  */
 async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {

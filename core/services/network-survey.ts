@@ -120,7 +120,7 @@ export function withGenesisKeys(asked: readonly AskedValidator[], keys: readonly
 }
 
 /**
- * Returns whether enough groups can vote for the network to make blocks.
+ * Returns whether the network can make blocks, which is the case if enough groups can vote.
  * Returns null if the network uses an external chain, or if no validator answers.
  */
 export async function networkMakesBlocks(network: Network): Promise<boolean | null> {

@@ -25,7 +25,7 @@ interface JoiningConfig extends ParticipantConfig {
 }
 
 /**
- * Opens the home that an interrupted attempt to join a network has left behind.
+ * Opens a home that was left behind by an interrupted attempt to join a network.
  * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied to the PKG.
  */
 export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
@@ -43,7 +43,7 @@ export async function openUnfinishedParticipant(config: JoiningConfig): Promise<
 }
 
 /**
- * Creates a home for the network that a network file describes, or resumes an interrupted attempt.
+ * Creates a home for the network in the given network file, or resumes an interrupted attempt.
  * Returns the recovery phrase to show to the user.
  * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
  */

@@ -1,5 +1,5 @@
 /**
- * Collects the signatures for the contract calls that this authority's operator proposed or approved, and sends the calls to the chain.
+ * If this authority's operator proposes or approves a contract call, this module collects signatures and sends the call to the chain.
  * The authority retries each call until the call is final or expires.
  * A call is therefore executed once the last approval arrives, even after a crash or while the proposing operator is away.
  */

@@ -81,7 +81,7 @@ export class ShareKeeper {
 
   /**
    * Returns the private key of the authority's account.
-   * The service must not read this key itself, because the document with the key can also contain a master secret.
+   * The service gets the key through this method and must not open the key's document, which can also contain a master secret.
    */
   accountKey(): Promise<Hex> {
     return openAccountKey(this.#documents, this.#random);
@@ -109,7 +109,7 @@ export class ShareKeeper {
     return this.#shares.discardIfUnusable(published, state);
   }
 
-  /** Returns a fresh sealing key for an attempt to make change `number`. `until` is the attempt's expiry in Unix seconds. */
+  /** Returns a fresh sealing key for an attempt. `number` identifies the change. `until` is the attempt's expiry in Unix seconds. */
   async newSealingKey(proposer: Hex, number: number, until: number): Promise<Uint8Array> {
     const secret = randomScalar(this.#random);
     this.#hasDroppedSecret ||= this.#sealing.has(proposer);
@@ -172,7 +172,8 @@ export class ShareKeeper {
     try {
       isStored = await this.#shares.add(number, published, share, pending);
     } finally {
-      // If the share was stored, the keeper need not exit yet. The keeper exits later, when that share becomes current or is deleted.
+      // The sealing secret is deleted now, but if the share was stored, the keeper need not exit yet.
+      // The keeper exits later, when that share becomes current or is deleted.
       this.#hasDroppedSecret ||= !isStored;
     }
     return isStored ? encodeIdentityKey(engine, makeKeyPart(engine, { twins, share }, identity, this.#random)) : 'too many shares';

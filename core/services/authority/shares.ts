@@ -57,7 +57,7 @@ export class Shares {
 
   /**
    * Stores the share of change `number`.
-   * The share becomes current once the contract `Authorities` stores `published`, which is the public data of all new shares.
+   * `published` is the public data of all new shares. The share becomes current once that data is stored in the contract `Authorities`.
    * Returns false and stores nothing if too many shares from the same proposer's attempts are already pending.
    */
   add(number: number, published: Hex, share: G2Element, pending?: Pending): Promise<boolean> {

@@ -68,7 +68,7 @@ export class Verdicts implements CallPolicy {
   }
 
   /**
-   * Stores `found` as the verdict, unless a verdict is already stored. Then sends the stored verdict to the chain. Safe to repeat.
+   * Stores the given verdict, unless a verdict is already stored. Then sends the stored verdict to the chain. Safe to repeat.
    * @throws AppError `AUTHORITIES_WAITING`
    */
   async send(offerId: bigint, found: Judgement): Promise<Judgement> {

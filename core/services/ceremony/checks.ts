@@ -56,7 +56,7 @@ export async function fetchKeys(space: Workspace, first: FirstKeys, { keys }: Ce
 
 /**
  * Lists the contributors of both phases. Each contributor has a code, which is a short hash that people compare.
- * In phase 2, the member contributes to one proving key per circuit, and the code is a hash of all these contributions.
+ * In phase 2, a member contributes to one proving key per circuit, and the code is a hash of all these contributions.
  * The hash also includes the *fixed part* of each proving key, which is the part that no contribution changes.
  */
 export function allContributors(first: FixedParts, keys: readonly { readonly contributions: readonly Contribution[] }[]): Contributor[] {
@@ -75,7 +75,7 @@ export function requireListed(proved: readonly Contributor[], listed: readonly C
 }
 
 /**
- * Checks that a market's verifying keys result from the contributions that the network file lists. A successful result is cached.
+ * Checks that a market's verifying keys are derived from the contributions in the network file. A successful result is cached.
  * @throws AppError `CEREMONY_*`
  */
 export async function checkContributions(space: Workspace, market: TradeMarket | undefined, watch: CeremonyWatch): Promise<KeysOrigin> {

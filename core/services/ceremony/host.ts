@@ -1,6 +1,6 @@
 /**
  * Hosts a ceremony at an authority: stores the files, lets one member contribute at a time, and checks each contribution.
- * Invariant: every file that the stored state refers to has been checked and is on disk. A crash loses only the running step.
+ * Invariant: the stored state refers only to files that have been checked and are on disk. A crash loses only the running step.
  */
 import { existsSync } from 'node:fs';
 import { appendFile, stat, truncate } from 'node:fs/promises';
@@ -79,7 +79,7 @@ export class CeremonyHost {
 
   async load(): Promise<void> {
     const state = (await this.#context.documents.load(stateDocument, storedSchema))?.state;
-    // Ignore the stored state if a file that the state refers to is missing.
+    // Ignore the stored state if it refers to a missing file.
     // This happens after a restore, because backups do not include the files of a ceremony.
     const sizes = await Promise.all(filesOf(state ?? null).map(({ sha256 }) => this.space.blobs.size(sha256)));
     if (state && !sizes.includes(null)) this.#stored = state;

@@ -11,7 +11,7 @@ import { proxyClients } from '../proxy-clients.ts';
 export interface OpenCeremony extends Hosted {
   /** The name of the company that hosts the ceremony. */
   readonly host: string;
-  /** The time at which the current member's turn to contribute ends. Null if it is nobody's turn. */
+  /** The end of the current contributor's turn. Null if it is nobody's turn. */
   readonly busyUntilMs: number | null;
 }
 

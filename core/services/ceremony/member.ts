@@ -78,7 +78,7 @@ function storeOwn({ documents }: Participant, own: z.infer<typeof ownSchema>): P
 }
 
 /**
- * Whether the ceremony that made the network's newest proving keys dropped a contribution of this member.
+ * Whether a contribution of this member was dropped from the ceremony that made the network's newest proving keys.
  * A contribution is dropped if the host accepted it, but the keys do not include it. This function works offline.
  */
 export async function isDroppedFromKeys(participant: Participant): Promise<boolean> {

@@ -11,7 +11,7 @@ import { servedFiles } from './key-copies.ts';
 const invalidCodes = ['CEREMONY_INVALID', 'CEREMONY_KEY_INVALID', 'CEREMONY_POWERS_INVALID'];
 
 /**
- * Returns a function that checks the proposed proving keys in the background. That function returns `wait` until the check ends.
+ * Returns a function that checks the proposed proving keys in the background. Until the check ends, that function's ruling is `wait`.
  * If a download fails, a later call restarts the check.
  */
 export function proposedKeysCheck(host: CeremonyHost): (known: Network, next: Network) => Promise<Ruling> {
