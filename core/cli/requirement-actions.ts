@@ -104,7 +104,7 @@ export async function fund(options: HomeOptions): Promise<void> {
   await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));
 }
 
-/** Returns to the buyer the unspent coins that are still locked for a version 1 request. */
+/** Refunds the buyer's unspent coins that are still locked for a version 1 request. */
 export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
   const first = async (participant: Participant) => {
     const { blockNumber } = await reclaimEscrow(participant, id32(requestId, 'request'));

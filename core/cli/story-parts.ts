@@ -1,4 +1,4 @@
-/** Types and functions that the stages of the demo share. */
+/** Shared types and functions for the stages of the demo. */
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';

@@ -22,7 +22,7 @@ export function judgesClause(network: Network, market?: Hex): string | null {
   return pkg ? `${pkg.name} checks the data one day after the sale` : 'the sale times out, because its judge has left the network';
 }
 
-/** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text says that the operator checks. */
+/** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text names that operator as the judge. */
 export function checkClause(network: Network, market?: Hex): string {
   return judgesClause(network, market) ?? 'the operator of this network checks the data and decides';
 }

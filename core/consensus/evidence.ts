@@ -2,7 +2,7 @@
  * Proofs of misbehaviour: double votes, double proposals and amnesia (docs/consensus.md, "Misbehaviour").
  * Amnesia means that a validator voted COMMIT for a block, and later signed a VIEW-CHANGE that omits this block.
  * Each proof consists of two messages that the accused validator signed, so anyone can verify the proof.
- * Two messages that an honest validator signed must never form a proof.
+ * If a validator is honest, no pair of its messages may ever form a proof.
  */
 import type { Committee, MemberId } from './committee.ts';
 import { isProposal, type Proposal } from './proposal.ts';
@@ -59,7 +59,7 @@ export function isProof(committee: Committee, verify: Verify, evidence: Evidence
 
 /**
  * Returns whether the two messages show amnesia.
- * A member that votes COMMIT gets a lock on the block. Amnesia means that the member's later VIEW-CHANGE omits this lock.
+ * When a member votes COMMIT, it gets a lock on the block. Amnesia means that the member's later VIEW-CHANGE omits this lock.
  */
 export function forgets(viewChange: ViewChange, commit: MemberVote): boolean {
   const { phase, member, height, view, blockHash } = commit;

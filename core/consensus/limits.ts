@@ -49,12 +49,12 @@ export const blocksLeftOutMax = 5;
 
 /**
  * The highest height, view, term or log index that a member accepts. Honest members never reach this limit.
- * The limit is far below 2^53, so a counter that starts at the limit and keeps counting up still cannot overflow.
+ * The limit is far below 2^53, so a counter cannot overflow even if it starts at the limit and keeps counting up.
  */
 export const counterMax = 2 ** 48;
 /**
  * Maximum count and total size of the Raft entries that a leader keeps for slow followers.
- * A follower that needs older entries fetches final blocks instead.
+ * If a follower needs older entries, it fetches final blocks instead.
  */
 export const logEntriesMax = 256;
 export const logBytesMax = 33_554_432;
@@ -82,14 +82,14 @@ export const conflictingVotesMax = 2;
 export const ownVotesMax = 64;
 /**
  * A member keeps votes and PRE-PREPAREs for this many heights above its last final block.
- * One height is not enough, because a peer that is one block ahead already votes at the second height.
+ * One height is not enough. If a peer is one block ahead, it already votes at the second height.
  */
 export const heightsAheadMax = 2;
 /** Maximum number of PRE-PREPAREs kept per proposer for upcoming heights and views. */
 export const prePreparesPerProposerMax = 2;
 /**
  * Maximum count and total size of the block bodies that a member caches until their height is final.
- * The member never evicts a body that it needs to make progress.
+ * The member never evicts a body that it needs in order to make progress.
  */
 export const bodiesMax = 256;
 export const bodiesBytesMax = 67_108_864;

@@ -12,7 +12,7 @@ export type Members = readonly (readonly Uint8Array[])[];
 
 /**
  * One change of the membership.
- * `replace` is a change of its own, because a removal followed by an addition would briefly leave a group of 3 too small.
+ * `replace` is a separate kind of change. With a removal and then an addition, a group of 3 would briefly have too few members.
  */
 type MembershipChange =
   | { readonly kind: 'add'; readonly group: number; readonly key: Uint8Array }

@@ -1,5 +1,5 @@
 /**
- * Drives the state machine, both in real validators and in the simulator. A node that is not a member follows the chain as an observer.
+ * Drives the state machine, both in real validators and in the simulator. If a node is not a member, it follows the chain as an observer.
  * The runtime verifies incoming messages, and starts a new state machine for each epoch.
  * After each step, the runtime first writes the step's records to disk. Only then does it send the messages and carry out the actions.
  * The vote log and the ledger use callbacks instead of promises, so that the simulator can control the order of events.

@@ -1,6 +1,6 @@
 /**
- * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/consensus.md). A member that has signed a
- * VIEW-CHANGE never votes in a lower view.
+ * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/consensus.md).
+ * After a member has signed a VIEW-CHANGE, it never votes in a lower view.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';
@@ -141,7 +141,7 @@ export function summaryOf(viewChanges: readonly ViewChange[]): { finalHeight: nu
  * 1. The VIEW-CHANGEs are for exactly this view. They come from a quorum of groups, and from a majority of each of these groups.
  * 2. The highest reported final block has a certificate.
  * 3. Among the reported locks at the next height, the lock with the highest view has a certificate.
- * 4. Every different lock that is reported at that height has a lower view than the certified lock.
+ * 4. If a reported lock at that height differs from the certified lock, the reported lock has a lower view.
  */
 export function isNewView(committee: Committee, verify: Verify, epochStart: EpochStart, newView: NewView): boolean {
   const { view, viewChanges, finalCertificate, lockCertificate } = newView;

@@ -1,8 +1,8 @@
 /**
- * Votes and certificates. The votes of a majority of a group's members (validators) form a group vote.
- * The group votes of a quorum of groups form a certificate.
+ * Votes and certificates. A *group vote* consists of the votes of a majority of a group's members (validators).
+ * A *certificate* consists of group votes from a quorum of groups.
  * An honest member signs at most one block for each combination of network, epoch, group, height, view and phase.
- * This rule still applies if the member's group elects a new Raft leader in between.
+ * This rule still applies after the member's group has elected a new Raft leader.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';
 import type { Committee, GroupId } from './committee.ts';

@@ -1,7 +1,7 @@
 /**
  * Encrypts and decrypts files. An encrypted file has a header, followed by AES-256-GCM chunks.
  * See docs/formats-files.md, "The encrypted file".
- * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), which the tools age and Tink also use.
+ * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), which is also used in the tools `age` and Tink.
  * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -37,7 +37,7 @@ interface FileHeader {
 export interface FileLabel {
   /** The encoded source context. It is the associated data of every chunk. */
   readonly context: Uint8Array;
-  /** The length of the plaintext, in bytes. It equals the length that the source context states. */
+  /** The length of the plaintext, in bytes. It equals the length in the source context. */
   readonly plaintextBytes: number;
   readonly chunkBytes: number;
 }
@@ -155,7 +155,7 @@ export function decodeFileHeader(bytes: Uint8Array): FileHeader {
   return { chunkBytes };
 }
 
-/** Derives the key that encrypts the chunks from the encapsulated key. The derivation is HKDF-SHA-256, with the file's header as salt. */
+/** Uses the encapsulated key to derive the key for the chunks. The derivation is HKDF-SHA-256, with the file's header as salt. */
 function fileKey(aead: Aead, encapsulatedKey: Uint8Array, header: FileHeader): AeadKey {
   assert(encapsulatedKey.length === 32, 'an encapsulated key must have 32 bytes');
   return aead.key(hkdf(sha256, encapsulatedKey, encodeFileHeader(header), utf8('vouchsafe:1:file'), 32));

@@ -193,7 +193,7 @@ export class Replica {
     return this.#bodies.get(hash);
   }
 
-  /** If the NEW-VIEW has a lock at the next height, the hash of the locked block. The primary must propose that block again. */
+  /** The hash of the locked block, if the NEW-VIEW has a lock at the next height. The primary must propose that block again. */
   get lockedHash(): Hex | null {
     const newView = this.#newView;
     if (newView === null || newView.lockCertificate === null) return null;

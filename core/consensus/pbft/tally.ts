@@ -1,6 +1,6 @@
 /**
  * Combines the votes of members (validators) into group votes, and group votes into certificates.
- * The tally keeps a limited number of votes for each member and each group. A member that sends too many votes loses only its own votes.
+ * The tally keeps a limited number of votes for each member and each group. If a member sends too many votes, it loses only its own.
  * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';

@@ -532,7 +532,7 @@ export class Raft<Entry> {
   /**
    * Returns whether the leader has been in office for at least `cooldownMs`.
    * When such a stable leader is lost, the existing cooldowns end, so any other member may become the next leader.
-   * The result ignores whether this member suspects the leader, because an honest leader that crashes is suspected too.
+   * The result ignores whether this member suspects the leader, because followers also suspect an honest leader after it crashes.
    */
   #isLeaderStable(): boolean {
     return this.#leader !== null && this.#leaderHeardAt - this.#followedAt >= ticks(cooldownMs);

@@ -48,7 +48,7 @@ export class Directory {
 }
 
 /**
- * Returns a group's supervisor. The supervisor is a follower to which other groups send their votes, in addition to the leader.
+ * Returns a group's supervisor. The supervisor is a follower. Other groups send their votes to both the leader and the supervisor.
  * The followers take turns as supervisor, and the role moves on with each term.
  */
 export function supervisorOf(committee: Committee, group: GroupId, leader: { readonly member: MemberId; readonly term: number }): MemberId {

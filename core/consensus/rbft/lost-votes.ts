@@ -96,7 +96,7 @@ export class LostVotes {
     if (finalCertificate !== null) replica.onCertificate(finalCertificate);
   }
 
-  /** Ends recovery once all heights at which this member may have forgotten a vote are final. */
+  /** Ends recovery once a block is final at every height where this member may have forgotten a vote. */
   onFinal(height: number): void {
     if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
     this.#state = 'normal';

@@ -341,7 +341,7 @@ export class RbftMachine {
     }
   }
 
-  /** Returns whether the leader should replicate an entry, because the entry may still be useful to a follower. */
+  /** Returns whether an entry may still be useful to a follower. The leader replicates only such entries. */
   #isRelayed(entry: LogEntry): boolean {
     const { final } = this.#replica;
     switch (entry.kind) {
@@ -515,7 +515,7 @@ export class RbftMachine {
     for (const vote of this.#book.votesAt(this.#replica.final.height + 1)) this.#out.send(leader, { kind: 'vote', vote });
   }
 
-  /** Returns the entries that a new leader needs to continue the work on the next block. */
+  /** Returns the entries that a new leader needs in order to continue the work on the next block. */
   #heldEntries(): LogEntry[] {
     const { newView, lock, final } = this.#replica;
     return [
@@ -563,7 +563,7 @@ export class RbftMachine {
 
   /**
    * Forwards another group's message to this member's leader.
-   * The supervisor forwards nothing, because a group that sends a message to the supervisor also sends it to the leader.
+   * If this member is the supervisor, it forwards nothing, because other groups send each message to both the supervisor and the leader.
    */
   #forward(from: MemberId, message: Message): void {
     const leader = this.#raft.leader;

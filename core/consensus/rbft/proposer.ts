@@ -39,8 +39,8 @@ export class Proposer {
 
   /**
    * Handles a new height, view or leader.
-   * Members may have voted for a block that this leader does not have. Only a newly elected leader takes time to fetch such a block.
-   * If every leader did so, a faulty member could delay every proposal by voting for a block that does not exist.
+   * Members may have voted for a block that this leader does not have. The leader waits for such a block only right after its election.
+   * If the leader always waited, a faulty member could delay every proposal by voting for a block that does not exist.
    */
   onSlot(now: number, isNewLeader: boolean): void {
     this.#building = null;
