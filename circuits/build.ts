@@ -97,7 +97,7 @@ async function compile(circuit: CircuitEntry, sources: string): Promise<void> {
   }
 }
 
-/** Removes the temporary files that killed processes left behind. The names of these files end in the process id and `.partial`. */
+/** Removes the temporary files of processes that were killed. The names of these files end in the process id and `.partial`. */
 export function removeLeftovers(folder: string): void {
   for (const name of existsSync(folder) ? readdirSync(folder) : []) {
     const maker = /\.(\d+)\.partial$/.exec(name)?.[1];
@@ -168,7 +168,7 @@ function sourcesHash(circuit: CircuitEntry): string {
 }
 
 /**
- * Lists the template file `first` and the project's template files that it includes, directly or indirectly.
+ * Lists the given template file and all of the project's template files that it includes, directly or indirectly.
  * A change to any other template file does not cause this circuit to be compiled again.
  */
 function templatesOf(first: string): readonly string[] {

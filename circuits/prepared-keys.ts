@@ -37,7 +37,10 @@ export async function preparedKeys(circuit: string, report: (text: string) => vo
   }
 }
 
-/** Waits for the lock. The process that has the lock writes its progress to the file `reports`, and each line is passed to `report`. */
+/**
+ * Waits for the lock. Meanwhile, the lock's holder writes its progress to a file, whose path is `reports`.
+ * This function passes each line of that file to `report`.
+ */
 async function acquireLock(lock: string, reports: string, report: (text: string) => void): Promise<HomeLock> {
   for (let relayed = 0; ; await wait(retryMs)) {
     try {

@@ -2,7 +2,7 @@
 #pragma once
 #include "window-sum.h"
 
-// Each scalar is split into digits of `bits` bits, and a digit's position w is called a window. For each digit and
+// Each scalar is split into 13-bit digits (see `bits`). A digit's position w is called a window. For each digit and
 // each window, the table stores digit * 2^(bits * w) * point. So scalar * point is the sum of one table entry per
 // window. Thousands of scalars are processed in one batch, so their additions can share one division (see Adder).
 template <class G> class Multiples {

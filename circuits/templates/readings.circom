@@ -91,7 +91,7 @@ template Readings(CELLS) {
     signal emptyAfter <== emptyBefore + rowCount - valueCount;
     signal sumAfter <== sumBefore + total - rowCount - valueCount;
 
-    // `before` is the hash of the totals so far. Such a hash is never 0, so before = 0 marks the first segment, whose totals start at 0.
+    // The signal `before` is the hash of the totals so far. No such hash is 0, so 0 marks the first segment, whose totals start at 0.
     signal first <-- before == 0 ? 1 : 0;
     first * (first - 1) === 0;
     signal from <== Poseidon(7)([TAG_STATE(), summary, salt, hashBefore, valuesBefore, emptyBefore, sumBefore]);
@@ -101,7 +101,7 @@ template Readings(CELLS) {
     first * emptyBefore === 0;
     first * sumBefore === 0;
 
-    // after = 0 marks the last segment. The totals, and the hash of all cells, must then equal the values in the summary.
+    // If the signal `after` is 0, this is the last segment. The totals, and the hash of all cells, must then match the summary.
     signal last <-- after == 0 ? 1 : 0;
     last * (last - 1) === 0;
     signal to <== Poseidon(7)([TAG_STATE(), summary, salt, hashAfter, valuesAfter, emptyAfter, sumAfter]);

@@ -1,4 +1,4 @@
-// The circuit `requirement` checks that a dataset meets a requirement. `datasetRoot` identifies the dataset, and h the requirement.
+// This circuit checks that a dataset meets a requirement. `datasetRoot` identifies the dataset, and `h` identifies the requirement.
 pragma circom 2.1.6;
 include "slot.circom";
 

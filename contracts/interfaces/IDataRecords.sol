@@ -5,7 +5,7 @@ pragma solidity 0.8.37;
 /// @notice Stores an owner's commitment to a dataset, which is a hash of the data.
 /// The datasetId is derived from the owner's address, so no other account can record a dataset with that id.
 /// Invariant: each datasetId has one permanent record, and therefore only one header (the ciphertext with the dataset's key).
-/// A buyer's re-encryption key works for any header of the dataset. So earlier buyers could also decrypt a second header.
+/// A buyer's re-encryption key works for any header of the dataset. If a second header were allowed, earlier buyers could decrypt it too.
 interface IDataRecords {
   /// @notice All fields are zero if there is no record.
   struct DataRecord {

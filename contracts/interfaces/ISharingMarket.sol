@@ -67,7 +67,7 @@ interface ISharingMarket {
   /// @notice The commercial terms, fixed when the requirement is published.
   struct Terms {
     uint128 price; // wei per offer
-    uint128 bond; // from 1 wei up to the price. The owner pays a bond when calling {offer}, and the consumer when calling {notDelivered}.
+    uint128 bond; // from 1 wei up to the price. The owner pays a bond with {offer}. The consumer pays one with {notDelivered}.
     uint64 deadline; // Unix seconds: the last second to make, prove and accept offers
     uint32 grantWindow; // seconds that the owner has for {grant}, counted from {accept}
     uint32 deliverWindow; // seconds allowed for the delivery, counted from {grant}; {notDelivered} restarts this period
@@ -88,7 +88,7 @@ interface ISharingMarket {
     Terms terms;
   }
 
-  /// @notice One offer. When the offer ends, the contract credits its price and bonds to the parties, and sets these fields to 0.
+  /// @notice One offer. When it ends, the contract credits the price and the bonds to the parties, and sets those amounts to 0 here.
   struct Offer {
     OfferState state;
     address owner;
@@ -369,7 +369,7 @@ interface ISharingMarket {
   /// In all other cases, the owner gets that bond back.
   function refund(uint256 offerId) external;
 
-  /// @notice Returns the owner's bond if the consumer has not accepted the offer. Anyone may call this after the offer's deadline.
+  /// @notice Gives the owner's bond back if the consumer has not accepted the offer. Anyone may call this after the offer's deadline.
   function expire(uint256 offerId) external;
 
   /// @notice The owner revokes the offer. Before acceptance, the owner gets the bond back. Between acceptance and delivery, the consumer

@@ -6,7 +6,7 @@ import {IAuthorities} from '../interfaces/IAuthorities.sol';
 import {vm} from './Cheatcodes.sol';
 
 /// @notice Signs calls with the keys of 16 companies. The companies are numbered in ascending order of their addresses.
-/// Each parameter `set` is a bit mask, in which bit i selects company i.
+/// Each parameter named `set` is a bit mask, in which bit i selects company i.
 abstract contract Majority {
   uint256 internal constant COMPANIES = 16;
   uint256 internal constant THREE = 0x07;

@@ -12,7 +12,7 @@ import {vm} from './Cheatcodes.sol';
 import {Majority} from './Majority.sol';
 import {TradeScene} from './TradeMarket.t.sol';
 
-/// @notice Tests splitting a PKG among authorities. A network that already has members and one dataset gets new contracts.
+/// @notice Tests the split of a PKG among authorities. The network starts with members and one dataset, and then gets new contracts.
 /// One company is the sole authority until a test calls `finishSplit`.
 contract SplitTest is TradeScene, Majority {
   uint256 private constant SOLE = 1;

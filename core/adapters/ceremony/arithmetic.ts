@@ -13,8 +13,9 @@ const THREADS_MAX = 4;
 const TERMS_PER_BATCH = 4096;
 const POINTS_PER_BATCH = 65_536;
 /**
- * The number of rounds in the random test that all points are in the subgroup G2. One round misses a point outside G2 with a probability
- * of about 1/10069. (10069 is the smallest prime factor of G2's cofactor.) Ten rounds reduce that probability to less than 2^-128.
+ * A random test checks that all points are in the subgroup G2. This constant is the number of rounds in that test.
+ * One round misses a point outside G2 with a probability of about 1/10069. (10069 is the smallest prime factor of G2's cofactor.)
+ * Ten rounds reduce that probability to less than 2^-128.
  */
 const SUBGROUP_ROUNDS = 10;
 

@@ -20,7 +20,7 @@ export class Constraints {
   readonly sizes: [number, number, number] = [0, 0, 0];
   readonly #rows: Buffer;
   /**
-   * The element at index (3 * wire + side) lists that wire's entries on that side.
+   * The element at index (3 * wire + side) lists the entries of that wire on that side.
    * Each entry has two numbers: its row, and the offset of its coefficient in `#rows`.
    */
   readonly #columns: (number[] | undefined)[];

@@ -128,7 +128,8 @@ async function inverseTransform(arithmetic: Arithmetic, group: GroupName, input:
   const points = new Uint8Array(size * POINT_BYTES[group]);
   points.set(input);
   for (let stride = 1; stride < size; stride *= 2) {
-    // The output consists of blocks. Each block has `stride` sums of two points, followed by the `stride` differences of the same points.
+    // The output consists of blocks. Each block has n sums of two points, where n is `stride`.
+    // The n differences of the same points follow these sums.
     const blockOf = (index: number) => Math.floor(index / (2 * stride)) * stride;
     const pairs = await arithmetic.combine(group, size, (index) => {
       const source = blockOf(index) + (index % stride);

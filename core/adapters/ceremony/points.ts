@@ -34,7 +34,10 @@ export function randomSecret({ r }: Curve): bigint {
   return 2n + (fromBigEndian(randomBytes(64)) % (r - 2n));
 }
 
-/** Returns `count` scalars for a random linear combination. In each scalar, the lowest `bytes` bytes are random and the rest are 0. */
+/**
+ * Returns `count` scalars for a random linear combination.
+ * In each scalar, the lowest bytes are random and the rest are 0. The parameter `bytes` says how many are random.
+ */
 export function randomWeights(count: number, bytes = 16): Uint8Array {
   const weights = new Uint8Array(randomBytes(count * SCALAR_BYTES));
   for (let at = 0; at < weights.length; at += SCALAR_BYTES) weights.fill(0, at + bytes, at + SCALAR_BYTES);

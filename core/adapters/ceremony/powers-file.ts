@@ -10,7 +10,7 @@ export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as
 
 /**
  * A phase 1 file contains these four lists of points, called series. Point i of a series is the group's generator times (factor * tau^i).
- * A factor of null means 1. A file that is prepared for phase 2 also stores each series converted to Lagrange bases.
+ * A factor of null means 1. If the file is prepared for phase 2, it also stores the Lagrange bases of each series.
  * The file has one basis for each of the sizes 1, 2, 4 and so on.
  */
 export const series = {

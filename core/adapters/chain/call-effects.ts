@@ -33,7 +33,7 @@ export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
 
 /**
  * Returns the call's arguments in hexadecimal if `call` invokes `method` on the contract at `target`. Otherwise returns null.
- * Also returns null if the call sends coins or has extra bytes, because an operator who reviews only the arguments would miss them.
+ * Also returns null if the call sends coins or has extra bytes. An operator who reviews only the arguments would miss those coins or bytes.
  */
 export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
   if (call.target !== target) return null;

@@ -41,7 +41,7 @@ export interface ChainHistory {
   offersMade(owner: Hex): Promise<bigint[]>;
   /** Returns the ids of the version 1 offers that the consumer has accepted. Accepting an offer locks its price. */
   acceptances(consumer: Hex): Promise<bigint[]>;
-  /** `requests`, `sales` and `bought` read the markets of version 2. They return empty lists if the network has no such market. */
+  /** The next three methods read the markets of version 2. If the network has no such market, these methods return empty lists. */
   requests(buyer: Hex): Promise<PublishedRequest[]>;
   sales(owner: Hex): Promise<bigint[]>;
   bought(buyer: Hex): Promise<bigint[]>;
