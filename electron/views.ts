@@ -289,7 +289,7 @@ export const inspectionView = z.strictObject({
     time: z.array(z.int()),
     sensor: z.array(z.int()),
   }),
-  /** The columns of the file. Some files have one row for each combination of sensor and time. For them, this lists the sensors. */
+  /** The columns of the file. If the file has one row for each combination of sensor and time, this field lists the sensors instead. */
   columns: z.array(
     z.strictObject({
       name: line(titleLengthMax),
@@ -664,7 +664,7 @@ export const blockView = z.strictObject({
   proposer: line(60),
 });
 export type BlockView = z.infer<typeof blockView>;
-/** The status that one validator of a group reports. Most fields are null if the validator is unreachable. */
+/** The status of one validator in a group, as reported by that validator. Most fields are null if the validator is unreachable. */
 export const memberView = z.strictObject({
   key: id32,
   url: line(300).nullable(),

@@ -31,8 +31,8 @@ export interface NetworkPorts {
   /** Called after a version 1 network has been upgraded and its services have started with the new network file. */
   onUpgraded(id: string): void;
   /**
-   * Reports a change in the result of {@link Networks.views}. It is needed only for changes that neither the installation nor the
-   * supervisor reports.
+   * Reports a change in the result of {@link Networks.views}.
+   * This callback is needed only if neither the installation nor the supervisor reports the change.
    */
   changed(): void;
   log(line: string): void;

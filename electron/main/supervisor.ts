@@ -116,7 +116,7 @@ export class Services {
 
   /**
    * Starts a service if it is not running, and resolves when the service accepts calls.
-   * A service that reported a startup error earlier is started again. To start a service that crashed too often, use {@link restart}.
+   * If the service's last start failed, this method tries again. If the service crashed too often, use {@link restart} instead.
    * @throws the AppError that prevents the service from running
    */
   async start(plan: ServicePlan): Promise<void> {

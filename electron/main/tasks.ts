@@ -106,7 +106,7 @@ export class Tasks {
 
   /**
    * Records the background tasks that a vault reports. The callback `cancel` stops one of these tasks.
-   * Ignores malformed reports, and reports about a task that belongs to another vault.
+   * Ignores a report if it is malformed, or if its task belongs to another vault.
    */
   noteWork(vault: string, value: unknown, cancel: (id: string) => void): void {
     const records = (Array.isArray(value) ? value.slice(0, workMax) : [value]).flatMap((record) => workRecord.safeParse(record).data ?? []);

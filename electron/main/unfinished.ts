@@ -46,8 +46,8 @@ export function markUnfinished(folder: string): void {
 }
 
 /**
- * Removes the marked folders in `parent`. A folder that is listed in `known` stays, and only its marker is removed. Call this function once
- * at startup.
+ * Removes the marked folders in `parent`. If a folder is listed in `known`, the folder stays, and only its marker is removed.
+ * Call this function once at startup.
  */
 export async function clearUnfinished(parent: string, known: readonly string[]): Promise<void> {
   for (const mark of await readdir(parent).catch(noFolder)) {

@@ -1,7 +1,7 @@
 /**
  * Runs, in the data process, the file operations that vaults request. table-work.ts and file-work.ts list these operations.
  * Each operation validates its arguments, reports its progress and can be cancelled.
- * Invariant: writes to one dataset run one at a time, in the order in which they were requested.
+ * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
  */
 
 import { settleFolders } from '../../core/adapters/datasets/home-folders.ts';
@@ -83,7 +83,7 @@ export class FileWorker {
     await Promise.all(this.#turns.values());
   }
 
-  /** Runs one operation. An operation that writes first waits for earlier writes to the same data. */
+  /** Runs one operation. If the operation writes data, it starts only after all earlier writes to that data have ended. */
   async #work(home: string, workshop: object, { name, checked, writes }: Piece, context: CallContext): Promise<unknown> {
     const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
     const signal = AbortSignal.any([context.signal, this.#stopping.signal]);

@@ -19,7 +19,7 @@ import type { StartedService, Surroundings } from './service-process.ts';
 import { morePaths, path } from './work-shapes.ts';
 
 /**
- * The schemas of the window requests that the main process forwards.
+ * The schemas of the requests that come from a window through the main process.
  * The main process has replaced each file token (a random id) with the file's path, and has added fields such as `home`.
  */
 const windowShapes = {

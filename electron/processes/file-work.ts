@@ -23,7 +23,10 @@ type GivenTo<Name extends FileWorkName> =
 
 interface FileWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
-  /** Returns the offer id of the received data that the method writes to. Writes to the same data run one at a time, in order. */
+  /**
+   * Returns the offer id of the received data that the method writes to.
+   * If several calls write to the same data, they run one at a time, in order.
+   */
   readonly writes?: (...given: Given) => string;
 }
 

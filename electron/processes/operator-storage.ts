@@ -17,8 +17,8 @@ const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadByt
 export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
-      // Each market numbers its nodes from 1, so a node can have different numbers in different markets. The name of a local node's process
-      // contains the node's number in the first market. Look up that number.
+      // In each market, the nodes are numbered from 1, so a node can have different numbers in different markets.
+      // The name of a local node's process contains the node's number in the first market. Look up that number.
       const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
       const state =
         peer === null || index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);

@@ -88,7 +88,7 @@ export function runService(start: (config: unknown, surroundings: Surroundings) 
     main.answer({ ...service.handlers, stop });
   };
   const stop = async () => {
-    // If the service is still starting, wait until the start ends. Otherwise the resources that the start opens would stay open.
+    // If the service is still starting, wait until the start ends. Otherwise the service could not close what it has opened.
     await starting?.catch(() => undefined); // a failed start has already cleaned up and reported its error
     await service?.stop();
     setImmediate(() => process.exit(0));

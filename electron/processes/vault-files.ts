@@ -29,7 +29,7 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
 
 /**
  * Returns a stub for each method in `work`. A stub forwards its call to the data process.
- * The stub accepts the arguments that the method's `takes` list describes, followed by an options object.
+ * The stub accepts one argument for each schema in the method's field `takes`, followed by an options object.
  */
 function remoteMethods(
   channel: 'files.work' | 'tables.work',

@@ -217,7 +217,8 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
 }
 
 /**
- * Before the vault stops, asks the data process to prove the readings of the datasets that wait to be recorded.
+ * Before the vault stops, asks the data process to finish proving the readings of published datasets.
+ * This applies to each version 2 dataset that is still on the agenda and is not paused.
  * In the result, `left` is true if the vault gave the data process any such work.
  */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
@@ -230,7 +231,10 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
   return { left: true };
 }
 
-/** Creates the handlers of the vault's channels. The handlers listed in `sending` notify the windows of changes even if they fail. */
+/**
+ * Creates the handlers of the vault's channels.
+ * If a channel is listed in `sending`, its handler tells the windows to reload their data, even after a failure.
+ */
 function handlersOf(vault: Vault, watched: WatchedFiles): Handlers {
   const { changed } = vault;
   const answers = { ...answersOf(vault, watched), ...watched.answers };

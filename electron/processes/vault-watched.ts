@@ -1,4 +1,4 @@
-/** The user can choose a watched folder, whose new files the vault imports and publishes automatically. Each import appears as a task. */
+/** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../core/base/app-error.ts';
 import { datasets } from '../../core/services/datasets.ts';

@@ -109,7 +109,7 @@ export interface Shown {
 /**
  * Builds a report about an agenda entry for the tasks drawer, or returns undefined if there is nothing to show.
  * There is nothing to show for a running step that has reported no progress yet, or for finished work that was never shown.
- * Work that a window started gets no report either, because the main process already lists that work as a task.
+ * If a window started the work, there is no report either, because the main process already lists that work as a task.
  */
 export function workOf(participant: Participant, name: EntryName, view: EntryView | null, shown: Map<string, Shown>): Work | undefined {
   const id = workId(participant, name);

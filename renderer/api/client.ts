@@ -27,7 +27,7 @@ import {
 import { english, say } from '../../electron/language.ts';
 import { type ErrorView, errorView, type FileView, fileView, type ProgressView, type TaskView } from '../../electron/views.ts';
 
-// Stop zod from using `eval` for speed, because the content security policy forbids `eval`.
+// By default, zod uses `eval` for speed. Turn that off, because the content security policy forbids `eval`.
 z.config({ jitless: true });
 
 interface Bridge {
