@@ -24,8 +24,8 @@ export function OwnNode({ network: { id: networkId, groups } }: { readonly netwo
     },
   });
   const own = seen?.members.find(({ isOwn }) => isOwn);
-  // `groups` lists validators only on the computer of the company that created the network.
-  // That company needs no extra node, because it already runs the nodes that the network file lists.
+  // `groups` is empty unless this computer's company created the network.
+  // The network's creator needs no extra node, because it already runs the nodes that the network file lists.
   if (seen === undefined || groups.length > 0) return null;
   const { ownNode } = seen;
   return (

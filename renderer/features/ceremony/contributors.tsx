@@ -56,7 +56,7 @@ export function Keys(props: ContributorsProps) {
 /** Like {@link Keys}, but lists the contributors only after this computer has verified their contributions. */
 export function CheckedKeys(props: ContributorsProps) {
   const t = useTexts('ceremony');
-  // New proving keys have other contributors. The cache key includes the contributors, so new proving keys are checked again.
+  // When the proving keys change, so does the list of contributors. The cache key includes that list, so the new keys are checked too.
   const check = useQuery({
     queryKey: ['network.checkKeys', props.contributors],
     queryFn: () => call('network.checkKeys', {}),

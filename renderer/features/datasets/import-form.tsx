@@ -150,8 +150,8 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
 /**
  * Builds a preset (saved import settings) from the user's choices.
  * The preset stores only the units that the user changed. For all other columns, a later import uses the units found in its own file.
- * The preset lists the columns to import only if the user excluded some.
- * The reason is that a later import skips every column that is not on this list, including new columns.
+ * If the user excluded some columns, the preset lists the selected ones. Otherwise it has no list of columns.
+ * A list has a drawback: a later import skips every column that is not on it, including new columns.
  */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
   const units = columns.flatMap(({ name: column, unit }, place) => {

@@ -16,7 +16,7 @@ export function totalOf(payments: readonly PaymentView[]): string {
   return String(payments.reduce((sum, { offer }) => sum + BigInt(offer.price), 0n));
 }
 
-/** Returns the month of a Unix time in the local time zone, such as `2026-03`. */
+/** Converts a Unix time to a month such as `2026-03`, using the local time zone. */
 export function monthOf(seconds: number): string {
   const day = new Date(seconds * 1000);
   return `${day.getFullYear()}-${String(day.getMonth() + 1).padStart(2, '0')}`;
@@ -27,7 +27,10 @@ export function paidIn(period: string, payments: readonly PaymentView[]): readon
   return payments.filter(({ atSeconds }) => monthOf(atSeconds).startsWith(period));
 }
 
-/** Returns the months that have payments, newest first. If several of these months are in one year, that year follows them in the list. */
+/**
+ * Returns the months that have payments, newest first.
+ * If a year has payments in several months, the list also has an entry for the whole year: `2026-03`, `2026-01`, `2026`.
+ */
 export function periodsOf(payments: readonly PaymentView[]): readonly string[] {
   const months = [...new Set(payments.map(({ atSeconds }) => monthOf(atSeconds)))];
   const years = months.map((month) => month.slice(0, 4)).filter((year, place, all) => all.indexOf(year) !== place);

@@ -60,7 +60,7 @@ export function turnKey({ chainState, waitsFor, workState, possibleSteps }: Offe
   return chainState;
 }
 
-/** Returns whether the user can resume work on the offer that this computer has not finished. */
+/** Returns whether this computer has unfinished work for the offer, and the user can resume that work now. */
 export function canContinue({ workState, chainState, waitsFor }: OfferView): boolean {
   if (workState === null || workState === 'ended') return false;
   if (isOver({ chainState })) return false;

@@ -67,7 +67,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
   return { forMe: forMe.toSorted(soonest), forOthers: forOthers.toSorted(soonest) };
 }
 
-/** Adds all items that are not offers to the two lists. These items are about membership, datasets, requests, the outbox and backups. */
+/** Fills the two lists with everything except offers: items about membership, datasets, requests, the outbox and backups. */
 function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
   if (identity !== null && identity.state !== 'enrolled') {
     (identity.state === 'pending' ? forOthers : forMe).push({

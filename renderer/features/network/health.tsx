@@ -8,7 +8,7 @@ import { ErrorPanel, Notice, Skeleton } from '../../ui/index.ts';
 import { operatorHealth } from './network-health.ts';
 
 const kinds = { working: 'success', weakened: 'warning', down: 'danger' } as const;
-/** The notice polls, because no event reports that a validator has failed. */
+/** The status is polled, because the window receives no event when a validator fails. */
 const often = { everyMs: 3_000 };
 
 /** `children` are extra lines about fault tolerance. They are hidden while the network is down. */

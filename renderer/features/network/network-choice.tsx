@@ -50,7 +50,7 @@ export function useOwnNetwork(): { readonly network: OwnNetworkView | null; read
   return { network, choice };
 }
 
-/** Renders `children` if the network is running. Otherwise it offers to create, join or start the network. */
+/** Renders `children` if the network is running. Otherwise renders a placeholder that helps the user create, join or start a network. */
 export function WhileRunning({
   network,
   children,

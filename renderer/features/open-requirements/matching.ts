@@ -37,7 +37,10 @@ export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<strin
   return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
 }
 
-/** Returns the requests that at least one dataset fits or nearly fits. Leaves out requests for which the user has already made an offer. */
+/**
+ * Returns the requests for which the user has a suitable dataset: one whose `Fit` is `fits` or `nearly`.
+ * Leaves out requests for which the user has already made an offer.
+ */
 export function matchingRequests(all: readonly OpenRequirement[], offers: readonly OfferView[]): readonly OpenRequirement[] {
   const offered = offeredRequests(offers);
   return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));

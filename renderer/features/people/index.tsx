@@ -24,7 +24,7 @@ import {
 } from '../../ui/index.ts';
 import styles from './people.module.css';
 
-/** Routes: `/people` and `/people/:address`. With an address, the person who has that address comes first in the list. */
+/** Routes: `/people` and `/people/:address`. The second route puts the person with that address at the top of the list. */
 export default function People() {
   const t = useTexts('people');
   const people = useCall('person.list', {});

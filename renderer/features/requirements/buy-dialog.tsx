@@ -31,7 +31,8 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces the terms.
   const [agreed, setAgreed] = useState<string>();
   // The dialog hides the offer, so the buyer would not notice if the owner changed the offer now.
-  // The dialog therefore keeps the first hash of the offer's description that it loads. If the offer changes later, the purchase fails.
+  // The dialog therefore stores the hash of the offer's description once, and never updates it.
+  // If the offer changes later, the purchase fails.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);

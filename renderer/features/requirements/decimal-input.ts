@@ -1,5 +1,5 @@
 /**
- * Parses numbers that the user types in the number format of their language. The results are decimal strings or amounts in wei.
+ * Parses numeric input according to the number format of the user's language. The results are decimal strings or amounts in wei.
  * The functions reject ambiguous input, because a wrong guess could change a price or a bound by a factor of 1000.
  */
 import { parseCoins } from '../../../core/base/coins.ts';

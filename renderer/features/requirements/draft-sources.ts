@@ -56,7 +56,7 @@ export function startFromRequest(
 
 /**
  * Builds a draft from a catalogue entry. The entry does not say how many of the dataset's cells are empty.
- * So the draft asks for only half as many rows as the entry lists.
+ * Empty cells do not count towards the minimum number of rows, so the draft asks for only half of the entry's row count.
  */
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');

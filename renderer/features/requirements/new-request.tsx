@@ -1,6 +1,6 @@
 /**
  * The page for a new request.
- * If the route refers to an existing request or a catalogue entry, the form starts with a copy of its values.
+ * If the route refers to an existing request or a catalogue entry, the form starts with the values of that request or entry.
  */
 import { useCall } from '../../api/client.ts';
 import { useLanguage } from '../../app/texts.ts';

@@ -171,7 +171,10 @@ function Draft({
   );
 }
 
-/** A button that returns the buyer's money for an expired request. The market contract of version 1 still holds that money. */
+/**
+ * A button that returns the buyer's money for an expired request.
+ * Only requests of version 1 need this button, because their market contract holds money for each request.
+ */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
   const t = useTexts('requirements');
   const language = useLanguage();

@@ -191,7 +191,7 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
 
 /**
  * Parses the conditions of a numeric column.
- * Each bound is optional. If the user turns on the condition on the mean, that condition needs at least one bound.
+ * Each bound is optional. But if `meanUsed` is true, the mean needs at least one bound.
  */
 function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];

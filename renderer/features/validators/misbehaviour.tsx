@@ -1,4 +1,4 @@
-/** Lists the proofs that validators have misbehaved. These proofs are recorded on the chain. */
+/** Lists the proofs of misbehaviour by validators. These proofs are recorded on the chain. */
 import { useLocation } from 'wouter';
 import type { MisbehaviourView, ValidatorsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
@@ -13,7 +13,7 @@ export interface MisbehaviourProps {
   readonly onReplace: (key: string) => void;
 }
 
-/** Shows the proofs, newest first. Each accused validator that is still in a group gets a button that replaces it. */
+/** Shows the proofs, newest first. If an accused validator is still in a group, a button lets the operator replace that validator. */
 export function Misbehaviour({ networkId, groups, onReplace }: MisbehaviourProps) {
   const t = useTexts('network');
   const nameOf = useMemberName(groups);
