@@ -101,7 +101,8 @@ export class Applications {
 }
 
 /**
- * The table that logs for which identities the PKG has issued keys. It needs no encryption, because identities are pseudonymous and public.
+ * The table of the identities for which the PKG has issued keys.
+ * The table needs no encryption, because identities are pseudonymous and public.
  */
 export const issuanceSchema = `CREATE TABLE issued_identity_key (
   number INTEGER PRIMARY KEY AUTOINCREMENT,

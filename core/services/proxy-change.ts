@@ -124,8 +124,8 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
 }
 
 /**
- * Waits until the running services have loaded the new network file.
- * Returns the URLs of services that are offline or still have an older file.
+ * Waits until the running services have loaded the new network file, or until a timeout expires.
+ * Returns the URLs of the services that are offline, or that still have an older file at the timeout.
  */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);

@@ -1,4 +1,4 @@
-/** Creates clients for a network's proxies. A proxy run by another company may have its own certificate authority. */
+/** Creates clients for a network's proxies. If another company runs a proxy, that proxy may have its own certificate authority. */
 import { ProxyClient } from '../adapters/http/proxy-client.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';

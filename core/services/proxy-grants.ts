@@ -77,7 +77,7 @@ export interface GrantStorage {
 /** The maximum number of grants shown to the operator. */
 const listedGrantsMax = 1000;
 
-/** Offer states that end a grant permanently. */
+/** If an offer is in one of these states, its grant has ended permanently. */
 const endedStates: readonly OfferState[] = ['refunded', 'expired', 'revoked'];
 
 export class ProxyGrants {

@@ -106,7 +106,7 @@ export class ProxyHeaders {
   }
 }
 
-/** Decodes one field of an HTTP request. The error message calls the field `name`. @throws AppError `REQUEST_MALFORMED` */
+/** Decodes one field of an HTTP request. `name` is the field's name in the error message. @throws AppError `REQUEST_MALFORMED` */
 export function decoded<Value>(name: Sentence, decode: () => Value): Value {
   try {
     return decode();

@@ -38,7 +38,7 @@ interface SalesOptions extends SaleMarket {
   readonly engine: PairingEngine;
   readonly headers: ProxyHeaders;
   readonly shares: ProxyShares;
-  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner, with the size that the chain records. */
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
   readonly chain: ChainReader;
   readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
@@ -242,7 +242,7 @@ export class ProxySales {
 
   /**
    * Refuses to replace the grant of a recorded offer, because the buyer needs exactly that grant.
-   * An offer that has ended unsold is an exception.
+   * As an exception, the grant may be replaced if the offer has ended unsold.
    */
   async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
     const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);

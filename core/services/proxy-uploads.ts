@@ -84,7 +84,7 @@ const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-me
 const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
 
 // Stop `FileStore` from creating the upload folder. The proxy creates that folder itself.
-// `FileStore` does not wait for the result, so a failure to create the folder would crash the process.
+// If `FileStore` tried to create the folder, it would not wait for the result, so a failure would crash the process.
 Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
 
 export class ProxyUploads {
@@ -370,7 +370,7 @@ export class ProxyUploads {
 
   /** If the proxy is checking the hash of this upload, waits until the check has ended. */
   async #settled(id: string): Promise<void> {
-    await this.#finishing.get(id)?.catch(() => undefined); // the request that finished the upload reports the failure
+    await this.#finishing.get(id)?.catch(() => undefined); // a failure is reported by the request that started the check
   }
 
   async #checkAndStore(upload: UploadRow): Promise<void> {
@@ -407,7 +407,7 @@ export class ProxyUploads {
     });
   }
 
-  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner, with the size that the chain records. */
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
   async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
     if (this.#removing.has(ciphertextHash)) return false;
     const size = await this.#options.blobs.size(ciphertextHash);

@@ -1,4 +1,7 @@
-/** Lets a buyer close a request before its deadline. Offers that the buyer has not bought end as unsold. Sales in progress continue. */
+/**
+ * Lets a buyer close a request before its deadline.
+ * If the buyer has not bought an offer by then, that offer ends as unsold. Sales in progress continue.
+ */
 import { setTimeout as wait } from 'node:timers/promises';
 import { isPast } from '../sharing/terms.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';

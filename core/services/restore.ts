@@ -37,7 +37,7 @@ import { openParticipant } from './participant-home.ts';
 import { restoreTerms } from './restore-terms.ts';
 import { restoreBought, restoreRequest, restoreSale } from './restore-trades.ts';
 
-/** The search for pseudonyms stops after this many pseudonym indices in a row have no enrolment on the chain. */
+/** If this many consecutive pseudonym indices have no enrolment on the chain, the search for pseudonyms stops. */
 const PSEUDONYM_GAP = 20;
 
 /** The steps of a restore. */
@@ -305,7 +305,7 @@ class Restoration {
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
   }
 
-  /** Fetches the header whose hash the chain records. Asks one proxy after another, until a proxy returns that header. */
+  /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
   async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
     const { engine } = this.#participant;
     return this.#fromProxies(keys, async (proxy, number) => {

@@ -154,9 +154,9 @@ export async function startOpened(
   }
 }
 
-/** The signature cache that all validators in this process share. */
+/** All validators in this process use the same signature cache. */
 let verify: Verify | undefined;
-/** The cache of decoded blocks that all validators in this process share. */
+/** All validators in this process use the same cache of decoded blocks. */
 let blocks: ProposedBlocks | undefined;
 
 async function startOrderingValidator(
@@ -278,7 +278,8 @@ async function startWithoutNetwork(
 }
 
 /**
- * Starts a PKG or proxy that belongs to a network. Splitting the PKG into several authorities gives the network a new `EntityRegistry`.
+ * Starts a PKG or proxy that belongs to a network.
+ * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
  * The service then calls `restart`, because its chain readers cannot switch to another registry.
  */
 async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {

@@ -10,7 +10,7 @@ import { transferOf, type Watch } from '../sharing/watch.ts';
 import type { Participant } from './participant.ts';
 
 /**
- * The contract calls that begin a trade or lock money.
+ * The names of the contract calls that begin a trade or lock money.
  * Before it sends one of these calls, the client checks the ceremony's contributions to the market's proving keys.
  * The client skips this check for calls that pay money back.
  */
@@ -64,7 +64,7 @@ export function requireUpgraded(participant: Pick<Participant, 'network'>): void
   });
 }
 
-/** Returns the SHA-256 of a market's proving key. A market created after a ceremony and an earlier market have different keys. */
+/** Returns the SHA-256 of a market's proving key. Keys can differ between markets, because each ceremony makes new keys. */
 export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
   const entry = place.market.circuits[circuit];
   assert(entry !== undefined, 'a market must have keys for both circuits');

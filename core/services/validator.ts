@@ -52,7 +52,7 @@ export interface ValidatorConfig extends Omit<ListenAddress, 'host'> {
   readonly clock?: Clock;
   /** Receives log lines for the operator. */
   readonly log?: (line: string) => void;
-  /** Called once when a failure stops block production, usually a disk error. */
+  /** Called once when a failure stops the production of blocks. The usual cause is a disk error. */
   readonly onFailure?: (error: unknown) => void;
 }
 

@@ -12,7 +12,8 @@ export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
 /**
  * The maximum number of digits in a contributor's name. Each contribution has a code (a short hash) that members look for in the list.
- * With more digits, a dishonest host of the ceremony could drop a contribution and hide this by showing its code inside a name.
+ * If names could have more digits, a dishonest host of the ceremony could drop a contribution without being noticed.
+ * The host would show the code of the dropped contribution inside a name.
  */
 export const CONTRIBUTOR_DIGITS_MAX = 6;
 export const TURN_MS = 30 * 60_000;

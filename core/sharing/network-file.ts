@@ -136,7 +136,7 @@ export const authorityCard = z.object({
     .max(networkNameMax)
     .regex(/^[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]*$/u, 'must be one line of visible characters'),
   url: serviceUrl,
-  /** The account that signs calls of the contract `Authorities`. */
+  /** The account with which the authority signs the calls of the contract `Authorities`. */
   account: hexOf(20),
   requestKey: hexOf(32),
   messageKey: hexOf(32),

@@ -109,7 +109,7 @@ export const revocationListSchema = z.strictObject({
 });
 export type RevocationList = z.infer<typeof revocationListSchema>;
 
-/** `POST /v1/identity-keys`. The pseudonym that appears in `identity` signs this request, using its key for HTTP requests. */
+/** `POST /v1/identity-keys`. `identity` contains a pseudonym. That pseudonym signs this request with its key for HTTP requests. */
 export const identityKeyRequestSchema = z.strictObject({ version, identity: z.string().max(identityLengthMax) });
 /** `box` holds the encrypted identity key. See {@link identityKeyLabel}. */
 export const identityKeyAnswerSchema = z.strictObject({

@@ -57,7 +57,7 @@ const roundSchema = z.array(pieceSchema).max(2 * authoritiesMax);
 const changeDocumentSchema = z.strictObject({
   version: z.literal(3),
   attempt: attemptSchema,
-  /** The pieces of each completed round. An authority that receives the document answers with its piece for the next round. */
+  /** The pieces of each completed round. When an authority receives the document, it answers with its piece for the next round. */
   pieces: z.array(roundSchema).max(rounds.length - 1),
 });
 export type ChangeDocument = z.infer<typeof changeDocumentSchema>;
@@ -73,7 +73,7 @@ export const changeRequestSchema = changeDocumentSchema.extend({
 export type ChangeRequest = z.infer<typeof changeRequestSchema>;
 
 export const changeAnswerSchema = z.object({ version: z.literal(3), piece: pieceSchema.or(z.enum(['waiting', 'refused'])) });
-/** An authority's piece. Instead of a piece, the authority answers `waiting` if its operator has not decided yet, or `refused`. */
+/** An authority answers with its piece, with `refused`, or with `waiting`. `waiting` means that its operator has not decided yet. */
 export type ChangeAnswer = z.infer<typeof changeAnswerSchema>['piece'];
 
 /** The facts that an operator approves. These facts stay the same in all attempts at one change. */

@@ -25,8 +25,8 @@ export type KeyPurpose = Pick<KeyPartRequest, 'offerId' | 'comparison'>;
 export const keyPartAnswerSchema = z.object({
   version: z.literal(3),
   /**
-   * The number of the change that created the share from which the authority made this key part.
-   * Each change of the authorities creates new shares.
+   * Identifies the share from which the authority made this key part.
+   * Each change of the authorities creates new shares, and this field is the number of the change that created this share.
    */
   changes: z.int().min(0),
   box: hexUpTo(512),

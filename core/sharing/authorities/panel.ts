@@ -35,7 +35,7 @@ export function panelOf({ authorities, name, pkg, authority }: Network, state: A
   return { members, size: accounts.length, threshold: majorityOf(accounts.length), state };
 }
 
-/** The outcome of asking every authority. An authority that did not answer in time appears in neither map. */
+/** The outcome of asking every authority. If an authority did not answer in time, it appears in neither map. */
 export interface PanelAnswers<Value> {
   readonly values: ReadonlyMap<PanelMember, Value>;
   readonly failures: ReadonlyMap<PanelMember, AppError>;
