@@ -196,7 +196,7 @@ export const contract = {
       network: z.union([z.strictObject({ file: token }), z.strictObject({ own: localId })]),
       /**
        * If true, the app asks for an existing recovery phrase in the secret window.
-       * It then rebuilds the profile's history from the chain and the proxies.
+       * The app then rebuilds the profile's history from the chain and the proxies.
        */
       restore: z.boolean(),
     }),
@@ -259,7 +259,7 @@ export const contract = {
         .max(COLUMNS_MAX)
         .nullable(),
       answers: readingAnswers.exactOptional(),
-      /** Import settings to save for later files, if this import succeeds. */
+      /** The import settings to save for later files, if this import succeeds. */
       preset: presetView.exactOptional(),
       pseudonymIndex: z.int().min(0),
     }),
@@ -452,7 +452,7 @@ export const contract = {
       applicationId: applicationIdText,
       outcome: z.enum(['approve', 'refuse', 'revoke']),
       reason: z.string().max(500),
-      /** The coins that an approved member receives after enrolling. The other outcomes ignore this field. */
+      /** The coins that an approved member receives after enrolling. This field is ignored unless `outcome` is `approve`. */
       startingCoins: amount.exactOptional(),
     }),
     applicationView,
@@ -537,7 +537,7 @@ export const contract = {
   'validator.stop': task('main', validatorRef, done, false),
   /** Stops the validator and deletes its folder, including its keys. */
   'validator.remove': task('main', validatorRef, done, false),
-  /** Shows a save dialog and writes the file that the operator needs to add the validator. */
+  /** Shows a save dialog and writes the file that the operator needs in order to add the validator. */
   'validator.saveFile': call('main', validatorRef, z.strictObject({ path: z.string().max(4096).nullable() })),
 } as const satisfies Record<string, Channel>;
 

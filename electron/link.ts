@@ -1,6 +1,6 @@
 /**
  * Two-way calls over a message port, between the main process and a service or between two services.
- * Calls support cancellation and progress. If the handler throws, the call fails with the handler's error.
+ * A call can be cancelled and can report progress. If the handler throws, the call fails with the handler's error.
  * Invariant: every message is validated. A malformed message is dropped, so one broken process cannot break the others.
  */
 import { z } from 'zod';
@@ -116,7 +116,7 @@ export class Link {
     });
   }
 
-  /** Rejects every pending call with `error`. Call it when the other end is gone. */
+  /** Rejects every pending call with `error`. Use this method when the other end is gone. */
   close(error: AppError): void {
     this.#closed = error;
     for (const { reject } of [...this.#waiting.values()]) reject(error);

@@ -1,7 +1,7 @@
 /**
  * Converts between a cell's text and its stored value (docs/version-1.md).
- * A number or a time is first converted to an integer. A column with B bits per value stores (integer + 2^(B-1)).
- * A category is stored as a truncated hash.
+ * A number or a time is first converted to an integer. The stored value is then (integer + 2^(B-1)).
+ * B is the column's width in bits. A category is stored as a truncated hash.
  * Invariant: a stored value lies in [1, 2^B), and is 1 only for an empty cell.
  */
 
@@ -49,7 +49,7 @@ export function encodeCell(column: PromisedColumn, cell: string, reading: CellRe
   return value === null ? refused('not-a-number') : offsetInteger(column.width, toFixedPoint(value, column.scale));
 }
 
-/** Returns the stored value of a category. A requirement that asks for the category uses the same stored value. */
+/** Returns the stored value of a category. Cells and requirements use the same stored value for the same category. */
 export function categoryStored(value: string): bigint {
   return fromBigEndian(taggedDigest('vouchsafe:category:1', new Encoder().text(normalizeLabel(value)).finish()).subarray(0, 8));
 }

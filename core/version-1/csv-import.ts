@@ -1,6 +1,6 @@
 /**
  * Imports a CSV file into a dataset folder by the rules of version 1.
- * The import copies, hashes and parses the file in a single pass.
+ * The file is copied, hashed and parsed in a single pass.
  * The copy, the hash and the rows therefore come from the same bytes, even if the file changes during the import.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Provides random access to the rows of a CSV file. The index stores the byte offset of one row in every ROWS_PER_OFFSET rows.
- * A line break ends a row only outside quotes, which means that an even number of quote characters comes before it.
+ * A row ends only at a line break outside quotes. A line break is outside quotes if it follows an even number of quote characters.
  * This rule needs balanced quotes, so build the index only for files that were imported successfully.
  */
 import { createReadStream } from 'node:fs';

@@ -18,7 +18,7 @@ import { promisedColumns } from './schema.ts';
 
 /** The number of rows that are compared in one batch. */
 const COMPARED_ROWS = 8192;
-/** Import errors caused by the file's content, not by this machine. */
+/** The import errors that are caused by the file's content, not by this machine. */
 const fileRefusals = [
   'DATASET_NOT_TEXT',
   'DATASET_CSV_MALFORMED',

@@ -1,4 +1,4 @@
-/** The services and data that version 1 trades need from an open home directory. `Participant` implements this interface. */
+/** The services and data of an open home that are needed for trades of version 1. `Participant` implements this interface. */
 import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import type { Random } from '../base/ports.ts';
@@ -35,7 +35,7 @@ export interface FirstHome {
 }
 
 /**
- * Returns the network with the list of proxies that it started with. Version 1 trades use these proxies even after the list has changed.
+ * Returns the network with its original list of proxies. A trade of version 1 uses these proxies even after the list has changed.
  */
 export function withFirstProxies(home: FirstHome): { readonly network: Network; readonly proxies: Proxies } {
   const network = { ...home.network, ...firstProxies(home.network) };

@@ -322,7 +322,7 @@ function grantContextOf({ network, dataset }: OfferPorts, work: OfferWork, consu
 /**
  * Builds the delivery to post on the chain.
  * The delivery contains the encoded header and grant. The contract hashes these bytes, and compares the results with the recorded hashes.
- * It also contains `threshold` fragments, which the owner makes from the stored shares.
+ * The delivery also contains `threshold` fragments, which the owner makes from the stored shares.
  */
 export function deliveryToPost(
   engine: PairingEngine,

@@ -373,7 +373,7 @@ async function collect(
     const isRecorded = parts !== undefined && toHex(grantHash(engine, parts.grantContext, parts.grant)) === recorded.grantHash;
     if (isRecorded) granted ??= parts;
     // The proxy must have signed the hashes of this grant and this header.
-    // Otherwise the fragment is neither usable nor evidence against the proxy.
+    // Otherwise the fragment is unusable and its signature proves nothing about this trade. The proxy is still marked as faulty.
     const isForThis = answer.grantHash === recorded.grantHash && answer.headerHash === recorded.headerHash;
     const own = isForThis && fragment?.index === index ? fragment : undefined;
     if (own !== undefined) fragments.push(own);

@@ -1,6 +1,6 @@
 /**
  * Converts between a readable requirement ("every Pressure (bar) between 0 and 3.5") and its stored fields.
- * Invariant: a value with the column's number of decimal places meets the readable form if and only if it meets the stored form.
+ * Invariant: if a value has the column's number of decimal places, then it meets either both forms of the requirement or neither.
  */
 
 import { z } from 'zod';

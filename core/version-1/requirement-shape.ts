@@ -49,7 +49,7 @@ export function requirementShape(text: (lengthMax: number) => z.ZodString) {
 export type RequirementDocument = z.infer<ReturnType<typeof requirementShape>>;
 export type RequirementColumn = RequirementDocument['columns'][number];
 
-/** Returns the name, unit, type, scale and width that a dataset's column must have to match the requested column `asked`. */
+/** Returns the name, unit, type, scale and width that a dataset's column needs in order to match the requested column `asked`. */
 export function columnAskedFor(asked: RequirementColumn, width: RequirementDocument['width']): Omit<PromisedColumn, 'source'> {
   return asked.type === 'number'
     ? { name: asked.name, unit: asked.unit, type: 'number', scale: asked.scale, width }

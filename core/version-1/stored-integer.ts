@@ -1,6 +1,6 @@
 /**
  * Converts numbers and times to unsigned stored values (docs/version-1.md, "Data and commitment").
- * A column with B bits per value stores (integer + 2^(B-1)).
+ * The stored value is (integer + 2^(B-1)), where B is the column's width in bits.
  */
 import { STORED_MIN } from './constants.ts';
 import type { ColumnWidth } from './schema.ts';

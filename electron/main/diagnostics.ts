@@ -1,6 +1,6 @@
 /**
  * Builds the diagnostics bundle for bug reports: versions, states, settings and log lines.
- * Invariant: placeholders replace all addresses, ids, hashes, recovery phrases and the path of the user's home folder.
+ * Invariant: placeholders replace all chain addresses, ids, hashes, recovery phrases and the path of the user's home folder.
  */
 import { homedir, release, totalmem } from 'node:os';
 import type { ServiceView, SettingsView } from '../views.ts';
@@ -29,7 +29,7 @@ export function diagnosticsText(input: DiagnosticsInput, home = homedir()): stri
   return `${redact(JSON.stringify(bundle, null, 2), home)}\n`;
 }
 
-/** Formats log lines that the user can send to others. They are redacted in the same way as the diagnostics bundle. */
+/** Formats log lines that the user can send to others. The lines are redacted in the same way as the diagnostics bundle. */
 export function logsText(lines: readonly LogLine[], home = homedir()): string {
   return redact(lines.map((line) => `${written(line)}\n`).join(''), home);
 }

@@ -1,5 +1,5 @@
 /**
- * The installation's saved state: profiles, local networks, validators that joined existing networks, settings and the sealing key.
+ * The installation's saved state: profiles, settings, the sealing key, local networks, and validators that joined existing networks.
  * The sealing key encrypts all other secrets (sealing-key.ts). The state is one small file, which is validated on every read.
  * Invariant: the file holds no unencrypted secret.
  */
@@ -91,7 +91,7 @@ export interface InstallationStore {
   setAside(): string;
 }
 
-/** Holds the installation's state. Each method that changes the state writes the change to disk before it returns. */
+/** Holds the installation's state. If a method changes the state, it writes the change to disk before returning. */
 export class Installation {
   readonly #store: InstallationStore;
   readonly #changed: () => void;

@@ -26,7 +26,7 @@ export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 
   networkText(token: string): Promise<string>;
 }
 
-/** The data that the process of a new validator needs to create the validator's home folder. */
+/** The data from which the process of a new validator creates the validator's home folder. */
 interface Joining {
   readonly networkFile: string;
   readonly host: string;
@@ -108,7 +108,7 @@ export class JoinedValidators {
     );
   }
 
-  /** Returns the text of the file that the operator needs to add this validator. */
+  /** Returns the text of the file that the operator needs in order to add this validator. */
   file(id: string): Promise<string> {
     return textFile(join(this.#ports.places.validator(id), 'validator.json'), say`the file of a validator`);
   }

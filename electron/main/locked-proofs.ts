@@ -38,7 +38,7 @@ export class LockedProofs {
     if (isLocked()) await this.#services.stopKinds(['data', 'prover']);
   }
 
-  /** Tells the data process to stop proving. Call it after the app is unlocked, because the vaults then resume the remaining proofs. */
+  /** Tells the data process to stop proving. Call this method after unlocking, because the vaults then resume the remaining proofs. */
   async takeBack(): Promise<void> {
     await this.#ask('readings.stop');
   }

@@ -91,8 +91,8 @@ function openWindows(): void {
       applySessionRules(session.defaultSession);
       serveApp(session.defaultSession, rendererFolder);
       const frame = openFrame(app.getPath('userData'));
-      // Loading the app's code would delay the first paint, so that code loads only after the page has painted. The page's IPC calls wait
-      // until the app is ready.
+      // Loading the app's code would delay the first paint, so the code is loaded only after the page has painted.
+      // The page's IPC calls wait until the app is ready.
       const running = Promise.race([frame.painted, delay(paintMsMax)]).then(async () => {
         const { startApp } = await import('./app.ts');
         // If the user closed the window meanwhile, Electron is quitting and the app must not start.

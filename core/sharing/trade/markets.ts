@@ -67,8 +67,8 @@ export function jointUse(uses: readonly DatasetUse[]): DatasetUse {
 }
 
 /**
- * Throws if an offer or sale on another market conflicts with offering this dataset for `request`.
- * A conflict can arise only if one of the two requests is exclusive.
+ * Throws if offering this dataset for `request` would conflict with an offer or sale on another market.
+ * A conflict can arise only if `request` is exclusive, or if the request on the other market is exclusive.
  * A market contract cannot detect such a conflict, because each contract knows only its own sales.
  * Proxies call this function before they sign a receipt, and buyers call it before they pay.
  * @throws AppError `OFFER_EXCLUSIVE`
