@@ -14,7 +14,7 @@ import { countReport, printVerdict } from './test-report.mjs';
 
 /** The system user that runs the app if root has started the tests. */
 export const testUser = 'vouchsafe-e2e';
-/** Maps each command that the virtual desktop needs to the Debian packages to install for that command. */
+/** The virtual desktop needs these commands. Each entry lists the Debian packages to install for one command. */
 const sessionCommands = {
   'xvfb-run': ['xvfb', 'xauth'],
   'dbus-run-session': ['dbus', 'dbus-x11'],

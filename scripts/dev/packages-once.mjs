@@ -1,6 +1,6 @@
 /**
- * A Vite plugin for `npm run dev`. It bundles the npm packages that the pages import into separate files, which later rebuilds reuse.
- * This makes each rebuild about three times as fast.
+ * A Vite plugin for `npm run dev`. It puts the pages' npm packages into separate bundles.
+ * Each rebuild can reuse these bundles, and is therefore about three times as fast.
  */
 import { linkSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';

@@ -13,7 +13,10 @@ import { step } from './progress.mjs';
 
 /** @typedef {'contracts' | 'circuits' | 'windows'} BuildStep */
 
-/** In each step, `reads` lists the paths that the step's program reads without importing them. `writes` lists the program's outputs. */
+/**
+ * Each step has a program. The field `reads` holds the paths that the program reads without importing them.
+ * The field `writes` holds the program's outputs.
+ */
 const buildSteps = {
   contracts: {
     text: 'compiling the contracts',

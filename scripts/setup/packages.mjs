@@ -1,5 +1,5 @@
 /**
- * Installs exactly the packages in package-lock.json. Install scripts never run, because our native packages include their binaries.
+ * Installs exactly the packages in package-lock.json. No install script runs, because our native packages include their binaries.
  * This file runs `npm install` and checks the result, because `npm ci` has two problems. `npm ci` fails if a mirror lacks packages for
  * other platforms. It also silently skips optional packages that fail to download.
  * At the end, a stamp file marks the installation as complete. If that file is missing, the next installation first empties node_modules.

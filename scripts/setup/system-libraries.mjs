@@ -1,6 +1,6 @@
 /**
- * Checks that the shared libraries that Electron needs on Linux are installed.
- * If root runs the set-up on Debian, this code installs the missing libraries. Otherwise it tells the user what to install.
+ * On Linux, Electron needs shared libraries. This code checks that they are installed.
+ * If root runs the set-up on Debian, the code installs the missing libraries. Otherwise it tells the user what to install.
  */
 import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -33,7 +33,7 @@ const debianPackages = [
 /** The dynamic loader's cache. It changes whenever a library is installed or removed. */
 const loaderCache = '/etc/ld.so.cache';
 /**
- * This file records Electron's path and the loader's state at the last successful check.
+ * A successful check writes Electron's path and the loader's state to `completeFile`.
  * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH. If nothing has changed since then, the check is skipped.
  */
 const completeFile = path.join(setUpFolder, 'libraries');

@@ -1,6 +1,6 @@
 /**
  * Times the ceremony's computations for both circuits, then makes a proof with a new proving key. Needs Linux's /proc.
- * Goals on two idle cores: computing the keys to which members contribute takes at most 300 s.
+ * Goals on two idle cores: computing the first keys takes at most 300 s. The members then contribute to these keys.
  * One contribution takes at most 120 s and 650 MB. A client checks the ceremony's transcripts in at most 1 s.
  * Phase 1 (the powers of tau) runs only with `--phase-one`. Otherwise the benchmark uses a phase 1 test file whose secrets are known.
  */

@@ -113,7 +113,10 @@ async function leaderOf(urls: readonly string[]): Promise<string> {
   throw new Error('etcd did not elect a leader');
 }
 
-/** Encodes etcd's PutRequest as an uncompressed gRPC frame, which states its length in 4 bytes. The key is field 1, the value field 2. */
+/**
+ * Encodes etcd's PutRequest as an uncompressed gRPC frame, which states its length in 4 bytes.
+ * Field 1 is the key, and field 2 is the value.
+ */
 function putRequest(key: Uint8Array, value: Uint8Array): Uint8Array {
   const message = concatBytes(field(1, key), field(2, value));
   const head = new Uint8Array(5);

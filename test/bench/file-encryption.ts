@@ -2,7 +2,7 @@
  * Compares our file encryption and decryption with the tool `age` (https://age-encryption.org). Measures peak memory at two file sizes.
  * Each run of our code has its own process. Only the function call is timed. It includes fsync, rename and the ciphertext's SHA-256.
  * `age` neither hashes its output nor flushes it to disk. It is timed from start to exit, both alone and followed by `sync FILE`.
- * Our code runs first in every second round, and `age` in the other rounds. Usage: file-encryption.ts [bytes] [rounds]
+ * The order of our code and `age` alternates from round to round. Usage: file-encryption.ts [bytes] [rounds]
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';

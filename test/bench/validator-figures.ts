@@ -183,9 +183,10 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false. The returned promise `over` resolves to
-   * the time of that last call. By default, this method reads the blocks from the last validator in the list. That validator's group
-   * proposes blocks only after a view change.
+   * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false.
+   * The result's field `over` is a promise for the time of that last call.
+   * By default, this method reads the blocks from the last validator in the list.
+   * That validator's group proposes blocks only after a view change.
    */
   async #follow(
     onBlock: (hashes: readonly Hex[]) => boolean,

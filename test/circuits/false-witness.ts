@@ -72,7 +72,7 @@ export class AttackedCircuit {
 
   /**
    * Loads a circuit and its unsimplified version.
-   * @param follows matches the names of the inputs that are recomputed during an attack
+   * @param follows a pattern for input names. If an input's name matches, that input is recomputed during an attack.
    */
   static async load(simplified: string, plain: string, inputs: WitnessInputs, follows: RegExp): Promise<AttackedCircuit> {
     const read = async (circuit: string) => {

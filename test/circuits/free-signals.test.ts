@@ -33,7 +33,7 @@ test('a claim selects exactly the requested fact', async () => {
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
   // A slot is a requested column, and a claim is a bound on one fact (statistic) of that column. The signals `hot` select the fact. Slot 7
-  // is unused, so all its facts are 0. Selecting another fact there changes no other signal.
+  // is unused, so all its facts are 0. If the test selects a different fact in that slot, no other signal needs to change.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];

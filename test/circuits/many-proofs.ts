@@ -16,7 +16,7 @@ import { provingFiles, readingsExample } from './readings-example.ts';
 
 const AT_A_TIME = 2;
 const CANCELLED_SHARE = 0.25;
-/** A proof that takes longer than this counts as hung. */
+/** If a proof takes longer than this, the prover counts as hung. */
 const PATIENCE_MS = 300_000;
 /**
  * In the second half of the run, peak memory use may be at most this many times the peak of the first half.

@@ -417,7 +417,7 @@ function* readingsCases(dataset: Commitment, cells: Uint32Array, hash: FieldHash
   yield reading('the greatest spread', true, under(0, { spread: (1n << 32n) - 3n }));
   for (const spread of [(1n << 32n) - 2n, 1n << 32n, -1n]) yield reading(`a spread of ${spread}`, false, under(0, { spread }));
 
-  /** Changes one cell of the first segment, and recomputes the totals and the segment's state hash `after`. */
+  /** Changes one cell of the first segment, and recomputes the totals and the state hash in the input `after`. */
   const forgedCell = (cell: bigint): WitnessInputs => {
     const u = (parts[0].u as readonly bigint[]).with(5, cell);
     const packs = Array.from({ length: SEGMENT_CELLS / PACK_CELLS }, (_, pack) =>

@@ -1,6 +1,7 @@
 /**
- * Checks that the circuit `requirement` accepts true statements, and has the same public signals as the code in core/ computes. The circuit
- * must also refuse a sample of false statements. `npm run test:long` runs all cases, including those of the circuit `readings`.
+ * Checks that the circuit `requirement` accepts true statements and refuses a sample of false statements.
+ * The circuit and the code in core/ must compute the same public signals.
+ * `npm run test:long` runs all cases, including those of the circuit `readings`.
  */
 import { beforeAll, expect, test } from 'vitest';
 import { buildCircuits } from '../../circuits/build.ts';

@@ -230,7 +230,7 @@ async function openAll(home: string, passphrase: string): Promise<number> {
   }
 }
 
-/** Checks that interrupted steps left no partial file and no orphaned dataset in a member's home. */
+/** Searches a member's home for partial files and orphaned datasets. An interrupted step must leave neither behind. */
 async function examineLeftovers(home: string, found: Aftermath): Promise<void> {
   for (const path of await filesBelow(home)) {
     if (/\.(partial|payload|download)(\/|$)/.test(path)) found.violations.push(`${path} is left over from an interrupted step`);

@@ -1,6 +1,6 @@
 /**
  * Runs the command `authorities change`. During the change, the test kills the command and one authority, and then repeats the command.
- * After each kill, every authority that the chain lists must still have its current share of the master secret. After each change, the
+ * After each kill, every authority on the chain's list must still have its current share of the master secret. After each change, the
  * authorities must have deleted all other shares.
  */
 import assert from 'node:assert/strict';
@@ -23,7 +23,7 @@ import { startSite } from '../kit/trade-network.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
 
 /**
- * The test kills just after an authority logs that it has reached one of these protocol rounds.
+ * An authority writes a log line when it reaches one of these protocol rounds. Each kill comes just after such a line.
  * A kill at a random time would usually hit a process that is still starting.
  */
 const aimedRounds = ['sealing-key', 'deal', 'part', 'signature'];

@@ -18,7 +18,7 @@ const passphrase = 'correct horse battery staple';
 const workflowKillsPerNewsMax = 2;
 /** The longest time that the test waits for the story to make progress before the next kill. */
 const newsWaitMsMax = 8_000;
-/** A story that prints nothing for this long counts as hung. */
+/** If a story prints no new line for this long, it counts as hung. */
 const silenceMsMax = 300_000;
 /** For this long after the last kill, a step may fail because a service is down. After that time, such a failure is a violation. */
 const recoveryMs = 30_000;

@@ -33,7 +33,7 @@ function file(name: string, content: string | Uint8Array): string {
   return path;
 }
 
-/** Opens Home and then the screen at `route`. Visiting Home first resets that screen's state. */
+/** Opens Home and then the screen at `route`. The detour through Home resets the state of the second screen. */
 async function go(route: string): Promise<void> {
   const to = (target: string) =>
     running.window.evaluate((hash) => {

@@ -149,7 +149,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').getByRole('link', { name: 'Home', exact: true }).click();
   });
 
-  test('the app holds back a link that arrives while it is locked, and asks about the link after unlocking', async () => {
+  test('if a link arrives while the app is locked, the app asks about the link only after unlocking', async () => {
     const { window } = running;
     await ask(window, 'lock.lock', {});
     await window.getByRole('heading', { name: 'Vouchsafe is locked' }).waitFor();
