@@ -68,7 +68,7 @@ export async function append(
   if (!verdict.ok) throw new Error(verdict.reason);
   const committee = new Committee(ledger.genesisHash, ledger.epoch.number, membersOf(ledger.epoch.validators));
   const executed = await ledger.propose({ view: 0 });
-  // The second group does not vote. `makeChain` replaces a validator in that group.
+  // The second group does not vote, because `makeChain` replaces a validator in that group.
   // The function `certificate` knows only the original keys, so it cannot sign for the new validator.
   const votes = certificate(committee, 'commit', { height: executed.block.header.height, view: 0, blockHash: executed.hash }, [0, 2, 3]);
   await ledger.commit(executed, { kind: rbftCertificate, votes: encodeAs(certificateFormat, votes) });

@@ -1,6 +1,6 @@
 /**
- * Fuzzes a decoder with inputs that are generated from a seed. If the decoder accepts an input, encoding the decoded value must give that
- * input again.
+ * Fuzzes a decoder with inputs that are generated from a seed. If the decoder accepts an input, the decoded value must encode to that same
+ * input.
  */
 import { concatBytes, equalBytes } from '../../core/base/bytes.ts';
 import { DecodeError } from '../../core/base/codec.ts';

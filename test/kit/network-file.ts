@@ -1,4 +1,4 @@
-/** The content of a network file, for tests that only read the file. The network that it describes does not run. */
+/** The content of a network file, for tests that only read the file. The file describes a network that is not running. */
 import type { NetworkContent } from '../../core/sharing/network-file.ts';
 
 export const repeated = (byte: string, length: number) => `0x${byte.repeat(length)}` as const;

@@ -89,8 +89,8 @@ export function paperDecrypt(engine: PairingEngine, key: DecryptionKey, cipherte
 }
 
 /**
- * Equation 8, with two fixes. This function multiplies by the receiver's identity, where the paper prints the owner's. It also adds rk3,
- * which re-encryption needs to cancel the term that belongs to C3.
+ * Equation 8, with two fixes. This function multiplies by the receiver's identity, where the paper prints the owner's. The function also
+ * adds rk3. Without rk3, re-encryption could not cancel the term that belongs to C3.
  */
 export function paperReKeyGen(engine: PairingEngine, key: FullKey, receiver: Scalar, random: Random): PaperReEncryptionKey {
   const [k1, k2] = [randomScalar(random), randomScalar(random)];

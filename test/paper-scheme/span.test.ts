@@ -68,7 +68,7 @@ function network() {
   };
   /**
    * Creates a 2-of-3 grant. The attacker sees its public parts: K1, the commitments W to the shares, and the receiver's header R.
-   * `has` says how many shares the attacker gets, and how many fragments of the header `source`.
+   * The argument `has` says what else the attacker gets: a number of shares, and a number of fragments of the header `source`.
    * With `has.mask`, the attacker also gets the mask that hides the owner's key. This models an attacker who can decrypt R.
    */
   const grant = (

@@ -140,7 +140,10 @@ const dataset = net.dataset(1);
 const { grantContext, ownerKey, grant, shares } = grantOf(net, dataset, 1n, 2, 3);
 const [fragment] = fragmentsOf(net, grantContext, grant, shares.slice(0, 1), dataset.header) as [Fragment];
 
-/** Values that consist of several fields. `bytes` is a valid encoding of the value. `again` decodes bytes and encodes the result. */
+/**
+ * Values that consist of several fields. `bytes` is a valid encoding of the value.
+ * The function `again` decodes bytes and encodes the result.
+ */
 const composites: {
   name: string;
   bytes: Uint8Array;
@@ -221,7 +224,7 @@ const malformed: { name: string; decode: Decode; inputs: Uint8Array[] }[] = [
       ...times(200, () => bytes.slice(0, Number(below(BigInt(bytes.length))))),
       ...times(50, () => concatBytes(bytes, random.bytes(1 + Number(below(40n))))),
       ...times(50, (position) => concatBytes(Uint8Array.of(position === 0 ? 0 : position + 1), bytes.slice(1))),
-      // Make the first field invalid. A number is then too large, and a point is off the curve or has the wrong order.
+      // Make the first field invalid. If it is a number, it is too large. If it is a point, it is off the curve or has the wrong order.
       ...times(50, () => random.bytes(bytes.length).map((byte, position) => (position === 0 ? 1 : position === 1 ? byte | 0x80 : byte))),
       ...times(gt === null ? 0 : 100, () => {
         const [from, to] = gt as readonly [number, number];
@@ -269,7 +272,7 @@ describe('well-formed encodings', () => {
 describe('the check that an element of GT has order p', () => {
   const parameter = -bls12_381.params.ateLoopSize;
 
-  test('is sound: an order that divides both (q^4 - q^2 + 1) and (q - u) divides p, because their gcd is p', () => {
+  test('is sound: the gcd of (q^4 - q^2 + 1) and (q - u) is p, so if an order divides both numbers, it also divides p', () => {
     const gcd = (left: bigint, right: bigint): bigint => (right === 0n ? left : gcd(right, left % right));
     expect(gcd(q ** 4n - q ** 2n + 1n, q - parameter)).toBe(groupOrder);
     expect((q ** 4n - q ** 2n + 1n) % groupOrder).toBe(0n);

@@ -257,7 +257,7 @@ describe('refusals', () => {
     }
   });
 
-  test('fragments with the same proxy index count as one, and a fragment whose index is not in the grant is ignored', () => {
+  test('only one fragment is counted for each proxy index, and a fragment is ignored if its index is not in the grant', () => {
     const first = at(fragments, 0);
     expect(open(engine, parameters, receiverKey, { ...delivery, fragments: [first, first, first] })).toMatchObject({
       fault: 'FRAGMENTS',

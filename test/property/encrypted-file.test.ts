@@ -27,7 +27,7 @@ const labelFor = (plaintext: Uint8Array, bytes = chunkBytes): FileLabel => ({
   chunkBytes: bytes,
 });
 
-/** Splits bytes into blocks. The blocks take their lengths from `sizes` in turn, and start again at the end of that list. */
+/** Splits bytes into blocks. The blocks take their lengths from `sizes` in turn. That list is repeated as often as needed. */
 async function* blocksOf(bytes: Uint8Array, sizes: readonly number[]): AsyncGenerator<Uint8Array> {
   for (let offset = 0, turn = 0; offset < bytes.length; turn++) {
     const size = sizes[turn % sizes.length] ?? 1;

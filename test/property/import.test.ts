@@ -1,4 +1,4 @@
-/** Checks that every table that the import produces is valid input for the commitment (the hash tree over a table). */
+/** Checks that every imported table is valid input for the commitment (the hash tree over a table). */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';

@@ -47,7 +47,7 @@ const g2 = scalar.map((value) =>
   value % Fr.ORDER === 0n ? new Uint8Array(128) : encodeG2(bn254.G2.Point.BASE.multiply(value % Fr.ORDER).toAffine()),
 );
 
-/** A point on the twisted curve that contains G2. The point is almost certainly outside G2, the subgroup of order r. */
+/** A point on the twisted curve. That curve contains G2, the subgroup of order r, but the point is almost certainly outside G2. */
 const foreignG2 = fc.bigInt({ min: 1n, max: 2n ** 64n }).map((start) => {
   const b = Fp2.sub(
     Fp2.sqr(bn254.G2.Point.BASE.toAffine().y),

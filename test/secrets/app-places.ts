@@ -45,7 +45,8 @@ export const appPlaces: readonly AllowedPlace[] = [
     reason: 'the harness sent the control value through the main process',
   },
 
-  // Phrases and passphrases are allowed in the window for secrets, and in the messages and processes that pass them on.
+  // Phrases and passphrases are allowed in the secret window, which shows them or asks for them.
+  // They are also allowed in the messages and processes that pass them on.
   {
     file: /^memory\/the phrase is shown\/secret window$/,
     secret: wordsOf('owner'),

@@ -54,7 +54,7 @@ export async function checkAppSecrets(onNote: (text: string) => void): Promise<S
 class AppRun {
   readonly #folder: string;
   readonly #onNote: (text: string) => void;
-  /** Maps the app's random ids to roles, such as `owner`. The files that the run records are renamed after these roles. */
+  /** Maps the app's random ids to roles, such as `owner`. The run renames its recorded files after these roles. */
   readonly #roles = new Map<string, string>();
   #running: RunningApp | undefined;
   #coresMissing: string | undefined;
@@ -143,7 +143,7 @@ class AppRun {
     return this.#running;
   }
 
-  /** Makes a call that opens the secret window, and fills in that window. */
+  /** Makes a call that opens the secret window. Then fills in that window. */
   async #answering<Result>(call: () => Promise<Result>, answer: (secretWindow: Page) => Promise<void>): Promise<Result> {
     const opened = this.#app.app.waitForEvent('window', { timeout: patienceMs });
     const [result] = await Promise.all([call(), opened.then(answer)]);

@@ -1,6 +1,6 @@
 /**
  * Derives the secrets that the run in authorities-run.ts creates.
- * This file checks the shares, the sealing secrets and the ceremony's secrets against public values, to prove that they are correct.
+ * To prove that the shares, the sealing secrets and the ceremony's secrets are correct, this file checks them against public values.
  */
 import assert from 'node:assert/strict';
 import { invert } from '@noble/curves/abstract/modular.js';
@@ -72,7 +72,7 @@ export async function contributionSecrets(draws: readonly Draw[], hosted: readon
 
 /**
  * Returns the forms in which a secret scalar can appear. One form is the random bytes from which the scalar was derived.
- * The other forms are each of `values` as a plain number, and in the Montgomery form that the WebAssembly arithmetic uses.
+ * Each number in `values` adds two more forms: the plain number, and the Montgomery form that the WebAssembly arithmetic uses.
  */
 function scalarForms({ moment, kind, process, bytes }: Draw, values: readonly bigint[], order: bigint): Secret[] {
   const name = `${moment}: ${kind} of ${process}`;

@@ -6,7 +6,10 @@ export function noteSince(begun: number): (text: string) => void {
   return (text) => console.log(`${((performance.now() - begun) / 1000).toFixed(1).padStart(7)} s  ${text}`);
 }
 
-/** Prints the search results. `leakedInto` describes the file whose copies received the deliberate leaks that test the search. */
+/**
+ * Prints the search results. The search was first tested with deliberate leaks in copies of one file.
+ * `leakedInto` describes that file.
+ */
 export function printFindings(
   { secrets, patterns, searched, expected, violations, coresMissing }: SecretsReport,
   leakedInto: string,

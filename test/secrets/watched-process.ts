@@ -14,7 +14,7 @@ const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' }
 const program = process.argv[1] ?? '';
 const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : program.endsWith('keeper-process.ts') ? '-keeper' : '');
 
-/** The first pattern that matches the call stack determines the kind of secret. */
+/** The call stack is tested against these patterns in order. The first match determines the kind of secret. */
 const kinds = [
   [/randomSecret/, 'contribution'],
   [/randomScalar.*setUp/s, 'founding secret'],
@@ -48,5 +48,5 @@ function record(bytes: Buffer): Buffer {
 crypto.randomBytes = new Proxy(crypto.randomBytes, { apply: (draw, self, args) => record(Reflect.apply(draw, self, args)) });
 syncBuiltinESMExports();
 // A share keeper does not pause at exit. Normally its parent kills it, so it exits by itself only if the parent is gone.
-// The pause would then end at once, and the watcher would find no process to dump.
+// In that case, a pause would end at once, and the watcher would find no process to dump.
 if (isMainThread && !name.endsWith('-keeper')) process.once('exit', pause);

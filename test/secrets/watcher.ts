@@ -62,7 +62,7 @@ export class Watcher {
     copyMemory(pid, this.#newCopy('memory', name));
   }
 
-  /** Writes a decrypted copy of the documents in all homes. The search could not find a misplaced secret inside a sealed document. */
+  /** Writes a decrypted copy of the documents in all homes. Otherwise the search would miss a misplaced secret in a sealed document. */
   async copyDocuments(): Promise<void> {
     for (const home of globSync(['*/home-key.sealed', '*/*/home-key.sealed'], { cwd: this.#folder }).map(dirname)) {
       const store = this.#homes.get(home) ?? (await HomeStore.openForBackup(join(this.#folder, home), this.#lock));

@@ -376,7 +376,7 @@ export class Adversary {
         return withOtherTime(movedTo(block, { view }), 1);
       case 2:
         // Move the timestamp far into the future, and claim that the block was built in an earlier view.
-        // Members compare only a newly built block with their clocks, so the claim might evade that check.
+        // Members check a timestamp against their clocks only if the block is newly built. So this block might evade that check.
         this.#coverage.backdated++;
         return withOtherTime(movedTo(block, { view: Math.max(0, view - 1) }), 100_000);
       case 3:
@@ -454,7 +454,10 @@ export class Adversary {
     ]);
   }
 
-  /** Starts an unnecessary election, sometimes with a far higher term. `from` also votes for every other member of its group. */
+  /**
+   * Starts an unnecessary election, sometimes with a far higher term.
+   * The member `from` also votes for every other member of its group.
+   */
   #campaign(from: MemberId): void {
     const group = this.#committee.groupOf(from);
     const term = this.#term + (this.#random.chance(0.3) ? 1 + this.#random.below(1_000_000) : 1);

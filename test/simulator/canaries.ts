@@ -15,11 +15,11 @@ export interface Canary {
   /** Describes the fault. */
   readonly name: string;
   readonly edits: readonly Edit[];
-  /** The message of the violation that the simulator reports must match this pattern. */
+  /** The simulator must report a violation whose message matches this pattern. */
   readonly caughtAs: RegExp;
   /** The number of seeds to try, starting at 1. */
   readonly seedsMax: number;
-  /** If set, only seeds with this network size run. For example, `5x3` means five groups of three. */
+  /** If set, the simulator runs only the seeds with this network size. For example, `5x3` means five groups of three. */
   readonly network?: string;
 }
 

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { makeBrokenCopy } from './broken-copy.ts';
 import type { Canary } from './canaries.ts';
 
-/** Canaries that need more than this number of seeds run in canaries.long.test.ts. */
+/** If a canary needs more than this number of seeds, it runs in canaries.long.test.ts. */
 export const quickSeedsMax = 50;
 
 /** Returns the first violation that the simulator finds. If there is no violation, returns the simulator's output. */

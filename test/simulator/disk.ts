@@ -45,8 +45,8 @@ export class VirtualDisk implements VoteLog {
   }
 
   /**
-   * Simulates a crash. `kept` receives the number of unsynced records, and returns how many of them survive. The oldest records survive,
-   * and the rest are dropped. Returns the number of dropped records.
+   * Simulates a crash. The function `kept` receives the number of unsynced records, and returns how many of them survive.
+   * The oldest records survive, and the rest are dropped. This method returns the number of dropped records.
    */
   crash(kept: (count: number) => number): number {
     const records = this.#unsynced.flatMap((batch) => batch.records);

@@ -187,7 +187,8 @@ export class Invariants {
   /** Checks an honest node's epoch, view and height after a restart. */
   onRestart(node: number, epoch: number, member: number | undefined, view: number, height: number): void {
     if (height < (this.#reportedHeights.get(node) ?? 0)) throw new Violation(`S11: node ${node} lost final blocks in a restart`);
-    // A member may restart in a lower view than before. But that view must be at least the highest view in which it sent a signature.
+    // A member may restart in a lower view than before. But the new view must be at least the highest view in which the member
+    // sent a signature.
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);
     if (view < shown) throw new Violation(`S9: node ${node} signed for view ${shown} and restarted in view ${view}`);
     this.#places.set(node, { epoch, view, height });
@@ -202,7 +203,8 @@ export class Invariants {
   }
 
   /**
-   * Checks the view in which a node resumes after vote recovery. That view must be at least the highest view in which it sent a signature.
+   * Checks the view in which a node resumes after vote recovery.
+   * That view must be at least the highest view in which the node sent a signature.
    */
   onRejoined(node: number, epoch: number, member: number | undefined, view: number): void {
     const shown = member === undefined ? 0 : (this.#shownViews.get(`${epoch} ${member}`) ?? 0);

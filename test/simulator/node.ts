@@ -59,7 +59,7 @@ export class SimulatedNode {
   /** Blocks that stay in the ledger even if the log is truncated. */
   #settled: readonly CertifiedBlock[] = [];
   #wasMute = false;
-  /** Counts starts and crashes. The node uses the count to ignore events that were scheduled before its last crash. */
+  /** The number of starts and crashes so far. The node uses this number to ignore events that were scheduled before its last crash. */
   #life = 0;
   #ledgerWork: (() => void)[] = [];
   #isLedgerBusy = false;

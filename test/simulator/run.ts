@@ -307,7 +307,10 @@ function crashFor(world: World, node: SimulatedNode): void {
   world.in(1 + world.random.below(120), () => world.restart(node));
 }
 
-/** Truncates the vote log of a random honest member whose group can answer its recovery requests. Returns false if there is none. */
+/**
+ * Truncates the vote log of a random honest member. The member's group must be able to answer the member's recovery requests.
+ * Returns false if there is no such member.
+ */
 function forget(world: World): boolean {
   const { random } = world;
   const members = world.honest.filter(

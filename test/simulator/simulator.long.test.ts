@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { violationsOf } from './seed-range.ts';
 
-/** Each part of the seeds is a separate test, so the name of a failing test shows the range of seeds. */
+/** The seeds are divided into parts. Each part is a separate test, so the name of a failing test shows the range of seeds. */
 const parts = 8;
 const seedsPerPart = 250;
 

@@ -25,7 +25,7 @@ export interface NetworkOptions {
   readonly byzantine: readonly number[];
   /** Byzantine nodes that run as two instances with the same key. */
   readonly twins: readonly number[];
-  /** Byzantine nodes that send heartbeats when they lead, and nothing else. */
+  /** Byzantine nodes that send only heartbeats while they are leaders. */
   readonly idleLeaders: readonly number[];
   /** Byzantine nodes that lead their group normally, but do not send the group's votes to other groups. */
   readonly selfishLeaders: readonly number[];
@@ -343,7 +343,7 @@ export class World {
     }
   }
 
-  /** Returns the envelope without the messages that the network hides. These messages contain votes of the phase in `hides`. */
+  /** Returns the envelope without the messages that the network hides. The hidden messages contain votes of the phase in `hides`. */
   #shown(from: SimulatedNode, to: SimulatedNode, envelope: Envelope): Envelope {
     const { hides } = this;
     if (hides === null || !this.random.chance(hides.chance)) return envelope;
@@ -355,7 +355,7 @@ export class World {
     return messages.length === envelope.messages.length ? envelope : { ...envelope, messages };
   }
 
-  /** Passes each outgoing signature to the invariant checks. A signature that is sent again is not passed again. */
+  /** Passes each outgoing signature to the invariant checks. If the same message is sent again, its signatures are not passed again. */
   #observe(from: SimulatedNode, epoch: number, message: Message): void {
     if (message.kind === 'raft') {
       if (message.message.kind === 'append') for (const entry of message.message.entries) this.#observe(from, epoch, entry);
