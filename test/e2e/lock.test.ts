@@ -116,7 +116,7 @@ describe('the lock', () => {
     await picture(app, 'unlock-wrong');
     expect(await lockedScreen().isVisible()).toBe(true);
     await answered(page, () => typePassphrase(page, passphrase));
-    // The screen that was open before the app was locked returns with its content.
+    // After the unlock, the app shows the previous screen again, with its content.
     await window.getByRole('row', { name: /Machine temperature/ }).waitFor();
     await until(
       'the PKG',

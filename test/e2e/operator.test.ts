@@ -124,7 +124,7 @@ describe('an operator', () => {
     await window.keyboard.press('Escape');
   });
 
-  test('sees that the chain continues if one group stops and halts if two groups stop, then restarts both groups', async () => {
+  test('sees the chain continue without one group and halt without two groups, and then restarts both groups', async () => {
     const { window } = running;
     await goTo('/validators');
     await hands.pick('Actions for group 2', 'Stop group 2');

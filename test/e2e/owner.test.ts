@@ -215,7 +215,7 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
 });
 
-test('after an exclusive sale, no dataset that contains the sold data matches another request', async () => {
+test('after an exclusive sale, datasets with the sold data cannot match another request', async () => {
   await hands.become('Ada');
   await hands.button('Matching requests 0').waitFor();
   await hands.open('Requests');

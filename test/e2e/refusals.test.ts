@@ -100,7 +100,7 @@ describe('refused actions', () => {
     await hands.become('Carl');
   });
 
-  test('received data that was changed on disk fails the check', async () => {
+  test('the check fails if received data was changed on disk', async () => {
     const { window } = running;
     const hands = handsAt(window);
     const { offerId } = await tradeSample(window, sample);

@@ -4,14 +4,14 @@ import type { RequestOf } from '../../electron/ipc-contract.ts';
 import type { FileView } from '../../electron/views.ts';
 import { ask } from './bridge.ts';
 
-/** Makes the next open dialog return `path`. */
+/** Answers all further dialogs for opening a file or folder with `path`. */
 export async function willChoose(app: ElectronApplication, path: string): Promise<void> {
   await app.evaluate(({ dialog }, filePath) => {
     dialog.showOpenDialog = async () => ({ canceled: false, filePaths: [filePath] });
   }, path);
 }
 
-/** Makes the next save dialog return `path`. */
+/** Answers all further save dialogs with `path`. */
 export async function willSaveTo(app: ElectronApplication, path: string): Promise<void> {
   await app.evaluate(({ dialog }, filePath) => {
     dialog.showSaveDialog = async () => ({ canceled: false, filePath });

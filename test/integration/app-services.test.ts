@@ -24,7 +24,7 @@ const passphrase = 'the operator of the network';
 const ether = 10n ** 18n;
 const choice = { pseudonymIndex: 0 };
 
-/** Returns both ends of a link. The end `there` uses `handlers` to answer calls. */
+/** Returns both ends of a link, named `here` and `there`. The second end uses `handlers` to answer calls. */
 function connected(handlers: Handlers = {}): { readonly here: Link; readonly there: Link } {
   const { port1, port2 } = new MessageChannel();
   return { here: new Link(port1 as unknown as Port), there: new Link(port2 as unknown as Port, handlers) };

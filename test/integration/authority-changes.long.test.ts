@@ -110,7 +110,7 @@ test('if two proposals compete, one takes effect and the other is dropped', asyn
   await expectKey();
 });
 
-test('an authority restored from an old backup deletes its outdated share, and gets a new one when the shares are renewed', async () => {
+test('after a restore from an old backup, an authority deletes its outdated share, and gets a new share at the next renewal', async () => {
   await net.stop(b.pkg);
   rmSync(b.pkg, { recursive: true });
   cpSync(join(net.folder, 'backup'), b.pkg, { recursive: true });
@@ -126,7 +126,7 @@ test('an authority restored from an old backup deletes its outdated share, and g
   expect(await change(a, { renew: true })).toMatchObject({ isNew: false });
 });
 
-test('an authority that was offline during two changes deletes its share when it starts', async () => {
+test('if an authority was offline during its removal and one later change, it deletes its share when it starts', async () => {
   expect(await stored(e)).toEqual([[2]]);
   await net.start(e.pkg);
   await expect.poll(() => stored(e), patiently).toEqual([[]]);

@@ -120,7 +120,7 @@ test('warns a member whose contribution the host has dropped', async () => {
   expect(await ceremonyState(dora)).toMatchObject({ dropped: true });
 });
 
-test('refuses a non-member, an upload by a member whose turn it is not, and a member who calls a route for operators', async () => {
+test('refuses a non-member, a member who uploads out of turn, and a member who calls a route for operators', async () => {
   await fails((await hostFor(ada, 9)).client.post('turn', turnSchema), 'REQUEST_KEY_UNKNOWN');
   const [{ client }, files] = [await hostFor(ada), [await fileAt(at('whole.ptau'))]];
   await fails(client.upload('0x00', files, {}), 'CEREMONY_TURN_ENDED');

@@ -84,7 +84,7 @@ describe('a record in a home', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
-  test('that is damaged does not prevent the other records from being listed', async () => {
+  test('can be damaged, and the other records are still listed', async () => {
     const damaged = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const whole = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const file = join(home, readdirSync(home).find((name) => name.startsWith(`dataset-${damaged.slice(2)}`)) as string);
@@ -148,7 +148,7 @@ describe('joining', () => {
     expect(errors).toContain('SERVICE_UNREACHABLE');
   });
 
-  test('resumes after an interruption left the home incomplete', async () => {
+  test('resumes if an interruption has left the home incomplete', async () => {
     rmSync(join(home, 'identity.sealed'));
     const { output, errors } = await run(joining(home));
     expect(output).toContain('Write these 24 words down');

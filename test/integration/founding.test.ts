@@ -175,7 +175,7 @@ test('lets an authority use its own node only if that node serves the chain of t
   expect(await ownNodeOf(cedar.home)).toBe(site.anvil.url);
 });
 
-test('a company that was restored from a backup helps to issue an identity key while the first founder is offline', async () => {
+test('after a restore from a backup, a company helps to issue an identity key while the first founder is offline', async () => {
   assert(world !== undefined, 'the network must be running');
   const backup = await save(cedar);
   await site.stop(cedar.pkg);

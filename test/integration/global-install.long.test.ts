@@ -39,7 +39,7 @@ function newUser() {
 test.each([
   ['a packed file', '(cd "$1" && npm pack --silent --pack-destination "$HOME/..") && npm install --global ../vouchsafe-*.tgz', projectRoot],
   ['git', 'npm install --global "$1"', `git+${pathToFileURL(projectRoot).href}`],
-])('the command installed from %s runs the demo in an empty folder', async (_, install, source) => {
+])('after an installation from %s, the command runs the demo in an empty folder', async (_, install, source) => {
   const { cwd, shell } = newUser();
   await shell(install, source);
   // The first `vouchsafe` command triggers the set-up. The set-up must not read standard input or write to standard output.

@@ -87,7 +87,7 @@ async function tamper({ pkg }: Company, change: (documents: Documents) => Promis
   await net.start(pkg);
 }
 
-test('the fourth judge replaces a judge that cannot download the dataset, and the fifth judge never gets its key', async () => {
+test('the fourth judge replaces a judge that cannot download the dataset, and the fifth judge never gets the dataset’s key', async () => {
   const { offer, judges, decide } = await sold('good');
   expect(await decide(judges[0])).toBe('JUDGE_NOT_IN_TURN');
   await net.wait(73 * HOUR);
@@ -97,7 +97,7 @@ test('the fourth judge replaces a judge that cannot download the dataset, and th
   for (const judge of judges.slice(1, 3)) expect(await decide(judge)).toBe('AUTHORITIES_WAITING');
   expect(await decide(judges[3])).toBe('JUDGE_NOT_IN_TURN');
   await net.wait(6 * HOUR);
-  // Restart both authorities, because an authority checks at startup which sales it must judge.
+  // Restart the fourth and the fifth judge, because an authority checks at startup which sales it must judge.
   for (const { pkg } of [judges[4], judges[3]]) await net.stop(pkg).then(() => net.start(pkg));
   await expect.poll(async () => (await offer()).state, { timeout: 120_000, interval: 500 }).toBe('paid');
   const issuedTo = ({ card }: Company) => ['sold-key-issued', expect.objectContaining({ to: card.account })];

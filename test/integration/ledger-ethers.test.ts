@@ -163,7 +163,7 @@ describe('ethers over HTTP', () => {
     });
   });
 
-  it('runs calls and estimates at the current time, even if the last block is old', async () => {
+  it('uses the current time for calls and gas estimates, even if the last block is old', async () => {
     let nowMs = 1_800_000_000_000;
     await withCounter(
       async ({ contract, provider }) => {

@@ -203,7 +203,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
     for (const effect of hidden) await expect(askBirch(effect)).rejects.toThrow('does not know what the proposal would do');
   });
 
-  test('pay starting coins once if all promise the same amount, and revoke all of a member’s pseudonyms in one proposal', async () => {
+  test('pay starting coins only once if all promise the same amount, and revoke all of a member’s pseudonyms in one proposal', async () => {
     const { participant } = await createParticipant({ home: join(folder, 'mia'), lock, networkFile: (await networkIn(alder)).text });
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
@@ -252,7 +252,7 @@ describe('three authorities', { timeout: 300_000 }, () => {
       expect(((await renewNetworkFile(folder, held, { stored })) ?? held).text, "the first operator's signature").toBe(known.text);
   });
 
-  test('publish a second operator’s network file, and the services and a member with an outdated file adopt the new one', async () => {
+  test('publish a second operator’s network file, which then replaces the outdated file of the services and of a member', async () => {
     const url = network.proxies[3]?.url as string;
     const retire = () => changeProxies(birch, lock, { join: [], retire: [url] });
     const keys = await keysOf(birch);

@@ -254,7 +254,7 @@ describe('a validator that is replaced', () => {
     await stop(...(homes[3] as string[]), homeOf(1, 1));
     const height = await transfer(homeOf(0, 0));
     await reached(joined, height);
-    // The next change would replace a validator that the quorum needs with a validator that is not running. The chain would then halt.
+    // The next change would swap a running validator for one that is not running. The chain would then lose its quorum and halt.
     // No later membership order could undo the change, because an order takes effect only in a new block.
     const { validators } = await operator.validators();
     const { listed } = await makeValidator('not started');

@@ -138,7 +138,7 @@ test('old data is sold on the new market without the retired proxies, and its re
   for (const proxy of net.services.proxies) await net.start(proxy);
 });
 
-test('an exclusive offer on the old market blocks offers on the new market until the exclusive offer is taken back', async () => {
+test('a dataset cannot be offered on the new market until its exclusive offer on the old market is taken back', async () => {
   await expect(offered(newRequest, reserved)).rejects.toMatchObject({ code: 'OFFER_EXCLUSIVE' });
   await expect(offered(newRequest, reserved, true)).rejects.toThrow('on another market');
   await takeBack(owner, String(before.exclusive));

@@ -66,12 +66,12 @@ it('refuses filters and subscriptions from other machines', async () => {
   expect(await new Promise((resolve) => socket.once('close', resolve))).toBe(1008);
 });
 
-it('queues the calls of a busy client network without stalling other clients or block production', { timeout: 120_000 }, async () => {
+it('queues the calls of a busy client network, and still serves other clients and makes blocks', { timeout: 120_000 }, async () => {
   const { address } = testWallet(1);
   const endless = { from: address, data: '0x5b600056', gas: '0x1c9c380' };
   const outcomes: string[] = [];
   const note = ({ error }: Answer) => void outcomes.push(error?.message ?? '');
-  // Calls that are still queued fail when the validator stops.
+  // When the validator stops, any calls in its queue will fail.
   for (let call = 0; call < 100; call++) ask('eth_call', [endless], { host: name }, '127.0.0.66').then(note, () => undefined);
   await vi.waitFor(() => expect(outcomes).toContain('out of gas'), 60_000);
 

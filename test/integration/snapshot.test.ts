@@ -1,4 +1,4 @@
-/** Tests how a node that is far behind catches up over real sockets. The node copies the ledger, verifies the copy and joins consensus. */
+/** Tests a node that is far behind. To catch up over real sockets, the node copies the ledger, verifies the copy and joins consensus. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

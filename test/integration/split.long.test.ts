@@ -176,7 +176,7 @@ test('the old PKG cannot be removed while it is the judge of an unfinished sale'
   await expect(changeAuthorities(at('Birch'), lock, { remove: ['Alder'] })).rejects.toMatchObject(error);
 });
 
-test('trades of versions 1 and 2 that began before the split finish on their old markets', async () => {
+test('if trades of versions 1 and 2 began before the split, they finish on their old markets', async () => {
   for (const offerId of [net.contents.offers.verified, net.contents.offers.accepted]) await expectFirstSale(offerId);
   await expectDelivery(before.open);
   await net.wait(DAY + 1);
@@ -211,7 +211,7 @@ test("after the old PKG's home is deleted, an old dataset stays in the catalogue
   expect((await owner.trade.timeline({ ...offered, datasetId }))[0]).toMatchObject({ contract: 'dataRecords' });
 });
 
-test('a dataset that was encrypted before the split is recorded in the old contract', async () => {
+test('the old contract records a dataset that was encrypted before the split', async () => {
   expect(await advanceTable(owner, before.unrecorded)).toMatchObject({ state: 'ready' });
   expect(await owner.chain.dataRecord(before.unrecorded)).toMatchObject({ holder: before.contracts.dataRecords });
 });

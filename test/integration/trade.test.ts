@@ -1,6 +1,6 @@
 /**
  * Tests version 2 trades with real services. The owner and the buyer can go offline without losing money or data.
- * Either the proxies or the PKG can deliver the data. The judge detects cheating, and only a buyer who paid gets the data.
+ * Either the proxies or the PKG can deliver the data. The judge detects cheating. A buyer gets the data only after paying.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -339,7 +339,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('takes effect only when its block is final, and the judge downloads the data once and warns if it is low on coins', async () => {
+  test('takes effect only when its block is final, and the judge downloads the data once and warns of a low balance', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -387,7 +387,7 @@ test("an owner's program does not record a dataset if the judge would refuse tha
   expect(await owner.chain.dataRecord(id)).toBeNull();
 });
 
-test('a market contract with the right bytecode but a different constructor is not recognized', async () => {
+test('a market contract is not recognized if it has the right bytecode but a different constructor', async () => {
   const market = net.network.contracts.tradeMarket as Hex;
   const code = await provider.getCode(market);
   const size = (code.length / 2 - 1).toString(16).padStart(4, '0');

@@ -231,10 +231,11 @@ describe('a network hosted in the app', () => {
 
   test('shows how fast blocks became final', async () => {
     const pace = await operator.ask('ownNetwork.pace', { networkId, minutes: 60 });
-    // `waits` counts transactions submitted to the reporting validators. There were four: two transfers, an enrolment and a revocation.
+    // The field `waits` counts the transactions that were submitted to the reporting validators.
+    // There were four: two transfers, an enrolment and a revocation.
     expect(pace).toMatchObject({ blocks: expect.any(Number), at: expect.any(Array), waits: { count: 4 } });
-    // `transactions` can be higher than four. A validator may receive the last block of the network's set-up only after it has started.
-    // That validator then counts the transactions of this block too.
+    // The field `transactions` can be higher than four. A validator may receive the last block of the network's set-up only after the
+    // validator has started. That validator then counts the transactions of this block too.
     expect(pace!.transactions).toBeGreaterThanOrEqual(4);
     expect(pace!.perSecond.some((rate) => rate !== null && rate > 0)).toBe(true);
     expect(pace!.perSecond[0]).toBeNull();
@@ -354,7 +355,7 @@ describe('a network hosted in the app', () => {
     expect(await person.chain.entity(address)).toEqual(before);
     const [application] = await again.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'revoked', name: 'Ada Beispiel', pseudonyms: 1 });
-    // Each validator has recovered its earlier votes and votes again.
+    // Each validator has recovered its earlier votes, and is voting again.
     const { groups } = await again.ask('ownNetwork.validators', { networkId });
     expect(groups.flat().map(({ state }) => state)).toEqual(new Array(12).fill('running'));
   });

@@ -33,7 +33,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe('a clock that was an hour ahead', () => {
   afterEach(() => void vi.useRealTimers());
 
-  test('does not stop the chain when it is set back, and the validators log the time difference', async () => {
+  test('can be set back without stopping the chain, and the validators log the time difference', async () => {
     const lock = { key: new Uint8Array(32).fill(7) };
     const network = await makeValidators({ folder, groups: [3, 3, 3, 3], lock, wallets: [testWallet(0)] });
     const running: Running[] = [];
@@ -109,7 +109,7 @@ describe('a service started from the command line', () => {
     expect(await once(validator, 'exit')).toEqual([0, null]);
   });
 
-  test('cannot be started twice, the error shows its process id, and it stops when its parent npm is stopped', async () => {
+  test('cannot be started twice (the error shows the running process’s id), and stops when its parent npm is stopped', async () => {
     const npm = start('npm', ['run', '--silent', 'vouchsafe', '--', 'validator', '--home', home], 'ignore');
     await answers();
     const { code, errors } = await vouchsafe(['validator', '--home', home], { passphrase });

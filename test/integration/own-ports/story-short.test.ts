@@ -1,6 +1,6 @@
 /**
  * Tests `vouchsafe demo` with small files.
- * The tests use an existing chain, data that does not meet the requirement, signals that end the demo, and invalid arguments.
+ * The cases are: an existing chain, data that does not meet the requirement, termination by a signal, and invalid arguments.
  */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
