@@ -98,9 +98,9 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
-  // If this company's authority signed the new file's hash, the authority has stored a copy of that file in its home.
-  const pkgHome = asking.isPkg ? home : join(home, 'pkg');
-  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? (await storedNetworkFile(pkgHome, named));
+  // An operator stores a copy of each file that it proposes. The company's authority stores a copy of each file whose hash it signs.
+  const copy = (await storedNetworkFile(home, named)) ?? (await storedNetworkFile(join(home, 'pkg'), named));
+  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? copy;
   const services = [...(network.authorities?.members ?? []), ...network.proxies];
   const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
   if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
