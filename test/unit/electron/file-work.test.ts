@@ -1,6 +1,6 @@
 /**
- * The vault is the process that holds a profile's keys. The vault delegates work on files to the data process. These tests check that work,
- * and check that a dataset's identity key stays in the vault.
+ * The vault is the process that holds a profile's keys. The vault delegates file operations to the data process.
+ * These tests check those operations. They also check that a dataset's identity key stays in the vault.
  */
 
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

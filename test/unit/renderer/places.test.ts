@@ -7,7 +7,7 @@ test.each([
   ['requirement', 'owner', '/open-requirements/7'],
   ['requirement', 'consumer', '/requirements/7'],
   ['offer', 'owner', '/grants/7'],
-  // The screen /received lists only data that was bought. The offers that a buyer gets are therefore under /requirements.
+  // Only purchased data appears under /received. A buyer therefore finds incoming offers under /requirements.
   ['offer', 'consumer', '/requirements/offers/7'],
   ['received', 'consumer', '/received/7'],
 ] as const)('the %s screen for the %s is at %s', (kind, side, route) => {

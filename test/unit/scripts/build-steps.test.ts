@@ -27,7 +27,7 @@ describe('the inputs of a step', () => {
     ['contracts', ['contracts/']],
     ['circuits', ['circuits/', 'core/base/']],
     ['windows', ['renderer/', 'core/base/']],
-  ])('%s depends only on its own source folders', async (name, expected) => {
+  ])('come only from its own source folders (step "%s")', async (name, expected) => {
     const inputs = (await stepsOf(project)).inputsOf(name);
     expect(inputs).toContain('package-lock.json');
     expect(areas.filter((area) => inputs.some((file) => file.startsWith(area))).sort()).toEqual(expected.sort());

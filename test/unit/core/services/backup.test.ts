@@ -384,7 +384,7 @@ describe('a backup', () => {
       expectNothing();
     });
 
-    test('is refused if its manifest has a newer version or duplicates, or is malformed, unsorted, too large or incomplete', async () => {
+    test('is refused if its manifest lists a file twice, or is too new, malformed, unsorted, too large or incomplete', async () => {
       const [first, second, third] = manifestOf(good).files as [object, object, object];
       const disk = statfsSync(folder);
       const isTooSmall = disk.bavail * disk.bsize < 2 ** 39;

@@ -104,7 +104,7 @@ describe("a member's identity key", () => {
   test('arrives although two liars answer before a slow, honest authority', async () => {
     const box = toHex(await sealBox(systemRandom, dataset.owner.messageKey.publicKey, keyPartLabel(identity), await opened(c)));
     const member = scene.member({ network: await answering([a, b], { version: 3, changes: 1, box }) });
-    // The first request that reaches an honest authority hangs until the key has arrived.
+    // The test delays the first request to an honest authority until the key has arrived.
     const delayed = Promise.withResolvers<null>();
     vi.spyOn(world.chain, 'dataRecord').mockReturnValueOnce(delayed.promise);
     await expectKey(member).finally(() => delayed.resolve(null));
@@ -146,7 +146,7 @@ describe("a member's identity key", () => {
 });
 
 describe('an authority', () => {
-  test('gives key parts to three judges 3 days after a sale, then to one more every 6 hours, and to none after the sale ends', async () => {
+  test('waits 3 days after a sale, then gives key parts to three judges, and to one more every 6 hours until the sale ends', async () => {
     const asked = askOnChain(world, scene.trade);
     const judgesAfter = async (seconds: bigint, state: 'sold' | 'paid' = 'sold') => {
       const offerId = String(setOffer(scene.trade, dataset, asked, state, scene.trade.now + 7n * DAY - seconds));

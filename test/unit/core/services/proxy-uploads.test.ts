@@ -216,7 +216,7 @@ describe('ciphertext transfers', () => {
     expect((await create(url, sourceFile(12))).code).toBe('PROXY_QUOTA_EXCEEDED');
   });
 
-  it('only received bytes count against the total quota, and a file uploaded by several owners counts once', async () => {
+  it('the proxy counts only received bytes against the total quota, and counts a file once even if several owners upload it', async () => {
     const { url } = await world.startProxy({ limits: { totalBytesMax: 1500 } });
     const [first, second] = [freshPseudonym(), freshPseudonym()];
     for (const keys of [first, second]) world.enrolOnChain(keys, entityRoles.owner);

@@ -86,7 +86,7 @@ test('waits until a file has stopped growing', async () => {
   await watched.close();
 });
 
-test('imports a file only once a preset (saved import options) matches its header, and skips a file that is already imported', async () => {
+test('imports a file only if a preset (saved import options) matches its header, and skips a file that is already imported', async () => {
   const watched = await open();
   await watched.watch(folder);
   await write('other 1.csv');

@@ -25,7 +25,7 @@ const facts: DatasetFacts = {
   owner: `0x${'b2'.repeat(20)}`,
   datasetId: `0x00${'c3'.repeat(31)}`,
 };
-/** The cells of a column that is B bits wide range from 1 to 2^B - 1. */
+/** If a column is B bits wide, its cells hold values from 1 to 2^B - 1. */
 const cells = columns.map(({ width }) =>
   Array.from({ length: rows }, (_, row) => 1n + ((BigInt(row) * 0x9e3779b97f4a7c15n) % (2n ** BigInt(width) - 1n))),
 );

@@ -149,7 +149,7 @@ test.each([
   expect(await perform('received.save', { offerId: '3' })).toEqual({ ok: true, value: { path: `/saved/${proposed}` } });
 });
 
-test("a call about a network that runs on this machine goes to that network's operator service", async () => {
+test("if a network runs on this machine, a call about that network goes to the network's operator service", async () => {
   const { perform, asked } = routing({}, () => []);
   await perform('ownNetwork.applications', { networkId });
   expect(asked).toMatchObject([{ service: `operator-${networkId}`, method: 'ownNetwork.applications' }]);

@@ -13,7 +13,7 @@ describe('a link', () => {
     expect(readLink('vouchsafe://offer/17/', [])).toEqual({ about: { kind: 'offer', id: '17', side: 'consumer' } });
   });
 
-  test("can be an invitation to a network, which contains only the network's signer and name", () => {
+  test("can be an invitation that contains only a network's signer and name", () => {
     const invitation = { signer: id, name: 'Harbour data' };
     expect(readLink(`vouchsafe://network?signer=${id}&name=Harbour%20data`, [])).toEqual({ invitation });
     expect(readLink(`vouchsafe://network?signer=${id}`, [])).toEqual({ invitation: { signer: id, name: null } });

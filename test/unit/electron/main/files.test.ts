@@ -1,6 +1,6 @@
 /**
- * Tests which files get a token when the user chooses or drops them, and which error each refused file causes. The window refers to a file
- * by its token instead of its path.
+ * The window refers to a file by a token instead of a path. These tests check which files get a token when the user chooses or drops them.
+ * They also check the error for each refused file.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -108,7 +108,7 @@ test('a service is forked once, gets its configuration, and answers', async () =
   expect(services.views()).toMatchObject([{ id: 'data', state: 'running', restarts: 0, error: null }]);
 });
 
-test('a crashed service restarts with a fresh configuration, and calls wait until the service runs again', async () => {
+test('a crashed service restarts with a fresh configuration, and any call waits until the service runs again', async () => {
   const { services, forked } = supervisor();
   let made = 0;
   await services.start(plan({ configuration: () => ({ start: ++made }) }));
@@ -244,7 +244,7 @@ test('a stopped service exits, is removed from the list and refuses calls', asyn
   await expect(services.call('data', 'table.rows', {})).rejects.toMatchObject({ code: 'SERVICE_STOPPED' });
 });
 
-test('a service that is still stopping starts again only after its old process has exited', async () => {
+test('if a service is still stopping, it starts again only after its old process has exited', async () => {
   const slow: Behaviour = (process, message) => void setTimeout(() => obedient(process, message), message.name === 'stop' ? 5000 : 0);
   const { services, forked } = supervisor(() => slow);
   const starting = services.start(plan());

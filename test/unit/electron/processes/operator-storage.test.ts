@@ -10,7 +10,7 @@ import { paperNetwork, repeated } from '../../../kit/network-file.ts';
 const address = repeated('a1', 20);
 const keys = (name: number) => ({ signingKey: repeated(`1${name}`, 32), messageKey: repeated(`2${name}`, 32) });
 
-test('lists added and retired nodes, and an added node is reachable only if it reports the key in the network file', async () => {
+test('lists added and retired nodes, and shows an added node as reachable only if its key matches the network file', async () => {
   const info = { version: 1, chainId: '1', sharingMarket: address, ...keys(3), ciphertextBytesMax: 1, uploadChunkBytesMax: 1 };
   const server = createServer((_, response) => response.setHeader('content-type', 'application/json').end(JSON.stringify(info)));
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -38,7 +38,7 @@ afterEach(async () => {
   rmSync(store.folder, { recursive: true });
 });
 
-test('one process makes all key parts, and exits before the call that deletes its share returns', async () => {
+test('one process makes all key parts, and if a call deletes the share, the process exits before that call returns', async () => {
   const { published } = await keeper.foundAlone();
   for (const identity of ['first', 'second']) expect(await keeper.keyPart(stateWith(1, published), identity)).toHaveLength(193);
   expect(started).toHaveLength(1);
