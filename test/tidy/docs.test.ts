@@ -57,7 +57,7 @@ test('every npm command in the documentation exists', () => {
   expect(mentions(/npm run (?:--silent )?(\w+(?::\w+)?)/g).filter(({ text }) => !Object.hasOwn(scripts, text))).toEqual([]);
 });
 
-test('every page that a source file cites exists', () => {
+test('source files cite only pages that exist', () => {
   const code = files.filter((file) => /\.(?:tsx?|mjs|sol|circom|grit|sh|yml)$/.test(file));
   expect(mentions(/(?<![\w/])(docs\/[\w/-]+\.md)/g, code).filter(({ text }) => !exists(text))).toEqual([]);
 });

@@ -165,7 +165,7 @@ describe('V1: NEW-VIEW', () => {
     expect(new Victim().hear(enter(1, lock)).prePrepare(a, 1).vote('prepare', 1, 1)).toBe(a.hash);
   });
 
-  test('does not prepare a new block that claims an earlier view in order to avoid the timestamp check', () => {
+  test('does not prepare a new block that tries to avoid the timestamp check by claiming an earlier view', () => {
     expect(new Victim().hear(enter(1)).prePrepare(a, 1).vote('prepare', 1, 1)).toBeUndefined();
     expect(new Victim().hear(enter(1)).prePrepare(b, 1).vote('prepare', 1, 1)).toBe(b.hash);
   });

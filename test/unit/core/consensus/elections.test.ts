@@ -107,7 +107,7 @@ class Group {
   }
 }
 
-/** The Byzantine member's strategies. A test calls one strategy on every tick. If that member is elected, it sends only heartbeats. */
+/** The Byzantine member's strategies. A test calls one strategy on every tick. Once elected, the Byzantine member sends only heartbeats. */
 const campaigns: Readonly<Record<string, (group: Group) => void>> = {
   'saves pre-votes and uses them later to remove the next leader': (group) => {
     if (group.leader === undefined)

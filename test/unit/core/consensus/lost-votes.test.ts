@@ -184,7 +184,7 @@ describe('a member with a truncated log', () => {
     expect(member.wait(viewTimeoutMaxMs).machine.status).toMatchObject({ isMute: false, view: 10 });
   });
 
-  test('adopts the highest lock that a peer reports before it signs again', () => {
+  test('signs again only after adopting the highest lock reported by a peer', () => {
     const lock = certificate(committee, 'prepare', slotOf(block, 2));
     const member = new Forgetful()
       .hear(0, new Forgetful().known({ nonce: 7, view: 2, lockCertificate: lock }))
@@ -197,7 +197,7 @@ describe('a member with a truncated log', () => {
     });
   });
 
-  test('catches up to the highest final block that a peer reports before it signs again', () => {
+  test('signs again only after catching up to the highest final block reported by a peer', () => {
     const final = certificate(committee, 'commit', slotOf(block, 0));
     const member = new Forgetful().answered(quorum, { finalCertificate: final });
     expect(member.machine.status.isMute).toBe(true);
@@ -222,14 +222,14 @@ describe('a member with a truncated log', () => {
   });
 });
 
-describe("one of the member's own signatures that a peer sends back", () => {
+describe("when a peer sends back one of the member's own signatures", () => {
   const vote = memberVote(committee, self, { phase: 'prepare', ...slotOf(block, 0) });
   const left = viewChange(committee, self, 3, null, null);
 
   test.each<[string, Partial<Known>]>([
     ['a vote', { votes: [vote] }],
     ['a VIEW-CHANGE', { viewChange: left.viewChange }],
-  ])("stops the member from signing if the member's log lacks that signature: %s", (_, known) => {
+  ])('the member stops signing if its log lacks that signature: %s', (_, known) => {
     const member = new Forgetful().answered([4], known).answered(quorum);
     expect(member.actions).toContain('votes-lost');
     expect(member.machine.status.isMute).toBe(true);
@@ -241,7 +241,7 @@ describe("one of the member's own signatures that a peer sends back", () => {
     expect(neededRecords(member.records, 10).filter(({ kind }) => kind === 'lost')).toHaveLength(1);
   });
 
-  test("does not stop the member if the member's log has that signature", () => {
+  test('the member may sign again if its log has that signature', () => {
     const log: DurableRecord[] = [
       { kind: 'vote', vote },
       { kind: 'view-change', proven: left },
@@ -252,7 +252,7 @@ describe("one of the member's own signatures that a peer sends back", () => {
     expect(member.actions).not.toContain('votes-lost');
   });
 
-  test('is ignored if it is invalid', () => {
+  test('the member ignores the reply if the signature is invalid', () => {
     const forged = { ...vote, signature: signerOf(4)(new Uint8Array(1)) };
     const others = memberVote(committee, 4, { phase: 'prepare', ...slotOf(block, 0) });
     for (const invalidVote of [forged, others]) {

@@ -34,7 +34,7 @@ describe('four groups of three', () => {
       expect(resilienceOf(groups(...able))).toMatchObject({ makesBlocks: false, groupsThatVote: 2, groupsToSpare: 0, membersToSpare: 0 });
   });
 
-  test('need two Byzantine members for a fork, however many members have crashed', () => {
+  test('need two Byzantine members for a fork, no matter how many members have crashed', () => {
     expect(resilienceOf(groups(0, 0, 0, 0))).toMatchObject({ makesBlocks: false, lyingGroupsMax: 1, liarsThatFork: 2 });
   });
 });

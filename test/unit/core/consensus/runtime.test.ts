@@ -281,7 +281,7 @@ describe('an observer', () => {
   });
 });
 
-test('spends no time on verifying outdated messages, or replies that it did not ask for', () => {
+test('spends no time on verifying outdated messages or unrequested replies', () => {
   const node = new Node([{ kind: 'body', block: blockOf(1, 1) }, final]);
   const place = { phase: 'commit' as const, height: 1, view: 0, blockHash: last.hash };
   const say = (...messages: Message[]) => node.runtime.receive(committee.nameOf(0), { epoch: 0, messages });

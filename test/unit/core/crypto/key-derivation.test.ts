@@ -1,6 +1,7 @@
 /**
- * Derives every key from the standard recovery phrase for tests. Compares each key with the key that ethers or the HKDF of node:crypto
- * derives. Also tests invalid phrases.
+ * Derives every key from the standard test phrase, and compares the keys with known answers (test vectors).
+ * As a cross-check, ethers derives the accounts, and the HKDF of node:crypto derives the request keys and the applicant key.
+ * Other tests cover invalid phrases.
  */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -37,7 +37,7 @@ describe('files with the same columns', () => {
     expect(decisions.map(english).filter((decision) => decision.includes('no header'))).toHaveLength(1);
   });
 
-  test('each count elapsed seconds from their own start time', async () => {
+  test('keep their own start times if they have a column of elapsed seconds', async () => {
     const file = (hour: string) =>
       `LabVIEW Measurement\t\nSeparator\tTab\nDate\t2024/01/30\nTime\t${hour}:00:00\n***End_of_Header***\t\n\nX_Value\tVoltage\n0.0\t1\n0.5\t2\n`;
     expect((await joined(file('09'), file('08'))).time).toMatchObject({ first: '2024-01-30T08:00:00', last: '2024-01-30T09:00:00.500000' });

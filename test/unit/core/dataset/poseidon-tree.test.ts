@@ -1,4 +1,4 @@
-/** If a group of leaves repeats, the Merkle tree reuses the hash of that group. This shortcut must not change the root. */
+/** The Merkle tree reuses the hash of a repeated group of leaves. This shortcut must not change the root. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hashChildren, treeRoot } from '../../../../core/dataset/poseidon-tree.ts';

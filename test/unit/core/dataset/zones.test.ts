@@ -42,7 +42,7 @@ describe('when summer time ends', () => {
     expect(await read(times)).toMatchObject({ hours, order, questions: [] });
   });
 
-  test('the import asks the user when the repeated hour appears only once in the file', async () => {
+  test('if the file has the repeated hour only once, the import asks whether that hour is summer time or standard time', async () => {
     const times = [...autumn('01:00', '02:00', '03:00'), ...day('2025-10-26', '02:00', '02:00', '03:00')];
     const open = await read(times);
     expect(open.hours).toBe('23:00 00:00 02:00 00:00 01:00 02:00');

@@ -94,7 +94,7 @@ describe('a copy', () => {
     expect(refused).toBeGreaterThan(120);
   });
 
-  test('is abandoned if the received state is larger than the gas used by its blocks could have paid for', async () => {
+  test('is abandoned if its blocks used too little gas to pay for the size of the received state', async () => {
     const copy = await begunIn(memoryStore());
     await copy.addBlocks(blocks);
     let bytes = 0;

@@ -61,7 +61,7 @@ async function storeWith(raw: Uint8Array): Promise<LedgerStore> {
 const balance = (ledger: Ledger, index: number): bigint => ledger.account(testWallet(index).address.toLowerCase() as Hex).balance;
 
 describe("the ledger's interface to consensus", () => {
-  it('executes proposals without committing them, and commits the proposal that became final', async () => {
+  it('executes several proposals, but commits only the one that became final', async () => {
     const [proposer, follower] = [await openLedger(), await openLedger()];
     expect(proposer.head()).toEqual(follower.head());
     await proposer.submit(await transfer(0, 0));
@@ -189,8 +189,8 @@ describe("the ledger's interface to consensus", () => {
         await ledger.commit(verdict.executed, certificate);
       }
     }
-    // Six blocks left the transaction out, but the first block does not count as skipping it.
-    // The transaction in that block is not considered newer, because no block became final between the two arrivals.
+    // Six blocks left out the transaction of account 1. A block counts as skipping it only if the block includes a newer transaction.
+    // Arrival times are measured in final blocks, so the transaction in the first block is not newer. Only the other five blocks count.
     expect(reports).toBe(1);
   });
 

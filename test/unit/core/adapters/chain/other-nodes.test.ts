@@ -107,9 +107,9 @@ test('keeps using its current node while that node is in the list of nodes, and 
 });
 
 test.each([
-  ['has the same block', '0x9', 5000],
-  ['lags behind after a failover', '0x3', 0],
-])("reports the authorities' state with the time of the same block, or with time 0, if the node %s", async (_, head, blockSeconds) => {
+  ['with the time of its block if the node has that block', '0x9', 5000],
+  ['with time 0 if the node lags behind after a failover', '0x3', 0],
+])("reports the authorities' state %s", async (_, head, blockSeconds) => {
   const block = {
     number: 9,
     timestamp: 5000,

@@ -7,7 +7,7 @@ import { TableDatasets } from '../../../../../core/adapters/datasets/table-datas
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 
 test.each([
-  ['the time zone that a title line of the file states', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],
+  ['the time zone from a title line of the file', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],
   ["the user's time zone instead of the zone in the title line", 'Time zone: Asia/Tokyo\n', { zone: 'UTC' }, '2026-01-30'],
   ['UTC if no zone is given', '', {}, '2026-01-30'],
 ])('uses %s', async (_, title, answers, dayInUtc) => {

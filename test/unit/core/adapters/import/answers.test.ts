@@ -132,7 +132,7 @@ describe('a workbook', () => {
     expect((await read(book)).columns).toMatchObject([{ name: 'Date' }, { name: 'in', unit: 'kWh' }, { name: 'out', unit: 'kWh' }]);
   });
 
-  test("reads the chosen sheet and range, but reports the default sheet's header, the key for saved import options", async () => {
+  test("reads the chosen sheet and range, but reports the default sheet's header, which is used to find saved import options", async () => {
     const book = workbookOf({
       Large: sheet(['x'.repeat(900)], [1]),
       Small: sheet(['title'], ['a', 'b', 'c'], [1, 2, 3], [4, 5, 6], [7, 8, 9]),

@@ -395,7 +395,7 @@ describe('observers', () => {
       introduce(...members);
       observe(joining, ...members);
       await until(() => expect(members.map(states)).toEqual([['connected'], ['connected']]));
-      // The members learn before the observer does that it has become a member. Their messages must still reach the observer.
+      // The observer becomes a member, but does not know this yet. Messages from the other members must still reach it.
       for (const node of members) node.transport.setPeers(nodes.map(addressOf));
       for (const node of members) {
         await until(() => {

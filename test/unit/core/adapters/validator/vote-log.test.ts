@@ -219,7 +219,7 @@ it('a truncation is reported at every start until the validator has asked its pe
   }
 });
 
-it('a record that is appended while the log closes is neither written nor acknowledged', async () => {
+it('if a record is appended while the log is closing, the record is neither written nor acknowledged', async () => {
   const disk = new PowerLossDisk();
   const logId = await FileVoteLog.create(disk);
   const { log } = await open(disk, logId);

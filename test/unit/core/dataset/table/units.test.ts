@@ -50,7 +50,7 @@ describe('the conversion', () => {
     expect(conversionOf({ kind: 'number', unit, decimals })).toMatchObject({ numerator, denominator, shift });
   });
 
-  test('is skipped (unit in braces) if the values or their smallest step would be too large in SI units', () => {
+  test('is skipped, and the unit is put in braces, if the values or their smallest step would be too large in SI units', () => {
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 13n)).toBe('cm-3');
     expect(recordedUnit({ unit: 'cm-3', decimals: 0 }, 0n, 10n ** 14n)).toBe('{cm-3}');
     expect(recordedUnit({ unit: 'a', decimals: -11 }, 0n, 10n ** 3n)).toBe('{a}');
