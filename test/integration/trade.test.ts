@@ -324,7 +324,7 @@ describe('a sale', () => {
     expect(gained.owner).toBe(DEPOSIT);
   });
 
-  test('can be exclusive only if the dataset was never sold, and then blocks other buyers', async () => {
+  test('can be exclusive only if the dataset was never sold', async () => {
     expect(await codeOf(draftSale(owner, await asked({ exclusiveDays: 30 }), datasetId))).toBe('OFFER_EXCLUSIVE');
   });
 
