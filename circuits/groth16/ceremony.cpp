@@ -9,7 +9,7 @@
 // Returns whether this processor has fused multiply-add, which the module needs. Call this function first.
 EXPORT(usable) int usable() { return roundsOnce(); }
 
-// These two functions compute many sums at once, each with a few terms scalar * point. See linear-combinations.h.
+// These two functions compute many sums at once, each with a few terms of the form scalar * point. See linear-combinations.h.
 EXPORT(combineG1) void combineG1(LinearCombinations<G1> *scratch, Point<Fq> *out, u32 n, Point<Fq> *points, Fr *scalars, u32 *sumOf) {
   scratch->compute(out, points, scalars, sumOf, n);
 }

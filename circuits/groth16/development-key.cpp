@@ -49,7 +49,8 @@ struct System {
     publics += read<u32>(header); // public inputs
     header += 12;
     count = read<u32>(header);
-    return publics < wires && count + (u64)publics < 1 << 27; // the key needs 2 of the field's 2^28 roots of unity per row
+    // The key's matrices have count + publics + 1 rows, and each row needs 2 of the field's 2^28 roots of unity.
+    return publics < wires && count + (u64)publics < 1 << 27;
   }
 };
 
@@ -105,8 +106,8 @@ static bool writeMatrices(Writer &out, const System &system, const Fr *lagrange,
       }
     }
   }
-  // Add one row for each public signal, and one for the constant 1. The extra rows make the polynomials of these wires
-  // linearly independent, as Groth16 requires.
+  // Add one row for each wire that holds a public signal or the constant 1. The extra rows make the polynomials of
+  // these wires linearly independent, as Groth16 requires.
   for (u32 wire = 0, row = system.count; wire <= system.publics; wire++, row++) {
     sums[0][wire] = sums[0][wire] + lagrange[row];
     out.put(0), out.put(row), out.put(wire), out.put(big);

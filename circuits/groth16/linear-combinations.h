@@ -84,8 +84,8 @@ template <class G> class LinearCombinations {
     }
   }
 
-  // Processes one bit position: each non-zero digit selects a table entry, which is added to its sum. The selected
-  // entries of one sum are called a run. The entries of a run are added in pairs until one point is left.
+  // Processes one bit position. Each non-zero digit selects a table entry. The selected entries of one sum are called
+  // a run. The entries of a run are added in pairs until one point is left. That point is then added to the sum.
   void addDigits(const signed char *digit, const u32 *sumOf, int n) {
     Run *end = runs;
     u32 used = 0, longest = 0;

@@ -10,8 +10,9 @@
 //   3. The window's sum is 1*bucket[1] + 2*bucket[2] + ...
 // A digit of zero needs no addition. Small scalars, such as 0 and 1, are therefore fast without any special code.
 //
-// The caller must first add a "bias" to each scalar. The bias is a number in which every digit is 2^(c-1). Each signed
-// digit is then the unsigned digit minus 2^(c-1), so no window needs a carry from another window.
+// The caller must first add a "bias" to each scalar. The bias is a number in which every digit is 2^(c-1).
+// To get a signed digit, digit() reads c bits of the biased scalar and subtracts 2^(c-1). So no window needs a carry
+// from another window.
 struct Windows {
   int bits, count;
 
@@ -113,9 +114,9 @@ template <class G> class WindowSum {
 
   // Returns 1*b[0] + 2*b[1] + ... + n*b[n-1], using running sums. Going backwards through b, `run` is the sum of the
   // points so far, and `total` is the sum of all values of `run`.
-  // To batch the additions, b is split into stretches of 16 points, which are processed together. Within each stretch,
-  // the points get the weights 1 to 16. The points of stretch s then still lack the weight 16 * s. A recursive call on
-  // the sums of the stretches adds that missing part.
+  // To batch the additions, b is split into stretches of 16 points, and all stretches are processed together. Within
+  // each stretch, the points get the weights 1 to 16. In stretch s (counted from 0), each weight is then too small by
+  // 16 * s. A recursive call on the sums of the stretches adds that missing part.
   Jacobian<F> weighted(const P *b, int n, P *space) {
     typedef Jacobian<F> J;
     if (n < 2 * stretch) {
