@@ -33,7 +33,10 @@ import type { RaftMessage } from './raft/raft.ts';
 import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEntry } from './rbft/message.ts';
 import type { Envelope } from './runtime.ts';
 
-/** Maximum size of an encoded envelope. The largest block fits into one envelope, together with its certificate and receipts. */
+/**
+ * Maximum size of an encoded envelope. The largest block fits into one envelope, together with its certificate and receipts.
+ * The gas limit ensures that a block and its receipts never both reach their maximum sizes.
+ */
 export const envelopeBytesMax = 6_291_456;
 /** Maximum number of messages in one encoded envelope. */
 export const envelopeMessagesMax = 1_024;

@@ -19,7 +19,10 @@ export const viewTimeoutMs = 1_500;
 export const viewTimeoutMaxMs = 30_000;
 /** When a member votes, it extends its view timer so that at least this much time remains. */
 export const voteGraceMs = 500;
-/** How long followers wait for their leader to replicate an expected entry. After this time, they suspect that the leader is faulty. */
+/**
+ * If a follower receives a Raft entry from a peer other than its leader, it expects the leader to replicate that entry within this time.
+ * After this time, the follower suspects that the leader is faulty.
+ */
 export const replicationTimeoutMs = 500;
 /** The interval at which a member asks a peer in another group for newer data, as long as the member makes no progress. */
 export const pollMs = 250;
@@ -29,8 +32,9 @@ export const heartbeatMs = 100;
 /** Minimum election timeout. Each follower picks a random timeout between this value and twice this value. */
 export const electionMs = 500;
 /**
- * The length of a cooldown, as a multiple of the longest election timeout.
  * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
+ * It lasts for several elections, but can end early after a fixed time (`cooldownMs` in raft/raft.ts).
+ * This constant is that time, as a multiple of the longest election timeout.
  */
 export const cooldownTimeouts = 3;
 /** How often votes and VIEW-CHANGEs are resent while there is no progress. */
@@ -71,7 +75,7 @@ export const termLeapMax = 1_000;
  * The tally evicts the slots with the lowest views first.
  */
 export const voteSlotsMax = 16;
-/** Maximum number of votes and proposals in one reply to a member that is recovering its lost votes. */
+/** Maximum number of votes, and of proposals, in one reply to a member that is recovering its lost votes. */
 export const knownVotesMax = 32;
 /** Maximum number of conflicting votes that are kept for one member in one slot. Two such votes are enough to prove misbehaviour. */
 export const conflictingVotesMax = 2;

@@ -41,7 +41,10 @@ export interface NewView {
   readonly viewChanges: readonly ViewChange[];
   /** The COMMIT certificate of the highest final block that `viewChanges` report. Null if this epoch has no final block yet. */
   readonly finalCertificate: Certificate | null;
-  /** Among the reported locks at the next height, the PREPARE certificate of the lock with the highest view. Null if there are none. */
+  /**
+   * `viewChanges` may report locks at the height that follows the highest final block.
+   * This field is the PREPARE certificate of the lock with the highest view among them. Null if there is no lock at that height.
+   */
   readonly lockCertificate: Certificate | null;
 }
 

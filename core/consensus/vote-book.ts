@@ -108,7 +108,7 @@ export class VoteBook {
     return this.#proposals.get(slotKey(height, view))?.blockHash === blockHash;
   }
 
-  /** Returns whether a VIEW-CHANGE is this member's latest one, or requests a lower view than the latest one. */
+  /** Returns true in two cases: the given VIEW-CHANGE is this member's latest one, or it is for a lower view than the latest one. */
   knowsViewChange({ newView, finalHeight, finalHash, lock }: ViewChange): boolean {
     const own = this.#viewChange;
     if (own === null || newView > own.newView) return false;

@@ -249,7 +249,8 @@ export class Replica {
     if (block.height <= this.#final.height || this.#bodies.has(block.hash)) return;
     while (this.#bodies.size >= bodiesMax || this.#bodyBytes + block.bytes.length > bodiesBytesMax) {
       if (this.#forgetBody()) continue;
-      // The cache is full and no body can be evicted. Store the new body anyway only if its block is final, or if the cache is empty.
+      // The new body does not fit, and no body can be evicted.
+      // Exceed the limits only if the new body belongs to a final block, or if the cache is empty.
       if (block.hash !== this.#awaited?.blockHash && this.#bodies.size > 0) return;
       break;
     }

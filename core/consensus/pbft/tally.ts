@@ -118,7 +118,8 @@ export class Tally {
 
 /**
  * Adds a vote and returns whether it was added.
- * If the map is full, a vote for a new slot replaces the votes of the lowest slot. The new vote is dropped if its slot is not higher.
+ * If the map is full, a vote for a new slot is added only if that slot is higher than the lowest slot in the map.
+ * The votes of the lowest slot are then evicted.
  */
 function remember<Vote extends Ballot>(votes: Map<string, Vote[]> | undefined, vote: Vote): boolean {
   if (votes === undefined) return false;

@@ -25,7 +25,8 @@ import { type MemberSignature, type Sign, signedIn, type Verify } from '../signi
 
 /**
  * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
- * Cooldowns end once the group has had no leader for this long, or has kept the same leader for this long.
+ * Cooldowns end early once the group has had no leader for this long.
+ * They also end early if the group keeps one leader for at least this long and then loses that leader.
  */
 const cooldownMs = cooldownTimeouts * 2 * electionMs;
 const termVoteTags = { 'pre-vote': utf8('vouchsafe:rbft:raft-pre-vote:1'), vote: utf8('vouchsafe:rbft:raft-vote:1') };
@@ -553,7 +554,8 @@ export class Raft<Entry> {
     const cooldown = this.#cooldowns.get(member);
     if (cooldown === undefined) return false;
     // Ignore the cooldown if a stable leader has been silent for a whole election timeout.
-    // It is not enough that the leader is late with an entry. An attacker can cause that by sending the entry to the followers first.
+    // If the leader is only late with an entry, the cooldown still applies.
+    // An attacker can make an honest leader look late by sending an entry to the followers before sending it to the leader.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
     if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
     const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);

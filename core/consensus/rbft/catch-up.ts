@@ -1,7 +1,7 @@
 /**
  * Lets a validator catch up after it has fallen behind or missed a message.
  * The validator polls random peers for newer data, and requests missing block bodies by their hashes.
- * Replies to polls include votes, so a block can become final even if the leaders do not forward the votes.
+ * The reply to a poll includes votes, so a block can become final even if the leaders do not forward the votes.
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { MemberId } from '../committee.ts';
@@ -34,7 +34,7 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), { kind: 'poll', finalHeight: final.height, view, isEntered });
   }
 
-  /** Replies to a poll with the data that the sender lacks. Replies are rate-limited per member. */
+  /** Answers a poll with the data that the sender lacks. Replies are rate-limited per member. */
   answer(to: MemberId, { finalHeight, view, isEntered }: Extract<Message, { kind: 'poll' }>, now: number): void {
     if (now - (this.#answeredAt.get(to) ?? -answerTicks) < answerTicks) return;
     this.#answeredAt.set(to, now);
@@ -50,8 +50,8 @@ export class CatchUp {
     if (own !== finalHeight) return;
     if (lock !== null) this.#parts.out.send(to, { kind: 'certificate', certificate: lock });
     for (const vote of this.#parts.book.votesAt(own + 1)) this.#parts.out.send(to, { kind: 'vote', vote });
-    // Blocks are large, so send them at most once per poll interval.
-    // If this member and the peer are in different views, send only the blocks of the higher view.
+    // A PRE-PREPARE contains a whole block, so send PRE-PREPAREs at most once per poll interval.
+    // If this member and the peer are in different views, send only the PRE-PREPAREs of the higher view.
     if (now - (this.#prePrepareSentAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollMs / tickMs) return;
     for (const prePrepare of this.#parts.prePrepares.at(own + 1, Math.max(view, this.#parts.replica.view))) {
       if (prePrepare.groupVote === null) continue;
@@ -79,7 +79,7 @@ export class CatchUp {
     this.#parts.out.send(this.#randomPeer(), message);
   }
 
-  /** Replies to a request for a body. Replies are rate-limited per member. */
+  /** Answers a request for a body. Replies are rate-limited per member. */
   onWanted(from: MemberId, { blockHash, height }: Extract<Message, { kind: 'body-wanted' }>, now: number): void {
     const block = this.#parts.replica.body(blockHash);
     if (block !== undefined) {

@@ -54,7 +54,7 @@ export class LostVotes {
 
   /**
    * Replies to a recovering peer. The reply contains the peer's own earlier signatures, as far as this member has them.
-   * The reply also reports this member's view and lock. This member replies even while it is recovering itself.
+   * The reply also reports this member's view and lock. This member replies even during its own recovery.
    */
   answer(to: MemberId, nonce: number, proposals: KnownVotes['proposals'], now: number): void {
     if (now - (this.#answeredAt.get(to) ?? Number.NEGATIVE_INFINITY) < pollAnswerMs / tickMs) return;
@@ -140,7 +140,8 @@ export class LostVotes {
         .map((member) => this.#views.get(member) ?? (countsSilent ? Number.POSITIVE_INFINITY : 0))
         .sort((left, right) => right - left);
       // A group has reached a view when a majority (q of its m members) has reached that view.
-      // In a safe group, every majority includes at least (m - q + 1) honest members, and these report that view or a higher one.
+      // A safe group has fewer than (2q - m) Byzantine members, so each of its majorities includes at least (m - q + 1) honest members.
+      // These honest members report the group's view or a higher one.
       // So take the highest view that (m - q + 1) members have reached.
       const view = views[members.length - committee.majority(group)];
       assert(view !== undefined, 'a majority must not be larger than its group');

@@ -1,6 +1,6 @@
 /**
  * Stores the PRE-PREPAREs of the current and upcoming heights and views.
- * When the height or view changes, the state machine processes the stored PRE-PREPAREs again. It also sends them to each new leader.
+ * At each new height or view, the state machine processes the stored PRE-PREPAREs again. It also sends them to each new leader.
  */
 import type { Committee, MemberId } from '../committee.ts';
 import { prePreparesPerProposerMax } from '../limits.ts';
