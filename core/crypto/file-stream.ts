@@ -1,7 +1,7 @@
 /**
- * Encrypts and decrypts files. An encrypted file has a header, followed by AES-256-GCM chunks.
- * See docs/formats-files.md, "The encrypted file".
- * This is the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), which is also used in the tools `age` and Tink.
+ * Encrypts and decrypts files. An encrypted file has a short header of its own, followed by AES-256-GCM chunks.
+ * That header is not the one that holds the dataset's key. See docs/formats-files.md, "The encrypted file".
+ * The chunks follow the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in the tools `age` and Tink.
  * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
@@ -27,7 +27,7 @@ export const chunkBytesMax = 4 * 1024 * 1024;
  */
 export const plaintextBytesMax = 2 ** 40;
 
-/** The header needs no authentication tag. The file key is derived from the header, so a changed header makes decryption fail. */
+/** The header needs no authentication tag. It is an input to the derivation of the file key, so a changed header makes decryption fail. */
 interface FileHeader {
   /** The number of plaintext bytes in a full chunk. It is a power of two from {@link chunkBytesMin} to {@link chunkBytesMax}. */
   readonly chunkBytes: number;

@@ -13,7 +13,10 @@ interface IdentityOwner {
   readonly chainId: bigint;
   /** The address of the contract that records the dataset (DataRecords) or the offer (the market). 20 bytes. */
   readonly contract: Hex;
-  /** The chain address (20 bytes) of a pseudonym. The PKG may give the identity's key only to this pseudonym. */
+  /**
+   * The chain address (20 bytes) of the pseudonym that owns the identity. The PKG gives the identity's key to this pseudonym.
+   * Buyers and judges can also get a dataset's key, under the rules in core/services/authority/key-rights.ts.
+   */
   readonly pseudonym: Hex;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
  * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
- * Only one header may ever be made for an identity. The proxies' shares for that header would also open any other header of the identity.
+ * Only one header may ever be made for an identity. If a second header existed, the proxies' shares for the first would open it too.
  */
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -30,8 +30,9 @@ import { type Grant, isThresholdGroup, type ProxyShare } from './scheme-encoding
 import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } from './scheme-hashes.ts';
 
 /**
- * The re-encryption key rk = (K1, K2, R).
- * The whole key must stay secret. With the whole key, the receiver could compute the dataset's identity key.
+ * The re-encryption key rk = (K1, K2, R). K1 and K2 are the two points of the dataset's identity key, but K2 has a mask added to it.
+ * The mask is derived from a random element X, and R is X encrypted for the receiver.
+ * K1 and R are public. K2 must stay secret, because the receiver could remove the mask and would then have the dataset's identity key.
  */
 export interface ReEncryptionKey {
   readonly k1: G2Element;

@@ -13,7 +13,7 @@ export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 /**
  * The possible results of matching, from best to worst.
  * `other-names` means that all conditions are met, but a column does not have the requested title.
- * `no-unit` means that a column has no unit, and that all conditions are met if the column is in the requested unit.
+ * `no-unit` means that a column has no unit, but all conditions would be met if that column had the requested unit.
  * In both cases, the owner must confirm what the column measures.
  */
 const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;

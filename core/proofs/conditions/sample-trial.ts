@@ -24,7 +24,7 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
 
 /**
  * Checks whether the sample meets the requirement. Pairs each requested column with the sample's column of the same title.
- * Titles are ignored if the requirement and the sample each have only one column of a given kind (number, time or text).
+ * If the requirement and the sample each have only one column of a kind (number, time or text), the titles of those two may differ.
  */
 export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);

@@ -100,7 +100,7 @@ export interface ReadingsProofs {
   /**
    * The hashes that link each proof to the next.
    * The proof of segment i starts from `states[i]` and ends at `states[i + 1]`. The first and last values are 0.
-   * Each remaining value is a hash of the running totals between two segments.
+   * Each remaining value is a hash of the running totals at the boundary between two segments.
    */
   readonly states: readonly bigint[];
   statement(segment: number): Statement;

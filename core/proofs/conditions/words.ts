@@ -15,7 +15,7 @@ export const KEYWORDS_MAX = 16;
 export const KEYWORD_LENGTH_MAX = 64;
 export const TITLE_LENGTH_MAX = 120;
 
-/** Returns the schema of a requirement. `text` creates the schema of a string with a maximum length. */
+/** Returns the schema of a requirement. The function `text` creates the schema of a string with a maximum length. */
 export function requirementWords(text: (lengthMax: number) => z.ZodString) {
   /** A number, a time or a text, depending on the fact. */
   const bound = text(1024).min(1);

@@ -25,7 +25,7 @@ const progressSchema = z.discriminatedUnion('kind', [
 export type ChangeProgress = z.infer<typeof progressSchema>;
 
 /**
- * The body of `POST /v3/change-proposals`. A request with a new id in `run` starts an attempt.
+ * The body of `POST /v3/change-proposals`. If the field `run` holds a new id, the request starts an attempt.
  * Later requests with the same id ask for the progress of that attempt.
  */
 export const changeProposalSchema = z.strictObject({ version, run: hexOfLength(16), proposal: proposalSchema });

@@ -12,7 +12,10 @@ import { type Proposal, termsId, termsOf } from './change-document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
 
-/** The size limit for the request body. It is much lower than the limit for other network files, because a first file has one market. */
+/**
+ * The size limit for the request body, which contains the first network file.
+ * That file has only one market, so this limit is much lower than the limit for other network files.
+ */
 export const FOUNDING_BODY_BYTES_MAX = 256 * 1024;
 export const foundingRequestSchema = z.strictObject({ version: z.literal(3), file: z.string(), until: z.int().positive() });
 export const foundingAnswerSchema = z.object({ version: z.literal(3), signature: hexOfLength(65) });

@@ -14,7 +14,10 @@ import { isEarlierMarket } from './split.ts';
 const DAY_SECONDS = 24 * 3600;
 /** The time from a purchase until the sale times out. */
 const WINDOW_SECONDS = 7 * DAY_SECONDS;
-/** As long as a sale has no verdict, an additional judge gets access to the data after each interval of this length. */
+/**
+ * At first, only a majority of the judges gets access to the data of an unconfirmed sale.
+ * As long as the sale has no verdict, one more judge gets access after each interval of this length.
+ */
 const TURN_SECONDS = 6 * 3600;
 
 /**

@@ -11,7 +11,7 @@ export interface AuthoritiesState {
   readonly threshold: number;
   /** The authorities' encrypted shares and the public points Ha and Hb (see `Twins`), in the encoding of `encodePublishedShares`. */
   readonly shares: Hex;
-  /** The SHA-256 of the current network file. Null before the hand-over, when the operator's signature alone makes a file valid. */
+  /** The SHA-256 of the current network file. Null before the hand-over. Until then, the operator's signature alone makes a file valid. */
   readonly networkFile: Hex | null;
   /** The time of the block at which this state was read, in Unix seconds. It is 0 if the time is unknown. */
   readonly blockSeconds: number;

@@ -13,7 +13,7 @@ export function isEarlierMarket({ markets, earlier }: Network, market: Hex): boo
 
 /**
  * Refuses a new offer on a market from before the split.
- * The old PKG is the only judge there. It could buy the offer, read the data, and then decide that it gets a refund.
+ * The old PKG is the only judge there. If new offers were allowed, the old PKG could buy one, read the data, and award itself a refund.
  * @throws AppError `OFFER_MARKET_CLOSED`
  */
 export function requireCurrentJudges(network: Network, market: Hex): void {
@@ -39,7 +39,7 @@ export async function requireJudgeStays(
   const pkg = network.authorities?.members.find(isPkg);
   if (pkg === undefined || next.some(isPkg)) return;
   let lastDue = 0n;
-  // Count only the sales of owners who are enrolled in the new `EntityRegistry`.
+  // The split deployed a new registry (`EntityRegistry`). Count a sale only if its owner is enrolled there.
   // The old PKG can still enrol fake owners in the old registry. If their sales counted, the old PKG could block its own removal.
   for (const { market, owner, dueAt } of await trade.soldOffers())
     if (isEarlierMarket(network, market) && dueAt > lastDue && (await registry.entity(owner))?.revoked === false) lastDue = dueAt;
