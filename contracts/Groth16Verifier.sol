@@ -15,7 +15,7 @@ import {Traceable} from './libraries/Traceable.sol';
 contract Groth16Verifier is IGroth16Verifier, Traceable {
   /// @notice The number of 32-byte words before `ic` in a stored key: 2 for alpha, and 4 each for beta, gamma and delta.
   uint256 private constant WORDS_BEFORE_IC = 14;
-  /// @notice A key grows with the number of public signals, and is stored as contract code.
+  /// @notice The maximum number of public signals. A key grows with each signal, and is stored as contract code.
   /// This limit keeps each key far below the EVM's maximum code size.
   uint256 private constant PUBLIC_SIGNALS_MAX = 256;
 

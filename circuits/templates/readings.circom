@@ -8,14 +8,14 @@ template Steps() {
     signal input distance;
     signal output steps[32];
     // Each step is a sum of bits. Multiplying it by the signal `unit` stops the compiler from copying that sum into every cell.
-    signal unit; // always 1; the constraints that ensure this are quadratic, so the compiler cannot replace `unit` by a constant
+    signal unit; // always 1; its two constraints are quadratic, so the compiler cannot replace `unit` by a constant
     signal inverse;
     unit <-- 1;
     inverse <-- 1;
     unit * inverse === 1;
     unit * (unit - 1) === 0;
     signal bits[32] <== Num2Bits(32)(distance);
-    Below(32)(distance + 2); // a cell's code u can be as large as distance + 2, and must fit in 32 bits
+    Below(32)(distance + 2); // a cell's code u (see `Cell` below) can be as large as distance + 2, and must fit in 32 bits
     for (var k = 0; k < 32; k++) {
         var half = bits[k];
         for (var bit = k + 1; bit < 32; bit++) { half += bits[bit] * (1 << (bit - k - 1)); }
@@ -91,7 +91,7 @@ template Readings(CELLS) {
     signal emptyAfter <== emptyBefore + rowCount - valueCount;
     signal sumAfter <== sumBefore + total - rowCount - valueCount;
 
-    // The signal `before` is the hash of the totals so far. No such hash is 0, so 0 marks the first segment, whose totals start at 0.
+    // In the first segment, `before` is 0 and the totals start at 0. In later segments, `before` is a hash of the totals and is never 0.
     signal first <-- before == 0 ? 1 : 0;
     first * (first - 1) === 0;
     signal from <== Poseidon(7)([TAG_STATE(), summary, salt, hashBefore, valuesBefore, emptyBefore, sumBefore]);

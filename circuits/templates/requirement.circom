@@ -72,7 +72,7 @@ template Requirement() {
     asked.out === h;
     answered.out === answer;
 
-    // No two slots may use the same column position. To pass this check, unused slot s gets the position 4096 + s, outside the tree.
+    // No two slots may use the same column. Unused slots all have position 0, so this check moves each one to 4096 + s, outside the tree.
     signal inverse[28];
     for (var s = 0; s < 8; s++) {
         for (var t = 0; t < s; t++) {

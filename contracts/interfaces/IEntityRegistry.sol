@@ -49,7 +49,7 @@ interface IEntityRegistry {
   error PseudonymRevoked(address pseudonym);
   /// @notice Only the enrolment account may revoke without a signature.
   error NotEnrolmentAccount(address caller);
-  /// @notice `enrolmentAccount` or `parametersHash` is zero, or the earlier registry has a different `parametersHash`.
+  /// @notice `enrolmentAccount` or `parametersHash` is zero, or the earlier registry (see {earlier}) has a different `parametersHash`.
   error ParametersInvalid();
   /// @notice {adopt} is not available: there is no earlier registry, or the PKG has already been split among the authorities.
   error AdoptionClosed();

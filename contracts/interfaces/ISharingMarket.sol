@@ -109,7 +109,7 @@ interface ISharingMarket {
   /// @notice The re-encryption grant of an offer. All fields are zero if there is no grant.
   struct Grant {
     bytes32 grantHash; // SHA-256 of the encoded grantCtx, t, n, proxies, K1, W, R
-    uint8 threshold; // number of proxies needed to decrypt (t)
+    uint8 threshold; // number of proxies needed for a delivery (t)
     uint8 proxies; // total number of proxies (n)
     uint64 liveUntil; // Unix seconds
     bool revoked;
@@ -322,7 +322,7 @@ interface ISharingMarket {
   ) external payable returns (uint256 offerId);
 
   /// @notice Submits the proofs of one or more segments. Anyone may call this, but only the owner who signed the proofs can be paid.
-  /// The checks run in this order: the owner's signature, the proof, the result and the requirement hash, the remaining signals.
+  /// The checks run in this order: (1) the owner's signature, (2) the proof, (3) the result and requirement hash, (4) the other signals.
   function submitSegments(uint256 offerId, SegmentSubmission[] calldata submissions) external;
 
   /// @notice Submits the proof of the whole dataset, with the same checks as {submitSegments}.
@@ -385,7 +385,7 @@ interface ISharingMarket {
 
   function grantOf(uint256 offerId) external view returns (Grant memory);
 
-  /// @notice Returns whether proxies may re-encrypt now. The grant must be neither revoked nor expired.
+  /// @notice Returns whether proxies may re-encrypt now. The result is false if the grant is revoked or has expired.
   /// The result is also false once the consumer has received a refund or can claim one.
   function isGrantLive(uint256 offerId) external view returns (bool);
 
