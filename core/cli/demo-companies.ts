@@ -78,7 +78,7 @@ export class DemoCompanies {
     return work(operator).finally(() => operator.close());
   }
 
-  /** Awaits `proposing`. If the proposal still needs approvals, the operators of all running companies approve it. */
+  /** Awaits `proposing`, which makes a proposal. If the proposal still needs approvals, all running companies approve it. */
   async agreeTo(proposing: Promise<unknown>): Promise<void> {
     if (await isWaiting(proposing)) await this.#approve();
   }
@@ -175,7 +175,7 @@ export class DemoCompanies {
   }
 }
 
-/** Awaits `work`, and returns whether the proposed action still needs the signatures of other companies. */
+/** Awaits `work`, which proposes an action. Returns whether that action still needs the signatures of other companies. */
 export function isWaiting(work: Promise<unknown>): Promise<boolean> {
   return work.then(
     () => false,

@@ -11,7 +11,8 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
   const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
   /**
    * Reads the time and the contract's state from the same block.
-   * If the time came from a newer block than the state, an authority's newly published share could look unpublished and expired.
+   * An authority's new share expires unless the contract publishes it by a deadline.
+   * With the time of a newer block and the state of an older one, a share could look expired although it was published in time.
    */
   const timedState = async () => {
     const tag = await finalTag();

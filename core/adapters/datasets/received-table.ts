@@ -28,7 +28,7 @@ export interface ExpectedTable {
   readonly datasetRoot: bigint;
   /**
    * The requirement, and the positions of the columns that it applies to. This field is null if there is no request yet.
-   * The check needs both values to compare text cells with the texts that the buyer requested.
+   * The check uses both values when it compares text cells with the texts that the buyer requested.
    */
   readonly asked: { readonly requirement: Requirement; readonly positions: readonly number[] } | null;
 }

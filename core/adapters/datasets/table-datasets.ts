@@ -318,7 +318,7 @@ export class TableDatasets {
     return verdict;
   }
 
-  /** Returns the stored proof of a segment. `key` is the SHA-256 of the proving key. */
+  /** Returns the stored proof of a segment (a run of consecutive cells in a column). `key` is the SHA-256 of the proving key. */
   async provedReadings(datasetId: Hex, key: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
     return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, key, position, segment))).data;
   }

@@ -111,8 +111,8 @@ export function kindOfBackup(manifest: { readonly version: number; readonly kind
 }
 
 /**
- * Splits a document's path into the home's folder and the document's name. The folder is empty unless the backup holds a whole network.
- * Returns null if the file is not a document.
+ * Splits a document's path into the home's folder and the document's name. Returns null if the file is not a document.
+ * The returned `home` is an empty string unless the backup holds a whole network.
  */
 export function documentAt(path: string): { readonly home: string; readonly name: string } | null {
   const [, home = '', name] = /^(?:([^/]+)\/)?documents\/([^/]+)$/.exec(path) ?? [];

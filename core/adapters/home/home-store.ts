@@ -116,7 +116,8 @@ export class HomeStore {
   }
 
   /**
-   * Turns a folder of restored documents into a home. `key` is the home key of those documents, and this method seals it with `lock`.
+   * Turns a folder of restored documents into a home. `key` is the home key of those documents.
+   * This method seals the home key with `lock`, which is a passphrase or another key.
    * Each document's file must have the name that {@link documentFile} returns.
    * @throws AppError `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
    */

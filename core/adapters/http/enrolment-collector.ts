@@ -14,7 +14,7 @@ import type { RequestSigner } from './request-signature.ts';
 /**
  * How long we keep waiting for slow authorities after a majority has signed.
  * We wait because an authority learns a member's pseudonyms when it signs their enrolments.
- * That authority's operator needs the pseudonyms to send the member's first coins, to settle balances and to revoke the member.
+ * Without these pseudonyms, that authority's operator cannot send the member's first coins, settle balances or revoke the member.
  */
 const GRACE_MS = 5000;
 

@@ -237,7 +237,8 @@ export class ProxyClient {
 
   /**
    * Asks the proxy to delete its share of the re-encryption key, after the grant has ended.
-   * Checks that the proxy's signed receipt contains `grantHash`, and returns the receipt. Repeated calls return the same receipt.
+   * The proxy answers with a signed deletion receipt. This method checks that the receipt contains `grantHash`, and returns the receipt.
+   * Repeated calls return the same receipt.
    */
   async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
     const receipt = await this.#connection.requestJson(

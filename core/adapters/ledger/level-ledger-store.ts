@@ -92,7 +92,10 @@ function operation({ key, value }: StoreWrite): { type: 'put'; key: Uint8Array; 
   return value === null ? { type: 'del', key } : { type: 'put', key, value };
 }
 
-/** Converts a read error that indicates damaged files. LevelDB opens most files only when it needs them, so any read can reveal damage. */
+/**
+ * If a read error indicates damaged files, converts that error to `LEDGER_STORE_CORRUPT`.
+ * LevelDB opens most files only when it needs them, so any read can reveal damage.
+ */
 function readingError(folder: string, error: unknown): unknown {
   return causeOf(error).code === 'LEVEL_CORRUPTION' ? damaged(folder) : error;
 }

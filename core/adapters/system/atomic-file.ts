@@ -170,7 +170,7 @@ export async function flushFolder(folder: string): Promise<void> {
 }
 
 /**
- * Removes the abandoned partial files of earlier attempts to write `path`. Use this function when the user chose the folder.
+ * Removes the abandoned partial files of earlier attempts to write `path`. Use this function if the user chose the folder of `path`.
  * Partial files are hidden, so they could fill the disk without the user noticing.
  */
 export async function clearAbandoned(path: string): Promise<void> {

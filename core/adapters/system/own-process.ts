@@ -20,7 +20,7 @@ export const headlessSwitch = '--headless';
 /** Each of these words selects a program if it follows {@link headlessSwitch}. The app treats any other word as a `vouchsafe` command. */
 export const programWords = { prover: 'prover-process', ceremony: 'ceremony-process', keeper: 'keeper-process' } as const;
 /**
- * The name of the environment variable that passes the path of the packaged app to the app's services.
+ * The name of the environment variable that passes the path of the packaged app to the app's services (Electron's utility processes).
  * A service cannot use its own `execPath`, because on macOS that path points to a different program.
  */
 export const executableVariable = 'VOUCHSAFE_EXECUTABLE';

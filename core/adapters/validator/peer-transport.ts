@@ -192,7 +192,7 @@ export class PeerTransport {
 
   /**
    * Dials each disconnected peer to announce that this node is online.
-   * Normally only one of the two nodes dials. If that is the peer's role, the peer closes this connection.
+   * Normally only one node of each pair dials. If the peer is that node, it closes our connection.
    * The peer then dials back at once, without waiting for its retry delay.
    */
   announce(): void {

@@ -197,7 +197,7 @@ export async function startRbftOrdering(options: RbftOptions): Promise<Ordering>
 /**
  * Opens the vote log, and returns the options that `Runtime` needs for signing votes.
  * The ledger may lack blocks that the vote log cannot supply. In that case, the validator must fetch blocks up to the height `refillTo`.
- * The validator then runs as an observer. An observer has no key and writes no records, so it cannot cast conflicting votes.
+ * While it fetches them, it runs as an observer. An observer has no key and writes no records, so it cannot cast conflicting votes.
  */
 export async function openVoteLog(
   { ledger, folder, keys, onEvent }: Pick<RbftOptions, 'ledger' | 'folder' | 'keys' | 'onEvent'>,

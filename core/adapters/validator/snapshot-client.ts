@@ -1,6 +1,6 @@
 /**
- * Downloads a snapshot for a node that is far behind: first the blocks with their receipts, then the state. LedgerCopy verifies every
- * reply. If a peer sends invalid data or times out, the client keeps the verified blocks and tries the next peer.
+ * Downloads a snapshot for a node that is far behind: first the blocks with their transaction receipts, then the state.
+ * LedgerCopy verifies every reply. If a peer sends invalid data or times out, the client keeps the verified blocks and tries the next peer.
  */
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { equalBytes, type Hex } from '../../base/bytes.ts';

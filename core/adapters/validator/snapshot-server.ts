@@ -1,5 +1,5 @@
 /**
- * Serves snapshots of the ledger to other nodes. A snapshot consists of the blocks with their receipts, and the state.
+ * Serves snapshots of the ledger to other nodes. A snapshot consists of the blocks with their transaction receipts, and the state.
  * The server answers one request at a time, and uses only a limited fraction of the validator's time.
  * Each client reads a frozen state, which is a view of the state that does not change when new blocks arrive.
  */

@@ -13,7 +13,7 @@ import { decodeRecord } from '../../consensus/record-encoding.ts';
 
 const tag = 'vouchsafe:vote-log';
 const formatVersion = 1;
-/** Size of the log id and of the batch marker. */
+/** The size of each of the two fields of {@link LogHeader}: the log id and the batch marker. */
 export const logIdBytes = 16;
 const headerBytes = 4 + tag.length + 2 + 2 * logIdBytes + 4;
 const batchHeadBytes = logIdBytes + 8 + 4 + 4;
@@ -138,7 +138,7 @@ function checksum(bytes: Uint8Array): Uint8Array {
   return new Encoder().uint(crc32(bytes), checksumBytes).finish();
 }
 
-/** The texts that three errors share: the log is missing, the log is damaged, or the log belongs to another key. */
+/** The common texts of the errors for a missing log, a damaged log and a log that belongs to another key. */
 const lostVotes = {
   consequence:
     'The validator did not start, and the file was not changed. Without its vote log, the validator could cast conflicting votes, which looks like fraud.',
