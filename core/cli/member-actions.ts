@@ -56,7 +56,7 @@ async function listedIn(file: string): Promise<ListedValidator> {
   throw argumentInvalid(`the file ${file} is not the validator.json that \`vouchsafe validator init\` wrote`);
 }
 
-/** The labels that the list shows for validators that are not taking part in the consensus. */
+/** Labels for validators that are not taking part in the consensus. The command `network members list` prints these labels. */
 const absences: Readonly<Partial<Record<MemberState, string>>> = {
   behind: 'is still catching up',
   alone: 'NOT CONNECTED to the other validators',

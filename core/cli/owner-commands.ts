@@ -8,7 +8,7 @@ export function ownerCommands(): Command[] {
   return [datasetCommand(), offerCommand()];
 }
 
-/** Adds a subcommand with the options `--home` and `--passphrase-fd`, which the subcommand needs to open a home. */
+/** Adds a subcommand that opens a home. The subcommand gets the options `--home` and `--passphrase-fd`. */
 export function homeCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)

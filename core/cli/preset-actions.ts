@@ -25,7 +25,7 @@ export async function removeNamed(name: string, options: HomeOptions): Promise<v
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
-/** Returns the preset whose name is `named`. If no name is given, suggests a preset that was saved for files with the same header. */
+/** Looks up a preset by its name (`named`). If no name is given, suggests a preset that matches the column names in `files`. */
 export async function findPreset(
   documents: Documents,
   files: Inputs,

@@ -140,7 +140,8 @@ async function tellSecondSale(
   listener.stage(10, 'Sell it again');
   const requestId = await published(buyer, requirement, 'open to all', listener);
   await whenVisible(() => owner.trade.request(requestId));
-  // Skip this check if an earlier run of the demo has created the draft. `draftSale` checks exclusivity only for a new draft.
+  // `draftSale` checks exclusivity only for a new draft.
+  // So skip the check below if an earlier run of the demo has already drafted the second offer.
   if (!(await sales(owner)).some((sale) => sale.requestId === requestId)) {
     const warned = await codeOf(draftSale(owner, requestId, datasetId));
     listener.check(`the owner's program warns: the dataset was sold exclusively to one buyer (${warned})`, warned === 'OFFER_EXCLUSIVE');

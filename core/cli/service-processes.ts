@@ -34,7 +34,7 @@ export function spawnService(kind: string, homes: readonly string[], passphrase:
 }
 
 /**
- * Waits until the child has printed enough lines that start with "ready:". `times` is the number of such lines.
+ * Waits until the child has printed enough lines that start with "ready:". The argument `times` says how many are needed.
  * If the child exits before that, the promise rejects with an error that includes the child's output.
  */
 export function ready(child: ChildProcess, kind: string, times = 1): Promise<void> {

@@ -11,7 +11,7 @@ export interface StoryPlan {
   readonly folder: string;
   readonly lock: DocumentLock;
   readonly data: string;
-  /** The column that the requirement asks for. Defaults to the first number column. */
+  /** The column that the buyer's requirement asks for. Defaults to the first number column. */
   readonly column?: string;
   /** The lowest and the highest value that the requirement allows in the column, as decimal numbers. */
   readonly between: readonly [string, string];

@@ -29,7 +29,7 @@ export function trading(options: HomeOptions, work: (participant: Participant) =
 }
 
 /**
- * Runs `first` for version 1 trades and `second` for version 2 trades.
+ * Runs the function `first` for version 1 trades, and the function `second` for version 2 trades.
  * A trade that began before the network was upgraded to version 2 stays on version 1.
  * If `old` is 'all' and the home has trades of both versions, both functions run.
  */

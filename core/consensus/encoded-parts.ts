@@ -1,6 +1,6 @@
 /**
  * The encodings that are used both in messages and in the vote log (docs/formats-consensus.md).
- * Members never sign these encodings. They sign bytes that other functions produce, such as `voteBytes` in vote.ts.
+ * Members (validators) never sign these encodings. The signed bytes come from separate functions, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';
 import type { Evidence } from './evidence.ts';

@@ -34,8 +34,8 @@ import type { CertifiedBlock, LogEntry, Message, PastBlock, PrePrepare, StateEnt
 import type { Envelope } from './runtime.ts';
 
 /**
- * Maximum size of an encoded envelope. The largest block fits into one envelope, together with its certificate and receipts.
- * The gas limit ensures that a block and its receipts never both reach their maximum sizes.
+ * Maximum size of an encoded envelope. The largest block fits into one envelope, together with its certificate and transaction receipts.
+ * This is possible because the gas limit keeps a block and its receipts from both reaching their maximum sizes.
  */
 export const envelopeBytesMax = 6_291_456;
 /** Maximum number of messages in one encoded envelope. */
@@ -45,7 +45,7 @@ export const spreadTransactionBytesMax = 131_072;
 
 /**
  * Maximum sizes of a certificate and of a block's receipts.
- * EVM logs cost 8 gas per byte, so a block's gas limit also limits the size of its receipts.
+ * Receipts contain EVM logs, which cost 8 gas per byte. A block's gas limit therefore also limits the size of its receipts.
  */
 const certificateBytesMax = 524_288;
 const receiptsBytesMax = 4_194_304;

@@ -71,7 +71,8 @@ export const appendBytesMax = 4_194_304;
  */
 export const termLeapMax = 1_000;
 /**
- * A slot is a combination of phase, height and view. For each member and each group, the tally keeps the votes of at most this many slots.
+ * The tally (pbft/tally.ts) counts votes by slot. A slot is a combination of phase, height and view.
+ * For each member and each group, the tally keeps the votes of at most this many slots.
  * The tally evicts the slots with the lowest views first.
  */
 export const voteSlotsMax = 16;
@@ -103,7 +104,7 @@ export const verdictsMax = 64;
 export const wantedBodiesMax = 8;
 /**
  * Maximum number of entries that a follower expects from its leader at one time (rbft/expected-entries.ts).
- * The follower also remembers which entries the leader has already replicated. That list has the same limit.
+ * The follower also keeps a list of the entries that the leader has already replicated. That list has the same limit.
  */
 export const expectedEntriesMax = 256;
 /** Maximum number of proofs of misbehaviour that a member tracks. It tracks one proof per signer and kind of misbehaviour. */

@@ -12,7 +12,8 @@ export type Members = readonly (readonly Uint8Array[])[];
 
 /**
  * One change of the membership.
- * `replace` is a separate kind of change. With a removal and then an addition, a group of 3 would briefly have too few members.
+ * `replace` is a separate kind of change.
+ * If a replacement were a removal followed by an addition, a group of 3 would briefly have too few members.
  */
 type MembershipChange =
   | { readonly kind: 'add'; readonly group: number; readonly key: Uint8Array }

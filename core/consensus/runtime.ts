@@ -202,7 +202,7 @@ export class Runtime {
     if (!isOwnEpoch || member === undefined) this.#answerOutsider(from, epoch, messages);
     if (!isOwnEpoch) return;
     const authentic = messages.filter((message) => {
-      // If the sender is not a member, accept only final blocks. Any node may send those, because their certificates prove them.
+      // If the sender is not a member, accept only final blocks. Any node may send those, because their certificates prove finality.
       if (member === undefined && message.kind !== 'blocks') return false;
       // A validator with a damaged ledger runs as an observer while it fetches the lost blocks.
       // Meanwhile, its group still sends it Raft messages. Drop these messages, because an observer cannot verify them.

@@ -47,7 +47,7 @@ export function decodeSealingKey(engine: PairingEngine, bytes: Uint8Array): Seal
 
 /**
  * Encodes a deal, which has one encrypted share for each authority. The encoding has 192 bytes per authority.
- * The encoding omits the recipients' sealing keys. The decoder uses its own list, so the sender of a deal cannot replace those keys.
+ * The encoding omits the recipients' sealing keys. The decoder uses its own list of these keys, so a deal's sender cannot replace them.
  */
 export function encodeDeal(engine: PairingEngine, deal: Deal): Uint8Array {
   return concatBytes(...deal.flatMap(({ hint, body }) => [engine.encodeG2(hint), engine.encodeG2(body)]));

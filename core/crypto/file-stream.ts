@@ -22,8 +22,8 @@ export const fileHeaderBytes = magic.length + 2 + 4;
 export const chunkBytesMin = 4 * 1024;
 export const chunkBytesMax = 4 * 1024 * 1024;
 /**
- * The maximum size of a plaintext. This size is far below the amount of data that AES-GCM can safely encrypt with one key.
- * It equals 2^36 AES blocks. With that many blocks, an attacker's advantage stays below 2^-56.
+ * The maximum size of a plaintext, equal to 2^36 AES blocks. AES-GCM can safely encrypt far more data than this with one key.
+ * With 2^36 blocks, an attacker's advantage stays below 2^-56.
  */
 export const plaintextBytesMax = 2 ** 40;
 
@@ -118,7 +118,7 @@ export function encodeFileHeader(header: FileHeader): Uint8Array {
 }
 
 /**
- * Reads the first {@link fileHeaderBytes} bytes of a file (fewer when the file is shorter).
+ * Decodes a file's header. Pass the first {@link fileHeaderBytes} bytes of the file, or the whole file if it is shorter than that.
  * @throws AppError `FILE_NOT_ENCRYPTED`, `FILE_NEWER_VERSION` or `FILE_HEADER_INVALID`.
  */
 export function decodeFileHeader(bytes: Uint8Array): FileHeader {

@@ -27,7 +27,7 @@ export interface Contribution {
 
 /**
  * Generates a founder's secret exponents a, b and c, which the function does not return.
- * Splits the point h^c into shares, and encrypts one share with each sealing key in `keys`.
+ * Splits the point h^c into shares, where h is the generator of G2. Encrypts one share with each sealing key in `keys`.
  * @param context Must identify the chain, the contract, the founder and all sealing keys, so that nobody can reuse the proof.
  */
 export function contribute(
@@ -48,7 +48,7 @@ export function contribute(
 }
 
 /**
- * Checks the founder's proof. Also checks that Ha = h^a and Hb = h^b (`twins`) match the founder's parameters.
+ * Checks the founder's proof. Also checks that the points in `twins` (Ha = h^a and Hb = h^b) match the founder's parameters.
  * In addition, the caller must check the founder's encrypted shares against `parameters.zc`, with `checkDeal`.
  */
 export function checkContribution(engine: PairingEngine, contribution: Contribution, context: Uint8Array): boolean {

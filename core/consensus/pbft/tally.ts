@@ -1,6 +1,7 @@
 /**
  * Combines the votes of members (validators) into group votes, and group votes into certificates.
- * The tally keeps a limited number of votes for each member and each group. If a member sends too many votes, it loses only its own.
+ * The tally keeps a limited number of votes for each member and each group.
+ * If a member sends too many votes, the tally evicts only votes of that member.
  * The votes of the lowest views are evicted first, because an honest member never returns to a lower view.
  */
 import type { Hex } from '../../base/bytes.ts';
@@ -25,7 +26,10 @@ export class Tally {
   readonly #groupVotes: Map<string, GroupVote[]>[];
   #finalHeight: number;
 
-  /** The tally calls `onVote` for each new vote. If the same member voted for another block in that slot, `conflicting` is that vote. */
+  /**
+   * The tally calls `onVote` for each new vote.
+   * If the voter has already voted for another block in the same slot, the argument `conflicting` is the earlier vote.
+   */
   constructor(committee: Committee, finalHeight: number, onVote: (vote: MemberVote, conflicting: MemberVote | undefined) => void) {
     this.#committee = committee;
     this.#finalHeight = finalHeight;
@@ -117,7 +121,7 @@ export class Tally {
 }
 
 /**
- * Adds a vote and returns whether it was added.
+ * Adds a vote to the map `votes`, and returns whether the vote was added.
  * If the map is full, a vote for a new slot is added only if that slot is higher than the lowest slot in the map.
  * The votes of the lowest slot are then evicted.
  */

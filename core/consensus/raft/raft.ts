@@ -295,7 +295,7 @@ export class Raft<Entry> {
       return;
     }
     if (this.#now >= this.#timeoutAt && !this.#isMute) this.#campaign();
-    // Ask for pre-votes again. A peer refuses while it is campaigning itself, but grants the pre-vote once its own campaign stalls.
+    // Ask for pre-votes again. A peer refuses during its own campaign, but grants the pre-vote once that campaign stalls.
     else if (this.#role === 'pre-candidate' && (this.#now - this.#campaignedAt) % ticks(heartbeatMs) === 0) this.#askPreVotes();
   }
 
@@ -345,7 +345,7 @@ export class Raft<Entry> {
     if (this.#isMute || term <= this.#votedTerm || term > termMax) return;
     // A member with a healthy leader grants no pre-vote.
     if (this.#hasLeader() || this.#isInCooldown(from)) return;
-    // If two members campaign at once, the member with the higher id grants its pre-vote immediately. This avoids a tie.
+    // If two members campaign at once, the member with the higher id immediately grants its pre-vote to the other. This avoids a tie.
     // The member with the lower id first waits two heartbeats for replies to its own campaign, and only then grants its pre-vote.
     const isCampaigning = this.#role === 'pre-candidate' && this.#now - this.#campaignedAt < ticks(2 * heartbeatMs);
     if (isCampaigning && from > this.#options.self) return;
@@ -554,8 +554,8 @@ export class Raft<Entry> {
     const cooldown = this.#cooldowns.get(member);
     if (cooldown === undefined) return false;
     // Ignore the cooldown if a stable leader has been silent for a whole election timeout.
-    // If the leader is only late with an entry, the cooldown still applies.
-    // An attacker can make an honest leader look late by sending an entry to the followers before sending it to the leader.
+    // If the leader is only late with an entry, the cooldown still applies, because an attacker can make an honest leader look late.
+    // To do so, the attacker sends an entry to the followers before sending it to the leader.
     const isGone = this.#now - this.#leaderHeardAt >= ticks(electionMs);
     if (isGone && this.#isLeaderStable() && member !== this.#leader) return false;
     const leaderlessSince = Math.max(cooldown.since, this.#leaderHeardAt);

@@ -34,7 +34,7 @@ export type Action =
   | { readonly kind: 'serve'; readonly to: MemberId; readonly fromHeight: number }
   /** Stop signing permanently. A peer has sent back one of this member's signatures, and the vote log does not contain that signature. */
   | { readonly kind: 'votes-lost' }
-  /** Recovery is complete. A block is now final at every height where this member may have forgotten a vote. */
+  /** Recovery is complete. This member may have forgotten votes at some heights, but each of those heights now has a final block. */
   | { readonly kind: 'recovered' }
   /** Send a proof of misbehaviour to the chain. */
   | { readonly kind: 'report'; readonly evidence: Evidence };

@@ -96,7 +96,7 @@ export class LostVotes {
     if (finalCertificate !== null) replica.onCertificate(finalCertificate);
   }
 
-  /** Ends recovery once a block is final at every height where this member may have forgotten a vote. */
+  /** This member may have forgotten votes at some heights. Recovery ends once each of those heights has a final block. */
   onFinal(height: number): void {
     if (this.#state !== 'rejoined' || height < this.#rejoinedHeight + heightsInDoubt) return;
     this.#state = 'normal';
@@ -113,8 +113,9 @@ export class LostVotes {
     if (groups.filter((group) => answered(group) >= committee.majority(group)).length < committee.quorum) return;
     const view = this.#highestView(true);
     // Members that have not replied could be in any view. If too many replies are missing, `view` is infinite, so wait for more replies.
-    // A faulty peer can also claim a very high view. If `view` is unexpectedly high, wait for more replies, but only until the timeout.
+    // A faulty peer can also claim a very high view. If `view` is unexpectedly high, wait for more replies too.
     // Further replies from honest peers can outvote a single false claim.
+    // In this second case, stop waiting once the recovery has lasted for `viewTimeoutMaxMs`.
     if (view === Number.POSITIVE_INFINITY) return;
     if (view > Math.max(replica.view, this.#highestView(false)) + 1 && !hasTimedOut) return;
     let lock: Certificate | undefined;

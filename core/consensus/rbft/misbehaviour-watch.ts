@@ -1,7 +1,7 @@
 /**
  * Looks for misbehaviour in the messages that a validator receives. Reports one proof per signer and kind of misbehaviour.
- * Every validator runs these checks. Among a group's followers, the supervisor can detect the most.
- * The supervisor is the one follower that receives the other groups' votes directly.
+ * Every validator runs these checks. In each group, only one follower (the *supervisor*) receives the other groups' votes directly.
+ * The supervisor can therefore detect more misbehaviour than the other followers can.
  */
 import type { MemberId } from '../committee.ts';
 import { accusedBy, type Evidence, forgets } from '../evidence.ts';
