@@ -14,7 +14,7 @@ import { countReport, printVerdict } from './test-report.mjs';
 /** Runs the whole suite, or only vitest if there are arguments. Resolves to the exit code. */
 export async function runTests(args) {
   if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'network', 'own-ports'], args)]);
-  // Fail early if the display or the keyring is missing.
+  // The last test needs a virtual display and a keyring. Set up their packages first, so that a failure shows early.
   await ensureSession();
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];

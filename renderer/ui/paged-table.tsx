@@ -1,7 +1,7 @@
 /**
  * A virtualized table that loads its rows in pages.
- * Browsers limit the height of a scroll area, so the area can be too short for all rows. The table therefore maps the scroll position to a
- * row in proportion. For example, the middle of the scrollbar shows the middle row.
+ * Browsers limit the height of a scroll area, so the area can be too short to hold all rows. The table therefore converts the scroll
+ * position proportionally into a row number. For example, the middle of the scrollbar shows the middle row.
  * The mouse wheel and the keyboard still move by whole rows.
  */
 import {

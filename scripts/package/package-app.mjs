@@ -141,7 +141,7 @@ async function requireFuses(executable) {
 
 /**
  * Checks that app.asar contains the program but no development files.
- * Also checks that each artifact (contract, circuit or key) has the hash that the manifest lists.
+ * Also checks that each artifact (contract, circuit or key) matches its hash in the manifest, build/artifacts.json.
  */
 async function requireArchive({ resources }) {
   if (existsSync(path.join(resources, 'default_app.asar'))) throw failed('the package still contains default_app.asar');

@@ -1,6 +1,7 @@
 /**
  * Tests the installed systemd units. The script creates a network, and runs each unit's command on that network.
- * Normally systemd supplies the passphrase file. This script supplies the file itself, because systemd does not run in a container.
+ * Each command reads the network's passphrase from a file, which systemd normally supplies.
+ * This script supplies the file itself, because systemd does not run in a container.
  * The script does not test the units' sandbox settings.
  */
 import assert from 'node:assert/strict';

@@ -18,7 +18,7 @@ const parentCheckMs = 300;
 /**
  * Runs a program until it exits. By default, the program inherits the terminal. The option `stdio` changes that.
  * `code` is the exit code. It is 128 + n if signal number n killed the program, and 127 if the program could not be started.
- * `output` is the text that the program wrote to stdout and stderr, if `stdio` makes those streams pipes.
+ * `output` is the text that the program wrote to stdout and stderr, if `stdio` sets those streams to 'pipe'.
  * @returns {Promise<{code: number, output: string}>}
  */
 export function run(

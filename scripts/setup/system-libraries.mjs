@@ -34,7 +34,8 @@ const debianPackages = [
 const loaderCache = '/etc/ld.so.cache';
 /**
  * A successful check writes Electron's path and the loader's state to `completeFile`.
- * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH. If nothing has changed since then, the check is skipped.
+ * The loader's state is the modification time of its cache, and LD_LIBRARY_PATH.
+ * Later checks are skipped as long as the path and the state match that file.
  */
 const completeFile = path.join(setUpFolder, 'libraries');
 

@@ -1,5 +1,5 @@
 /**
- * Measures how responsive the window is during the import of a 1 GB CSV file, and while scrolling through the file's million rows.
+ * Measures how responsive the app's window is during the import of a 1 GB CSV file, and while scrolling through the file's million rows.
  * The goal is that the window never stalls for more than 100 ms, and that no frame takes longer than that.
  * A busy machine stalls every process, so each measurement has a baseline.
  * The baseline for the import is an idle window. The baseline for scrolling is the same table while it does not scroll.

@@ -1,6 +1,6 @@
 /**
- * Times the ceremony's computations for both circuits, then makes a proof with a new proving key. Needs Linux's /proc.
- * Goals on two idle cores: computing the first keys takes at most 300 s. The members then contribute to these keys.
+ * Times a ceremony's computations for the circuits `readings` and `requirement`, then makes a proof with a new key. Needs Linux's /proc.
+ * Goals on two idle cores: computing the initial proving keys (first keys) takes at most 300 s. Members then contribute to them.
  * One contribution takes at most 120 s and 650 MB. A client checks the ceremony's transcripts in at most 1 s.
  * Phase 1 (the powers of tau) runs only with `--phase-one`. Otherwise the benchmark uses a phase 1 test file whose secrets are known.
  */

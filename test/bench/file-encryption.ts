@@ -1,6 +1,6 @@
 /**
  * Compares our file encryption and decryption with the tool `age` (https://age-encryption.org). Measures peak memory at two file sizes.
- * Each run of our code has its own process. Only the function call is timed. It includes fsync, rename and the ciphertext's SHA-256.
+ * Our code runs in a new process each time. The measured time excludes start-up, but includes fsync, rename and the ciphertext's SHA-256.
  * `age` neither hashes its output nor flushes it to disk. It is timed from start to exit, both alone and followed by `sync FILE`.
  * The order of our code and `age` alternates from round to round. Usage: file-encryption.ts [bytes] [rounds]
  */

@@ -78,7 +78,7 @@ function run(name: string): Promise<string> {
   });
 }
 
-/** Replaces the benchmark's previous result in the document. */
+/** Replaces the benchmark's previous result in docs/benchmarks.md. */
 function record(name: string, text: string, load: string): void {
   const machine = `${cpus().length} x ${cpus()[0]?.model ?? 'unknown processor'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform}, Node ${process.versions.node}`;
   const section = [

@@ -1,6 +1,6 @@
 /**
  * Runs consensus without executing transactions. All nodes run in this process, have their own keys and connect over TLS on loopback.
- * The number and size of the groups determine the protocol. With several groups of several nodes, the protocol is RBFT.
+ * The nodes form groups, whose number and size determine the protocol. With several groups of several nodes, the protocol is RBFT.
  * If each group has one node, the protocol is plain PBFT. With a single group, it is plain Raft with signatures.
  */
 import { createHash, generateKeyPairSync, type KeyObject, randomInt } from 'node:crypto';
@@ -88,7 +88,7 @@ class Cluster {
   readonly identities: readonly Identity[];
   readonly counts: Counts = { messages: 0, otherMessages: 0, bytes: 0, signatures: 0, verifications: 0 };
   readonly latencies: number[] = [];
-  /** Whether the nodes' ledgers report waiting transactions. The nodes build blocks only while this is true. */
+  /** Whether the nodes' ledgers report that they have pending transactions. The nodes build blocks only while this is true. */
   isOn = false;
   readonly #members: readonly (readonly Uint8Array[])[];
   readonly #builtMs = new Map<Hex, number>();

@@ -58,7 +58,7 @@ export class SignedTransfers {
   }
 }
 
-/** Running validators, with clients that send them transfers. */
+/** A network of running validators, with clients that send transfers to those validators. */
 export class MeasuredNetwork {
   readonly processes: ValidatorProcesses;
   readonly #folder: string;
@@ -139,8 +139,8 @@ export class MeasuredNetwork {
   }
 
   /**
-   * Kills the leader that currently proposes blocks, or that leader's whole group, while the network is idle. Then sends one transfer, and
-   * measures the milliseconds from the kill until that transfer is final. Finally restarts the killed validators.
+   * While the network is idle, kills the leader that would propose the next block, or that leader's whole group. Then sends one transfer,
+   * and measures the milliseconds from the kill until that transfer is final. Finally restarts the killed validators.
    */
   async recovery(who: 'leader' | 'group', times: number): Promise<Spread> {
     const taken: number[] = [];
@@ -185,7 +185,7 @@ export class MeasuredNetwork {
   /**
    * Calls `onBlock` with the transactions of each new final block, until `onBlock` returns false.
    * The result's field `over` is a promise for the time of that last call.
-   * By default, this method reads the blocks from the last validator in the list.
+   * By default, this method reads the blocks from the last validator in `processes.members`.
    * That validator's group proposes blocks only after a view change.
    */
   async #follow(

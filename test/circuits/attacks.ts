@@ -8,7 +8,10 @@ import type { Attack, AttackedCircuit } from './false-witness.ts';
 /** An arbitrary number that occurs in no honest witness. */
 const STRANGE = 123456789012345678901234567890n;
 
-/** Yields attacks on the constraint `target` of the unsimplified circuit. The attacks that are most likely to succeed come first. */
+/**
+ * Yields attacks on the constraint `target` of the unsimplified circuit, which is the version without the compiler's optimisations.
+ * The attacks that are most likely to succeed come first.
+ */
 export function* attacksOn(circuit: AttackedCircuit, target: number): Generator<Attack> {
   const signals = circuit.signalsOf(target);
   const result = circuit.resultOf(target);

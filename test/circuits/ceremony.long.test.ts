@@ -1,5 +1,5 @@
 /**
- * Runs ceremonies on larger circuits, and checks the results against snarkjs. Also tests interrupted contributions.
+ * Runs ceremonies on larger circuits than the unit tests use, and checks the results against snarkjs. Also tests interrupted contributions.
  * Needs Linux's /proc and prlimit.
  */
 import { execFileSync } from 'node:child_process';
@@ -86,7 +86,7 @@ it.each<[string, string, (child: string) => unknown]>([
   expect(childProcesses()).toBe('');
 });
 
-it('our first key equals the key from snarkjs for 2^17 rows, where snarkjs reads past the end of the powers of tau', async () => {
+it('our first key equals that of snarkjs even at 2^17 rows, a size at which snarkjs reads past the end of the powers of tau', async () => {
   const fullSize = await cachedKnownPowers(17);
   await writeTinyCircuit(file('wide'), 2, 2 ** 16);
   const arithmetic = new Arithmetic(curve);

@@ -16,8 +16,8 @@ const follows = /^(?:summary|cells|values|empty|sum|u\[\d+\])$/;
 test('for each constraint of `readings`, there is a false witness that only this constraint refuses', async () => {
   const [circuit, plain] = ['small-readings', 'small-plain-readings'] as const;
   await buildCircuits([circuit, plain]);
-  // The spread limits how far a value may exceed the least value. The circuit splits the spread into the 32 signals `steps`. With a spread
-  // just below the maximum, all these signals are non-zero, and an attack can still add 1 to the spread.
+  // The spread is the largest amount by which a value may exceed the least value. The circuit splits the spread into 32 signals, `steps`.
+  // With a spread just below `SPREAD_MAX`, all these signals are non-zero, and an attack can still add 1 to the spread.
   const { inputs } = readingsExample(circuit, await loadPoseidon(), 0, SPREAD_MAX - 7);
   const attacked = await AttackedCircuit.load(circuit, plain, inputs, follows);
   const needed = new Set<number>();

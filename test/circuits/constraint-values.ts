@@ -1,6 +1,6 @@
 /**
- * Changes a few wires (variables) of a witness, and re-evaluates only the constraints that use those wires. The class finds broken
- * constraints, and can solve a constraint for one wire. Identical linear combinations share one cached value.
+ * Changes a few wires (variables) of a witness, and re-evaluates only the constraints that use those wires. `ConstraintValues` finds
+ * broken constraints, and can solve a constraint for one wire. Identical linear combinations share one cached value.
  */
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';
 import type { ConstraintSystem, LinearCombination } from './r1cs.ts';
@@ -94,7 +94,7 @@ export class ConstraintValues {
     this.#state++;
   }
 
-  /** Whether a constraint multiplies wires with each other. All other constraints are linear. */
+  /** Whether a constraint multiplies wires with each other. If it does not, the constraint is linear. */
   isProduct(constraint: number): boolean {
     return this.#side(constraint, 0).wires.length > 0 && this.#side(constraint, 1).wires.length > 0;
   }

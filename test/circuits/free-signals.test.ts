@@ -32,8 +32,9 @@ test('a claim selects exactly the requested fact', async () => {
   await buildCircuits(['requirement']);
   const values = witnessValues(await calculateWitness('requirement', statement.inputs));
   const witness = new ConstraintValues(systemOf('requirement'), values);
-  // A slot is a requested column, and a claim is a bound on one fact (statistic) of that column. The signals `hot` select the fact. Slot 7
-  // is unused, so all its facts are 0. If the test selects a different fact in that slot, no other signal needs to change.
+  // A slot is a requested column, and a claim is a bound on one fact (statistic) of that column. The signals `hot` select the fact.
+  // The test sets `hot` to select no fact, a wrong fact or two facts. Each of these changes must break a constraint.
+  // It does this in an unused slot (slot 7), where all facts are 0. The selected value stays 0, so only the checks of `hot` can fail.
   const hot = signalNames('requirement').flatMap((name, wire) => {
     const place = /^slots\[7\]\.claims\[7\]\.hot\[(\d+)\]$/.exec(name)?.[1];
     return place === undefined ? [] : [{ place: Number(place), wire }];

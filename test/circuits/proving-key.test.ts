@@ -1,4 +1,7 @@
-/** Tests the prover with proving keys that are unusual, malformed, or built to reveal the witness. Each key passes the hash check. */
+/**
+ * Tests the prover with proving keys that are unusual, malformed, or built to reveal the witness.
+ * The tests give the prover the correct hash of each key, so no key is refused because of its hash.
+ */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
@@ -78,7 +81,7 @@ describe('a hostile key', () => {
     await expect(prover.prove(circuit, statement)).rejects.toThrow('the proving key would not hide the data');
   });
 
-  it('cannot make the proof point A predictable, even if the key forces the fallback to snarkjs', async () => {
+  it('cannot make point A of a proof predictable, even if the key forces the fallback to snarkjs', async () => {
     const withoutDelta = (points: Buffer) => points.fill(0, ...header.beta1).fill(0, ...header.delta1);
     provingKey = saved(keyWith([1, 4, 2, 3, 5, 6, 7, 8, 9, 10], { 2: withoutDelta, 6: (points) => points.fill(0) }));
     const [first, second] = [await prover.prove(circuit, statement), await prover.prove(circuit, statement)];

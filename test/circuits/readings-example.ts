@@ -14,8 +14,8 @@ import { PACK_CELLS } from '../../core/dataset/table/constants.ts';
 import type { Statement } from '../../core/proofs/proof.ts';
 
 /**
- * Returns a true statement about a column whose second cell is empty. Different values of `first` give different readings. The statement's
- * spread limits how far a value may exceed the least value. The parameter `spread` is a lower bound for that spread.
+ * Returns a true statement about a column whose second cell is empty. Different values of `first` give different readings.
+ * A statement's spread is the largest amount by which a value may exceed the least value. The result's spread is at least `spread`.
  */
 export function readingsExample(circuit: string, hash: FieldHash, first = 0, spread = 0): Statement {
   const [size] = circuitNamed(circuit).parameters as [number];

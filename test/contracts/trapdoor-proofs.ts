@@ -1,6 +1,6 @@
 /**
  * Builds Groth16 verifying keys whose secrets (the trapdoor) are known. With these secrets, tests can forge proofs without a circuit, and
- * the real verifier accepts them. Each point of a key is a known multiple of the generator G1 or G2:
+ * the real verifier accepts the forged proofs. Each point of a key is a known multiple of the generator G1 or G2:
  * alpha = 2 * G1, beta = 3 * G2, gamma = 5 * G2, delta = 7 * G2 and ic[i] = (i + 1) * G1.
  */
 import { bn254 } from '@noble/curves/bn254.js';

@@ -1,7 +1,7 @@
 /**
  * Runs the command `authorities change`. During the change, the test kills the command and one authority, and then repeats the command.
  * After each kill, every authority on the chain's list must still have its current share of the master secret. After each change, the
- * authorities must have deleted all other shares.
+ * authorities must have deleted every share that is not current.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';

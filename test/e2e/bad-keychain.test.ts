@@ -1,6 +1,6 @@
 /**
  * Tests a restart after which the system's keychain is missing or has been reset. The app then cannot decrypt its own sealed key. The app
- * must report the problem and leave the sealed key unchanged. It must offer to restore from a backup or the recovery phrase.
+ * must report the problem and leave the sealed key unchanged. It must offer to restore a profile from a backup or the recovery phrase.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -106,7 +106,7 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   await picture(app, 'keychain-restored');
   await running.close();
 
-  // The new key is in the keychain now, and the next start finds it.
+  // After "Start over", the app made a new key. That key is in the keychain now, and the next start finds it.
   running = await launch({ userData });
   await running.window.getByRole('button', { name: 'Unlock' }).click();
   await running.window.getByRole('navigation').waitFor();

@@ -84,7 +84,7 @@ describe('with a profile', () => {
     sample = await trySample(window);
     requestId = await publishRequirement(window, sample);
     await ask(window, 'profile.switch', { profileId: sample.owner });
-    // Reload, because the invitation left the window in the middle of the first-start screens.
+    // Reload, because an earlier test opened an invitation, and the window still shows one of the first-start screens.
     await window.reload();
     await window.getByRole('navigation').waitFor();
   });
@@ -160,7 +160,7 @@ describe('with a profile', () => {
     await window.getByRole('navigation').waitFor();
   });
 
-  test('a second instance of the app makes the first instance show its window, and then exits', async () => {
+  test('if a second instance of the app starts, the first instance shows its window and the second instance exits', async () => {
     await running.app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.hide());
     const second = startBare(running.userData);
     expect(await second.ended, second.output()).toBe(0);

@@ -60,7 +60,7 @@ describe('a service that crashes at each start', () => {
     await window.getByRole('alert').filter({ hasText: 'SERVICE_FAILING' }).first().waitFor({ state: 'detached' });
   });
 
-  test('a failing data process causes a clear error, and other features keep working', async () => {
+  test('if the data process keeps crashing, the app shows a clear error, and other features keep working', async () => {
     const { window } = running;
     expect(await killAtEachStart(running, 'data')).toBe(4);
     const { token } = await ask(window, 'file.sample', {});
@@ -108,7 +108,7 @@ describe('damaged files', () => {
       .map((name) => join(folder, name))
       .toSorted((one, other) => statSync(other).size - statSync(one).size)[0] as string;
 
-  test('if a ledger is damaged a second time, only its validator group stops, and recovers once the files are restored', async () => {
+  test('if a ledger is damaged a second time, only its validator group stops, and restoring the files repairs that group', async () => {
     const { window, app } = running;
     const group = `validator-${network}-1`;
     const damaged = 'validator-1-1';

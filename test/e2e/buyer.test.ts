@@ -45,7 +45,7 @@ afterEach(async ({ task }) => {
 });
 afterAll(() => running.close());
 
-test('an owner attaches terms and lists a dataset', async () => {
+test('an owner attaches terms of use to a dataset, and adds the dataset to the catalogue', async () => {
   await openTermsOfPress();
   await hands.press('Set terms');
   await hands.type({ Text: TERMS });
@@ -172,7 +172,7 @@ test('the history shows the payment, and a copy of the request shows the price o
   expect(await Promise.all(['At most', 'Price'].map(field))).toEqual(['110', '5']);
 });
 
-test('closing the request ends the unsold offer, and hides the request from owners', async () => {
+test('if the buyer closes the request, the unsold offer ends, and the request is hidden from owners', async () => {
   const { window } = running;
   await hands.open('My requests');
   await hands.choose(/hydraulic press/);
