@@ -115,7 +115,7 @@ function NetworkState() {
         onPress={() => navigate('/settings/network')}
       >
         <span className={classNames(styles.light, standing !== null && styles[standing])} />
-        {/* The visible text must match the accessible name, so the two labels need a space between them. */}
+        {/* The button's visible text must match its accessible name, so a space separates the network's name from its status. */}
         <span className={styles.networkName}>{profile?.networkName}</span>{' '}
         {(standing === 'offline' || standing === 'halted') && <span className={styles.faint}>{t(`network.${standing}-short`)}</span>}
       </AriaButton>

@@ -1,4 +1,4 @@
-/** The shared layout of the secret window's forms: title, explanation, fields, error and buttons. */
+/** The shared layout of the forms for passphrases and recovery phrases: title, explanation, fields, error and buttons. */
 import { type ReactNode, type SubmitEvent, useState } from 'react';
 import type { Said } from '../../electron/language.ts';
 import { Mark } from '../app/mark.tsx';

@@ -1,4 +1,4 @@
-/** Selects the form that matches the purpose of the secret window. */
+/** Selects the form to show in the secret window, which is the separate window for passphrases and recovery phrases. */
 import type { SecretPurpose } from '../../electron/ipc-contract.ts';
 import { EnterPhrase } from './enter-phrase.tsx';
 import { NewPassphrase } from './new-passphrase.tsx';

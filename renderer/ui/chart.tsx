@@ -195,7 +195,7 @@ function appearance({
 }
 
 /**
- * Returns the range of the y axis. The range includes a bound of the request only if that bound is near the data.
+ * Returns the range of the y axis. `asked` holds a request's bounds. The range includes a bound only if that bound is near the data.
  * A distant bound would stretch the axis so much that the line would look flat.
  */
 function valuesShown(least: number | null, greatest: number | null, asked: readonly (number | null)[]): uPlot.Range.MinMax {

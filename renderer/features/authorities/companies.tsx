@@ -1,4 +1,7 @@
-/** Lists the companies that run a network's authorities. Also shows how many more authorities can fail before too few are left. */
+/**
+ * Lists the companies that run a network's authorities.
+ * A majority of the authorities must keep working, so the list also says how many more of them can fail.
+ */
 import { Replace, Trash2, UserPlus } from 'lucide-react';
 import { useState } from 'react';
 import { authoritiesMax } from '../../../core/base/limits.ts';

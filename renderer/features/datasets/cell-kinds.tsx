@@ -1,4 +1,4 @@
-/** Shows the type of a cell or column as an icon and a word, because some users cannot tell colours apart. */
+/** Shows the type of a cell or column as an icon and a word. Colour alone is not enough, because some users cannot tell colours apart. */
 import { CalendarClock, CircleSlash, Hash, TriangleAlert, Type } from 'lucide-react';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';

@@ -124,7 +124,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
 }
 
 /**
- * Shows why the recording of a dataset has stopped. `passes` is true if the problem is temporary.
+ * Shows why the app has stopped recording a dataset on the chain. `passes` is true if the problem is temporary.
  * A temporary problem appears as a warning instead of an error.
  */
 function Obstacle({

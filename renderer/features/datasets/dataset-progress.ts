@@ -5,7 +5,7 @@ import { type DatasetView, datasetStateName } from '../../../electron/views.ts';
 /** The states that a dataset passes through, in order. */
 export const datasetStates = datasetStateName.options;
 
-/** The party that must act for a dataset to reach each state. */
+/** For each state, the party that must act before a dataset can reach that state. */
 export const stepWaitsFor = {
   imported: 'me',
   committed: 'me',

@@ -151,7 +151,8 @@ function Columns({
   onChange,
 }: Answering & { readonly name: 'time' | 'sensor'; readonly found: readonly number[]; readonly options: readonly SelectOption[] }) {
   const t = useTexts('datasets');
-  // The options may come from a preset that was saved on the command line. Such a preset refers to columns by name or by number.
+  // `answers` may come from a preset (saved import settings).
+  // If that preset was saved on the command line, it refers to columns by name or by number.
   const idOf = (told: string) => (options.find(({ label }) => label === told) ?? options[Number(told) - 1])?.id ?? told;
   const chosen = answers[name]?.map(idOf) ?? found.map(columnId);
   return (

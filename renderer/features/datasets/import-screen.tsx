@@ -11,8 +11,9 @@ import { RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**
- * If the user imports the files to make an offer for a request, `requestId` identifies that request.
+ * `batch` holds the selected files.
  * The parent component stores `batch`, so the files stay selected if the user opens the dataset list and comes back.
+ * If the user imports the files to make an offer for a request, `requestId` identifies that request.
  */
 export function ImportScreen({
   batch,

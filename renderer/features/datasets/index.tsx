@@ -18,7 +18,7 @@ export default function Datasets() {
   if (importing) {
     return (
       <ImportScreen
-        // Reset the screen's state when the request changes.
+        // The route may name a buyer's request. Reset the screen's state when the route changes to another request.
         key={prepared?.requestId ?? ''}
         batch={batch}
         onBatch={setBatch}

@@ -1,4 +1,4 @@
-/** Reads the files for one dataset and shows the import form. If the files can be read in several ways, the user chooses one. */
+/** Reads the files for one dataset and shows the import form. If the files can be read in several ways, the user chooses how. */
 
 import { startTransition, useEffect, useRef, useState } from 'react';
 import { placeAnswers, type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
@@ -59,7 +59,10 @@ function withChange(said: Said, change: Changed): Said {
   return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
 }
 
-/** Adds the inspection's new questions to the `known` questions. Answered questions stay, so that the user can change the answers. */
+/**
+ * Each inspection of the files can raise questions about how to parse them. This function adds the new questions to the `known` ones.
+ * Answered questions stay in the list, so that the user can change the answers.
+ */
 function withNewQuestions(known: readonly OpenQuestion[], { questions }: InspectionView): readonly OpenQuestion[] {
   const found = questions.map((question) => ({
     ...question,

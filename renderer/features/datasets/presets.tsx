@@ -20,8 +20,8 @@ export function newPresetName(file: string, header: readonly string[], known: re
 }
 
 /**
- * Suggests a preset that was saved for a file with the same columns.
- * Once the user applies the preset, the notice says that it is in use.
+ * A notice that suggests a preset. The preset was saved for an earlier file with the same columns as the current file.
+ * Once the user applies the preset, the notice says that the preset is in use.
  */
 export function PresetNotice({
   preset: { name },

@@ -1,7 +1,8 @@
 /**
  * The setup screen. It appears at the first start of the app, and when the user adds a profile.
  * The user can try the sample data, run a network, join a network or restore a profile.
- * At the first start, the user first chooses how to protect the encryption key, because the later steps store encrypted data.
+ * At the first start, the user must also choose how to protect the key that encrypts the app's data.
+ * This choice comes before the other setup steps, because those steps already store encrypted data.
  */
 
 import { ArchiveRestore, ArrowLeft, FlaskConical, type LucideIcon, Network, Waypoints } from 'lucide-react';

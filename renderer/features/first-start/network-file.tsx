@@ -100,7 +100,7 @@ function Trust({ trust }: { readonly trust: TrustView }) {
   );
 }
 
-/** Returns whether the file's signer differs from the signer in the invitation link. */
+/** An invitation link names the network file's signer. Returns true if the user opened such a link and the file has a different signer. */
 function isOther(invitation: InvitationView | null, { signer }: { readonly signer: string }): boolean {
   return invitation !== null && invitation.signer !== signer;
 }

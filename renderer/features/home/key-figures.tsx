@@ -23,7 +23,7 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const thisMonth = (side: RoleName) =>
     payments && <Amount wei={totalOf(paidIn(monthOf(nowSeconds), payments).filter(({ offer }) => offer.side === side))} />;
   const running = (side: RoleName) => offers.filter((offer) => offer.side === side && !isOver(offer));
-  // The count excludes expired offers. The chain lists an expired offer as open until the owner's app sends the transaction that ends it.
+  // Filter out expired offers. The chain lists an expired offer as open until the owner's app sends the transaction that ends it.
   const offered = running('consumer').filter((offer) => buyerTurn(offer, nowSeconds).turn !== 'openLate');
   const balance = identity && balanceOf(identity.pseudonyms);
   const ofRole: Record<RoleName, readonly Figure[]> = {

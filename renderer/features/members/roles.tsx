@@ -9,7 +9,7 @@ export function Roles({ roles }: { readonly roles: readonly string[] }) {
   return roles.map((role) => (hasText('members', `role.${role}`) ? t(`role.${role}`) : role)).join(', ');
 }
 
-/** The badge is amber while the application awaits the operator's decision. */
+/** Shows a member's state as a badge. The badge is amber while the application awaits the operator's decision. */
 export function MemberState({ state }: Pick<ApplicationView, 'state'>) {
   const t = useTexts('members');
   return <Badge tone={state === 'pending' ? 'warning' : 'neutral'}>{t(`state.${state}`)}</Badge>;

@@ -1,6 +1,6 @@
 /**
- * This computer can host several networks. This file tracks which of them the operator's screens show.
- * It also provides the placeholders that appear if there is no network or the network is stopped.
+ * This computer can host several networks. The operator's screens show one network at a time, and this file tracks which one.
+ * The file also provides the placeholders that appear if there is no network or the network is stopped.
  */
 
 import { Network, Play } from 'lucide-react';

@@ -5,7 +5,7 @@ import type { NetworkStatusView, ValidatorsView } from '../../../electron/views.
 
 /**
  * The user is warned if the computer's clock and the chain's time differ by more than this limit.
- * The difference matters because deadlines use the chain's time, and services reject requests with a wrong timestamp.
+ * The difference matters because deadlines use the chain's time, and services reject an HTTP request if its timestamp is wrong.
  */
 export const CLOCK_TOLERANCE_SECONDS = 120;
 
@@ -27,7 +27,7 @@ export function networkProblems(status: NetworkStatusView): NetworkProblem[] {
 
 /**
  * Returns the network's health for the operator's screens.
- * An owner can make a new offer only if `2 * threshold - 1` storage nodes confirm with a receipt that they store their shares.
+ * An owner can make a new offer only if `2 * threshold - 1` storage nodes store their shares and return receipts for them.
  * `storageToSpare` is the number of reachable storage nodes minus that minimum, so it can be negative.
  */
 export function operatorHealth(

@@ -1,6 +1,6 @@
 /**
  * Shows which of the owner's datasets meet a request.
- * For the selected dataset, it shows what is missing and what the owner must do next.
+ * The owner selects one dataset, and then sees what this dataset still lacks and what to do next.
  */
 
 import { FileUp, Lock } from 'lucide-react';
@@ -33,7 +33,7 @@ interface Asked {
   readonly words: RequirementWordsView;
 }
 
-/** The number of datasets listed at first. A longer list would push the next step off the screen. */
+/** The number of datasets listed at first. The owner's next step appears below the list, and a longer list would push it off the screen. */
 const SHOWN_AT_FIRST = 3;
 
 /** Lists the datasets and preselects the best match. */

@@ -9,7 +9,8 @@ import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
 /**
- * Lists each condition, together with the value found in the data. A slot is a column that the request asks for.
+ * Lists each condition, together with the value found in the data.
+ * Each column that the request asks for is called a slot.
  * When the owner picks a dataset column for a slot, `onChoose` receives an array with an entry for every slot.
  * Each entry is the chosen dataset column, or null if the slot has none.
  */

@@ -31,7 +31,7 @@ const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.op
 
 /**
  * Returns the ids of requests for which the user has made an offer.
- * Offers that ended unsold are ignored, because the owner can make such an offer again.
+ * An offer does not count if it ended unsold, because the user can make that offer again.
  */
 export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
   return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));

@@ -6,7 +6,10 @@ import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatBytes, formatTime, Notice, Row, Stack, TaskProgress, Text, toast } from '../../ui/index.ts';
 
-/** Saves the whole network to one file. Shows a warning if no backup contains the authority's latest share. */
+/**
+ * Saves the whole network to one file.
+ * Shows a warning if there is no backup yet, or if this computer's authority has received a new share since the last backup.
+ */
 export function Backup({
   network: { id: networkId, lastBackupAtMs },
   kind,

@@ -7,7 +7,7 @@ import { Button, Copyable, EmptyState, Notice, Stack, TaskProgress } from '../..
 import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './received.module.css';
 
-/** The checks run only when the user presses the button. */
+/** The checks do not run automatically. The user starts them with a button. */
 export function ReceivedChecks({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const checking = useTask('received.check');

@@ -72,7 +72,7 @@ function Payment({ offerId }: { readonly offerId: string }) {
   const confirming = useTask('purchase.confirm');
   const [isAsking, setAsking] = useState(false);
   const confirm = async () => {
-    // The call can return before the confirmation has reached the network. So the app checks the result before it reports success.
+    // `purchase.confirm` can return before the confirmation has reached the network. So check its result before reporting success.
     if (isDone('confirm', await confirming.run({ offerId }))) toast({ kind: 'success', text: t('confirmed') });
   };
   const progress = (

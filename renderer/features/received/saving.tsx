@@ -11,7 +11,10 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
 import { useConditionsText } from '../requirements/request-words.ts';
 
-/** Returns two elements for the detail pane. `menu` goes into the pane's header. `status` shows the progress or result below the header. */
+/**
+ * Returns two elements for the detail pane of a received file. `menu` goes into the pane's header.
+ * `status` goes below the header, and shows the progress or the result of saving.
+ */
 export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
   const conditions = useConditionsText();

@@ -1,4 +1,4 @@
-/** Computes the minimum and maximum of a series on both axes. The chart uses them in its caption and in its text for screen readers. */
+/** Computes the minimum and maximum of a series on both axes. They appear in a chart's caption and in its text for screen readers. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 
 export interface SeriesFacts {

@@ -28,11 +28,11 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
   const stated = useCall('market.stated', { offerId });
   const hash = stated.data?.terms?.hash;
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
-  // Store the hash of the accepted terms, so that the checkbox clears if the owner replaces the terms.
+  // The buyer accepts the terms with a checkbox. `agreed` is the hash of those terms, so the checkbox clears if the owner replaces them.
   const [agreed, setAgreed] = useState<string>();
-  // The dialog hides the offer, so the buyer would not notice if the owner changed the offer now.
+  // The dialog covers the offer on the screen, so the buyer would not notice if the owner changed the offer now.
   // The dialog therefore stores the hash of the offer's description once, and never updates it.
-  // If the offer changes later, the purchase fails.
+  // The purchase uses this stored hash. So if the owner changes the offer later, the purchase fails.
   const [described, setDescribed] = useState<string>();
   if (described === undefined && stated.data?.described !== undefined) setDescribed(stated.data.described);
   const canBuy = described !== undefined && (hash === undefined || agreed === hash);

@@ -57,7 +57,7 @@ export function buyerTurn(offer: OfferView, nowSeconds: number): BuyerTurn {
   const late = dueAt !== null && isPast(dueAt, nowSeconds);
   switch (chainState) {
     case 'none':
-      // A `workState` means that a purchase has begun, so the offer must exist on the chain.
+      // If `workState` is set, a purchase has begun, so the offer must exist on the chain.
       // In that case, the state `none` means that the chain is unreachable.
       return waiting(workState === null ? 'proving' : 'unknown');
     case 'proving':
@@ -107,7 +107,7 @@ function saleTurn({ workState, dueAt, received }: OfferView, state: 'open' | 'so
 }
 
 /**
- * Returns the offer whose card shows the screen's primary button.
+ * Each offer has a card on the screen, but only one card gets the primary button. Returns the offer of that card.
  * All open offers for a request have the same price and prove the same conditions. So among open offers, this function picks the oldest.
  */
 export function leadingOffer(offers: readonly OfferView[], soughtId: string | null, nowSeconds: number): OfferView | undefined {

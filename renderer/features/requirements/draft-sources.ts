@@ -56,7 +56,8 @@ export function startFromRequest(
 
 /**
  * Builds a draft from a catalogue entry. The entry does not say how many of the dataset's cells are empty.
- * Empty cells do not count towards the minimum number of rows, so the draft asks for only half of the entry's row count.
+ * A draft asks for a minimum number of rows, and empty cells do not count towards that minimum.
+ * To leave room for empty cells, the draft sets the minimum to half of the entry's row count.
  */
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');

@@ -1,4 +1,4 @@
-/** The card that shows an offer to its buyer: key facts, who acts next, and the available actions. */
+/** The card that shows an offer to its buyer: key details, who acts next, and the available actions. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../electron/views.ts';

@@ -1,4 +1,4 @@
-/** Shows the facts that help a buyer compare offers. Each fact is a row, and the rows of neighbouring offer cards line up. */
+/** Shows the details that help a buyer compare offers. Each detail is a row, and the rows of neighbouring offer cards line up. */
 import { unitForPeople } from '../../../core/dataset/import/units.ts';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';

@@ -77,7 +77,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       <div className={styles.columns}>
         <Stack gap={6}>
           <StartFrom start={start} onStart={begin} />
-          {/* The preview stays in view during scrolling, except with three or more columns, when it would cover the fields. */}
+          {/* The preview stays in view only if the request has at most two columns. A longer preview would cover the fields. */}
           <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
               <RequirementWords words={reading.sketch} />

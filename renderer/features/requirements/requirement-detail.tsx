@@ -172,8 +172,8 @@ function Draft({
 }
 
 /**
- * A button that returns the buyer's money for an expired request.
- * Only requests of version 1 need this button, because their market contract holds money for each request.
+ * A button that refunds the buyer's money for an expired request.
+ * The button is needed only for requests from the first release (version 1). That release's market contract holds money for each request.
  */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
   const t = useTexts('requirements');

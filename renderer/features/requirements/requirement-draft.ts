@@ -15,7 +15,7 @@ import { readCoins, readNumber, readWhole } from './decimal-input.ts';
 const DAY_SECONDS = 24 * 3600;
 const ROWS_MAX = 100_000_000;
 const TEXT_LENGTH_MAX = 1024;
-/** The placeholder for a missing or invalid value in the preview. */
+/** The form shows a preview of the request. In that preview, this placeholder stands for a missing or invalid value. */
 const MISSING = '…';
 
 export interface NumberColumnDraft {

@@ -1,6 +1,6 @@
 /**
- * The screen for the monthly settlement. It shows how much each member has bought and sold, and the resulting amount to pay or receive.
- * It also shows the payments that were made outside the network.
+ * The operator's Settlement screen. For each month, it shows how much each member has bought and sold, and the amount to pay or receive.
+ * Members pay these amounts outside the network. The screen also shows which amounts the operator has marked as paid.
  */
 
 import { Scale } from 'lucide-react';

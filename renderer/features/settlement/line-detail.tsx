@@ -1,4 +1,7 @@
-/** The detail pane of one member's monthly settlement. The operator can mark the amount as paid outside the network. */
+/**
+ * The detail pane that shows how much one member owes or is owed for one month.
+ * This amount is paid outside the network, and the operator can mark it as paid.
+ */
 
 import { Check } from 'lucide-react';
 import { useState } from 'react';
@@ -94,7 +97,7 @@ export function Result({ wei }: { readonly wei: string }) {
   return wei === '0' ? t('even') : t(wei.startsWith('-') ? 'owes' : 'isOwed', { amount });
 }
 
-/** The badge is amber if the month is over and an amount is still unpaid. */
+/** Shows a badge that says whether a member's amount is settled. The badge is amber if the month is over and an amount is still unpaid. */
 export function LineState({ line: { open }, isDue }: { readonly line: SettlementLineView; readonly isDue: boolean }) {
   const t = useTexts('settlement');
   return open === '0' ? <Badge tone="success">{t('settled')}</Badge> : <Badge tone={isDue ? 'warning' : 'neutral'}>{t('open')}</Badge>;

@@ -1,4 +1,4 @@
-/** Builds the financial statement for one month of the settlement. The operator can save this statement as a file. */
+/** Builds a statement of what members bought and sold in one month. The operator can save this statement as a file. */
 import type { TFunction } from 'i18next';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { localeOf } from '../../../electron/language.ts';

@@ -59,7 +59,7 @@ export function ChangeValidators({ networkId, seen, change, onClose }: ChangeVal
     // Select this validator in the dialog, so that a retry reuses it instead of creating another validator.
     setWanted(made.validatorId);
     // Let the new validator catch up with the chain first.
-    // As soon as the change takes effect, the group may need this validator's vote for a majority.
+    // As soon as the change takes effect, the validator's group may need its vote for a majority.
     await following.run({ validatorId: made.validatorId, height: seen.height });
     return made.listed;
   };
