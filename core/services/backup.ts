@@ -1,7 +1,7 @@
 /**
  * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups.
  * A backup never includes a validator's vote log. With an outdated log, a restored validator could cast two conflicting votes.
- * A restored validator fetches its earlier votes from its peers.
+ * Instead of using a saved log, a restored validator fetches its earlier votes from its peers.
  * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 

@@ -80,7 +80,8 @@ export async function readEntries(
   const takenBack = [...newest.values()].filter(({ words }) => words === '').slice(-ENTRIES_MAX);
   if (JSON.stringify(takenBack) !== JSON.stringify(remembered))
     await ifWritable(() => documents.save(takenBackDocument, takenBackSchema, { version: 1, entries: takenBack }));
-  // Failures are ignored here. If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
+  // Send each proxy the withdrawals that it has missed, and ignore failures.
+  // If a proxy refuses a withdrawal, the next member who reads the catalogue sends that withdrawal again.
   await Promise.allSettled([...held].map(([proxy, entries]) => forwardTakenBack(proxy, entries, newest, timeout)));
   return newest;
 }

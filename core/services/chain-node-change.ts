@@ -49,7 +49,7 @@ export async function changeNodes(home: string, lock: DocumentLock, change: Node
 
 /**
  * Returns the URL of the company's own chain node, if there is one.
- * Through that node, the operator can reach the chain even after losing all nodes in the network file.
+ * Through that node, the operator can reach the chain even if all nodes in the network file are offline.
  */
 async function ownNode(home: string): Promise<string | undefined> {
   return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;

@@ -1,5 +1,5 @@
 /**
- * Adds missing units to a dataset by making a copy, which is a new dataset with its own id and seed.
+ * Adds missing units of measurement to a dataset by making a copy, which is a new dataset with its own id and seed.
  * The units cannot be changed in place, because they are hashed into the dataset's commitment.
  */
 import { datasetPaths } from '../adapters/datasets/home-folders.ts';

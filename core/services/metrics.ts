@@ -149,7 +149,7 @@ async function bytesIn(path: string): Promise<number> {
     for (const name of await readdir(path)) bytes += await bytesIn(join(path, name));
     return bytes;
   } catch (error) {
-    // Both errors are normal. A service may delete a file during the scan, and the folder `lost+found` is not readable.
+    // `ENOENT` and `EACCES` are normal. A service may delete a file during the scan, and the folder `lost+found` is not readable.
     if (['ENOENT', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0;
     throw error;
   }

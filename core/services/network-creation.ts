@@ -220,7 +220,7 @@ async function prepareSite(
   const nodes = await prepareChain(plan, groups, ports.validators, addressOfPrivateKey(fromHex(keys.treasuryKey)));
   const chain = { chainId, ...nodes, confirmations: plan.externalChain?.confirmations ?? 0 };
   const validators = groups.flat();
-  // With several founders, the PKG needs no new certificate. The list of authorities already pins its existing certificate.
+  // With several founders, the PKG needs no new certificate. The list of authorities already pins the PKG's existing certificate.
   const services = [...(plan.founding ? [] : [pkg]), ...proxyHomes, ...validators];
   const trusted = plan.reach && !plan.reach.tls ? { authority: await certifyServices(services, certifiedHost(plan)) } : {};
 

@@ -16,7 +16,7 @@ import { openAuthorityKeys, publicKeysOf } from './authority/keys.ts';
 import { type FoundedSecret, foundAlone } from './authority/sole-founding.ts';
 import type { OperatorKeys } from './network-operator.ts';
 
-/** The amount that is sent to an authority's account. That account pays the fees of verdicts and other calls. */
+/** The amount that the treasury sends to each authority's account. That account pays the fees of verdicts and other calls. */
 export const JUDGE_WEI = 10n ** 18n;
 
 /** The parts of a new network that already exist before its contracts are deployed. */

@@ -1,6 +1,6 @@
 /**
  * Fetches a newer network file from the network's services.
- * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only the file with that hash.
+ * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only that file, the *approved* file.
  * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the file that is in use.
  * If a new file adds a contract, this program must know that contract's bytecode.
  */
@@ -82,7 +82,7 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
   const { stored = known } = asking;
   const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
   let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
-  // With several authorities, the chain always stores a file's hash, but a node that lags behind may report none.
+  // With several authorities, the chain always stores the approved file's hash. But if a node lags behind, it may report no hash.
   // Do not fall back to checking the file's signer, because one operator's signature is not enough in such a network.
   if (named === null && hasSeveral) return undefined;
   let files = [stored];

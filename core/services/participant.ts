@@ -78,7 +78,7 @@ export interface ParticipantConfig {
   readonly onUnreadable?: (error: AppError) => void;
   /** Called when an authority's part of a key is invalid or missing. */
   readonly onFaultyAuthority?: OnFaultyAuthority;
-  /** If absent, files are processed in this process and proofs are made by the default prover. */
+  /** Without a workplace, this process reads and parses the files itself, and the default prover makes the proofs. */
   readonly workplace?: Workplace;
 }
 

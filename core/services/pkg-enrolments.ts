@@ -225,8 +225,8 @@ export class PkgEnrolments {
     const { applications, limits, clock, log } = this.#options;
     const applicantKey = await this.#applicant(request);
     const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
-    // Check the approval before the signatures. Otherwise anybody could keep the PKG busy with verifying signatures.
     // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
+    // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
     this.#approvedApplication(applicationId, applicantKey);
     for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
     return applications.exclusively(async () => {

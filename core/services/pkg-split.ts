@@ -83,7 +83,7 @@ const moveToNewContracts = asking(async (home: string, operator: HomeStore, spli
     }
     await servicesBehind(network);
     // Wait until the PKG has loaded the new network file, because until then it enrols members in the old `EntityRegistry`.
-    // Then copy the remaining members to the new registry.
+    // Then copy any members that the new registry still lacks.
     await untilPkgServes(network, signal);
     await adoptMembers(deployer, network.contracts.entityRegistry);
   } finally {

@@ -170,7 +170,7 @@ export class ProxyGrants {
         offerName,
         owner.pseudonym,
         recorded.grantHash,
-        // The contract's expiry time could overflow a SQLite integer, so limit the value.
+        // The grant's expiry time on the chain could overflow a SQLite integer, so limit the value.
         // The limit is so far in the future that it has no practical effect.
         Math.min(Number(recorded.liveUntil), Number.MAX_SAFE_INTEGER),
         fromHex(body.grant),

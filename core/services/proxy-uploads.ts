@@ -93,7 +93,7 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
-  /** The files that the proxy is removing. Until a removal completes, a bucket still reports that the file exists. */
+  /** The files that the proxy is removing. A storage bucket (proxy-storage.ts) reports such a file as present until the removal ends. */
   readonly #removing = new Map<Hex, Promise<void>>();
   /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();
@@ -120,7 +120,7 @@ export class ProxyUploads {
     await mkdir(options.folder, { recursive: true, mode: 0o700 });
     const uploads = new ProxyUploads(options);
     await uploads.#recover().catch((error: unknown) => {
-      // Start even if the bucket fails, because the proxy can make fragments without the bucket. The failure is already logged.
+      // If the proxy's storage bucket fails, start anyway, because making fragments needs no bucket. The failure is already logged.
       // A pending upload completes when its owner retries.
       if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
     });
@@ -135,7 +135,7 @@ export class ProxyUploads {
     app.head<Route>(route, async (request, reply) => {
       const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
       await this.#settled(upload.id);
-      // All bytes may have arrived already, if an earlier attempt to store the finished file failed. In that case, try again.
+      // If all bytes have already arrived, an earlier attempt to store the finished file may have failed. So try to store it again.
       if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
       return this.#passToTus(request, reply, upload.id);
     });

@@ -1,6 +1,7 @@
 /**
  * Authenticates an HTTP request: checks the signature, marks the nonce as used, and applies the signer's rate limit.
- * For every request, the service reads the signer's key from the chain's final blocks. A revocation therefore takes effect at once.
+ * For every request from a pseudonym, the service reads the pseudonym's key from the chain's final blocks.
+ * A revocation therefore takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
 import { bodyBytes, takeFromRate } from '../adapters/http/http-service.ts';
@@ -65,7 +66,7 @@ export class RequestAuthentication {
       });
     if (!bodyFollows) requireSignedDigest(signed);
     takeFromRate(this.#limiter, claim.keyId, serviceName);
-    // Mark the nonce as used before handling the request. The service then refuses a copy that arrives while it handles the original.
+    // Mark the nonce as used before handling the request. If a copy of the request arrives meanwhile, the service refuses the copy.
     if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
       throw new AppError('REQUEST_REPLAYED', {
         what: 'The request was received before.',

@@ -1,6 +1,6 @@
 /**
  * Lets a buyer close a request before its deadline.
- * If the buyer has not bought an offer by then, that offer ends as unsold. Sales in progress continue.
+ * Closing the request ends each of its open offers as unsold. Sales in progress continue.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { isPast } from '../sharing/terms.ts';

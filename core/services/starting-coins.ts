@@ -89,7 +89,7 @@ export class StartingCoins {
     await documents.save(name, promiseSchema, { ...promised, transfer });
     const isSent = (await deliver(transfer, signal)).kind === 'final';
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
-    // If the failed transfer was stored by an earlier run, sign a new transfer and try again.
+    // If the transfer comes from an earlier run and has now failed, sign a new transfer and try again.
     // After a crash, another transaction may have used the nonce of the stored transfer.
     return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
   }

@@ -11,7 +11,8 @@ import { hexOfLength, hexUpTo } from './enrolment.ts';
 export const CONTRIBUTIONS_MAX = 64;
 export const CONTRIBUTOR_NAME_MAX = 60;
 /**
- * The maximum number of digits in a contributor's name. Each contribution has a code (a short hash) that members look for in the list.
+ * The maximum number of digits in a contributor's name.
+ * Each contribution has a code (a short hash), and members look for their codes in the list of contributors.
  * If names could have more digits, a dishonest host of the ceremony could drop a contribution without being noticed.
  * The host would show the code of the dropped contribution inside a name.
  */

@@ -67,7 +67,8 @@ export function datasetIdentity(network: Network, record: Pick<ChainDataRecord, 
 }
 
 /**
- * Decodes the context of an encrypted dataset. The context lists public facts, and the dataset's header is valid only with these facts.
+ * Decodes the context of an encrypted dataset.
+ * The context holds public details of the dataset, and the dataset's header is valid only with these details.
  * If the dataset was encrypted before the split, the context contains the address of the old `DataRecords` contract.
  */
 export function contextOfDataset({ context }: Pick<ReadyDataset, 'context'>): SourceContext {

@@ -31,7 +31,7 @@ export class Proposals {
   readonly #approvals: Approvals;
   readonly #signatures: Signatures;
   readonly #attempts = new Map<Hex, Promise<CallProgress | null>>();
-  /** The attempts whose result the operator has not received yet. */
+  /** Attempts to get a call signed and executed. An attempt stays in this map until its result is reported to the operator. */
   readonly #unreported = new Map<Hex, Promise<CallProgress | null>>();
   #timer: NodeJS.Timeout | undefined;
   #round: Promise<void> | undefined;

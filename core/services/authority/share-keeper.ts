@@ -87,7 +87,10 @@ export class ShareKeeper {
     return openAccountKey(this.#documents, this.#random);
   }
 
-  /** Deletes replaced and expired shares. Returns the public points Ha and Hb of the current share, or null if there is no such share. */
+  /**
+   * Deletes replaced and expired shares.
+   * Returns the current share's public points Ha and Hb (see `Twins`), or null if this authority has no current share.
+   */
   async currentTwins(state: AuthoritiesState | null): Promise<Uint8Array | null> {
     const held = await this.#shares.current(state);
     return held && encodeTwins(this.#engine, held.twins);

@@ -153,7 +153,7 @@ export async function contribute(
   return { ...own, isRehearsal };
 }
 
-/** Downloads the latest files of an open ceremony and runs the full check on them. @throws AppError `CEREMONY_*` */
+/** Downloads the latest files of an open ceremony and runs the full check (checks.ts) on them. @throws AppError `CEREMONY_*` */
 export async function checkOpenCeremony(participant: Participant, open: Hosted, watch: CeremonyWatch = {}): Promise<void> {
   if (open.phase === 1 && open.contributors.length === 0) return;
   const space = workspaceOf(participant);

@@ -1,4 +1,4 @@
-/** Runs the full check on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
+/** Runs the full check (checks.ts) on the proving keys of a proposed network file, before this authority's operator sees the proposal. */
 import { isAppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type Ceremony, digestOf, usesPublicFile } from '../../sharing/ceremony.ts';

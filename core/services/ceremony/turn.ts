@@ -1,4 +1,7 @@
-/** A turn is the temporary right to upload ceremony files. Only one party has it at a time. A restart of the service ends the turn. */
+/**
+ * A turn is the temporary right to upload files to the authority that hosts a ceremony.
+ * Only one party has the turn at a time. If that authority restarts, the turn ends.
+ */
 import { timingSafeEqual } from 'node:crypto';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';

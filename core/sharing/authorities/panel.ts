@@ -48,7 +48,7 @@ export function largestGroup<Item>(items: Iterable<Item>, keyOf: (item: Item) =>
 
 /**
  * Returns the error for the case that too few authorities gave a usable answer.
- * The error is permanent only if the refusals leave too few authorities to form a majority.
+ * The error is permanent only if so many authorities refuse the request that the rest cannot form a majority.
  */
 export function noMajority({ members, size, threshold }: Panel, { values, failures }: PanelAnswers<unknown>): AppError {
   assert(values.size < threshold, 'a majority must be missing');
