@@ -2,7 +2,7 @@
  * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY. The option `--circuit NAME` selects a circuit.
  * Each key is stored in the user's cache folder, and is named after the hash of its circuit.
  * The verifying key and the hash of the proving key are also written to build/keys/<circuit>.json.
- * Invariant: a key file in the cache is always complete, and the JSON record beside the file contains the key's SHA-256.
+ * Invariant: a key file in the cache is always complete, and has a JSON record beside it with the key's SHA-256.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';

@@ -6,7 +6,7 @@ import {IMisbehaviourRecords} from './interfaces/IMisbehaviourRecords.sol';
 /// @title Proofs that validators broke the rules of the consensus
 /// @dev This contract has a reserved address in the genesis state. It cannot verify a proof, because the EVM cannot check Ed25519.
 /// Instead, validators check every transaction that is sent to this address, and accept only calls of `record`.
-/// The call's proof must be valid and new, and must show the offence that the other arguments describe.
+/// In each call, the proof must be valid and new, and must show the offence that the other arguments describe.
 /// Validators do not check calls from other contracts. So `record` accepts only tx.origin as its caller, and tx.origin is never
 /// a contract (EIP-3607).
 contract MisbehaviourRecords is IMisbehaviourRecords {

@@ -29,7 +29,7 @@ template Requirement() {
     signal input salt[8];
     signal input children[8][3][16];
     signal input columnsRoot;
-    // The number of rows in the table. It is the same for each column.
+    // The number of rows in the dataset. It is the same for each column.
     signal input rows;
     signal input original;
 
@@ -72,7 +72,7 @@ template Requirement() {
     asked.out === h;
     answered.out === answer;
 
-    // No two slots may use the same column. Unused slots all have position 0, so this check moves each one to 4096 + s, outside the tree.
+    // No two slots may have the same column position (0 to 4095). Unused slots all have position 0, so for them use 4096 + s instead.
     signal inverse[28];
     for (var s = 0; s < 8; s++) {
         for (var t = 0; t < s; t++) {

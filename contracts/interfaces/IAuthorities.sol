@@ -71,7 +71,7 @@ interface IAuthorities is IERC1271 {
   function shares() external view returns (bytes memory);
 
   /// @notice Returns the SHA-256 of the network file, or 0 if no hash is stored yet.
-  /// While no hash is stored, a network file is valid if the operator has signed it.
+  /// While no hash is stored, a network file is valid if the network's creator (the first operator) has signed it.
   function networkFile() external view returns (bytes32);
 
   /// @notice Returns {changes}, {accounts}, {threshold}, {shares} and {networkFile} in one call, so all values come from the same block.

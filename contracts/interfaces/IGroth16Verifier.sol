@@ -37,7 +37,7 @@ interface IGroth16Verifier is IProofVerifier {
   /// @notice A point of the key is invalid. Each point must be canonically encoded, and lie on its curve and in its subgroup.
   /// The point at infinity is refused too.
   error PointInvalid();
-  /// @notice delta equals gamma or -gamma, so anyone could forge proofs. Such a key results from a ceremony to which nobody contributed.
+  /// @notice delta equals gamma or -gamma, so anyone could forge proofs. A ceremony produces such a key if nobody contributes.
   error DeltaEqualsGamma();
   /// @notice The circuit expects a different number of public signals.
   error PublicSignalsMismatch(uint256 given, uint256 expected);

@@ -3,10 +3,10 @@ pragma solidity 0.8.37;
 
 import {Proof} from './IProofVerifier.sol';
 
-/// @title The market of version 1 (paper, sections 6.3 and 6.6 to 6.9)
+/// @title The market of version 1 (sections 6.3 and 6.6 to 6.9 of the paper cited in docs/paper-scheme.md)
 /// @notice A consumer (buyer) publishes a requirement, and owners make offers for it. Each offer is for one dataset.
 /// "Escrow" is the money that the consumer pays in advance. A "bond" is a deposit. A "credit" is money that an account can withdraw.
-///
+/// When the consumer accepts an offer, the contract takes the price out of the escrow and "locks" it for that offer.
 /// Invariants: the contract's balance is the sum of all escrow, all locked prices, all bonds and all credits.
 /// Money leaves only by {withdraw}.
 interface ISharingMarket {
@@ -89,6 +89,7 @@ interface ISharingMarket {
   }
 
   /// @notice One offer. When it ends, the contract credits the price and the bonds to the parties, and sets those amounts to 0 here.
+  /// The owner submits one proof for each "segment" (a run of consecutive rows), and then one proof for the whole dataset.
   struct Offer {
     OfferState state;
     address owner;
@@ -133,8 +134,8 @@ interface ISharingMarket {
     bytes32 arbitersHash;
   }
 
-  /// @notice All that the consumer needs for decryption, except the encrypted file. The contract checks the hashes, but not the curve
-  /// points in these bytes. Anyone can verify those points off-chain.
+  /// @notice All that the consumer needs for decryption, except the encrypted file. The contract checks the hashes of `header` and
+  /// `grant`, but not the curve points in the delivery. Anyone can verify those points off-chain.
   struct Delivery {
     bytes header; // the bytes whose SHA-256 is the record's headerHash: ctx, C1, C2, C4
     bytes grant; // the bytes whose SHA-256 is the grantHash: grantCtx, t, n, proxies, K1, W, R
@@ -209,7 +210,7 @@ interface ISharingMarket {
     uint256 forfeitedBond
   );
   event OfferExpired(uint256 indexed offerId, bytes32 indexed requestId, address indexed owner);
-  /// @notice The owner revoked the offer before delivery. Revoking costs the owner nothing if the consumer has not yet accepted.
+  /// @notice The owner revoked the offer before delivery. If the consumer has not yet accepted, the owner loses nothing.
   event OfferRevoked(
     uint256 indexed offerId,
     bytes32 indexed requestId,
@@ -262,13 +263,13 @@ interface ISharingMarket {
   error RequirementMismatch();
   /// @notice The proof's datasetRoot or datasetId belongs to another dataset.
   error WrongDataset();
-  /// @notice The proof is bound to another offer, market, chain, template or deadline.
+  /// @notice The proof is bound to another offer, market, chain, circuit or deadline.
   error WrongBinding();
   /// @notice The proof is for another owner.
   error WrongOwner();
   /// @notice The contract has already accepted a proof for this segment.
   error SegmentAlreadyProved(uint256 segmentIndex);
-  /// @notice The segment index or the number of segments exceeds the capacity of the circuit template.
+  /// @notice The segment index or the number of segments exceeds the capacity of the chosen circuit.
   error SegmentOutOfRange(uint256 segmentIndex);
   /// @notice One of the dataset's segments is not proved, or a segment beyond the dataset's last segment is proved.
   error SegmentsIncomplete(uint256 segmentIndex);
@@ -291,8 +292,8 @@ interface ISharingMarket {
   /// @notice The grant is revoked already.
   error AlreadyRevoked();
 
-  /// @notice Publishes a requirement with its proof. `msg.value` becomes the escrow, and must be at least the price of one offer.
-  /// The contract derives the proof's public signals itself.
+  /// @notice Publishes a requirement, with a proof that its fields are valid. The contract derives the proof's public signals itself.
+  /// `msg.value` becomes the escrow, and must be at least the price of one offer.
   /// @param requirementHash the Poseidon hash of the fields (h' in the paper)
   /// @param words the requirement as readable JSON. The contract does not read this JSON, so clients must compare it with `fields`.
   /// @return requestId keccak256(abi.encode(publisher, salt))

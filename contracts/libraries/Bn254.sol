@@ -44,7 +44,7 @@ library Bn254 {
     }
   }
 
-  /// @notice Returns whether the product of the four pairings is one.
+  /// @notice Takes four pairs of points, and returns whether the product of their pairings is one.
   function pairingIsOne(uint256[24] memory input) internal view returns (bool valid) {
     uint256[1] memory output;
     assembly ('memory-safe') {

@@ -13,7 +13,7 @@ const THREADS_MAX = 4;
 const TERMS_PER_BATCH = 4096;
 const POINTS_PER_BATCH = 65_536;
 /**
- * A random test checks that all points are in the subgroup G2. This constant is the number of rounds in that test.
+ * `areInGroup` uses a random test to check that all points of a list are in the subgroup G2. This is the test's number of rounds.
  * One round misses a point outside G2 with a probability of about 1/10069. (10069 is the smallest prime factor of G2's cofactor.)
  * Ten rounds reduce that probability to less than 2^-128.
  */
@@ -52,7 +52,7 @@ export class Arithmetic {
     await this.#run(termBatches(group, count, termsOf), (result, { call, targets }) => {
       for (const [index, target] of targets.entries()) {
         const [sum, part] = [pointsAt(group, sums, target), pointsAt(group, result, index)];
-        // The first and the last sum of a batch may be partial, because other batches can contain more of their terms.
+        // The first and the last sum of a batch may be partial, because a sum's terms can be spread over several batches.
         // So add these two sums to the earlier results instead of overwriting those results.
         sum.set(index === 0 || index === targets.length - 1 ? this.#add(group, sum, part) : part);
       }

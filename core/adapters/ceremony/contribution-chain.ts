@@ -82,7 +82,7 @@ export async function checkChain(curve: Curve, bytes: Uint8Array): Promise<Chain
 async function follows(curve: Curve, earlier: Chain, { product, base, scaledBase, response, challenge, name }: Link): Promise<boolean> {
   if (!isGenerator(curve, 'G1', product) || !isGenerator(curve, 'G1', scaledBase) || !isGenerator(curve, 'G2', response)) return false;
   // Refuse a factor of 1, which adds no secret. Also refuse a link if the product of all factors so far is 1.
-  // With that product, the key's delta would equal its gamma, and anyone could forge proofs.
+  // With that product, a proving key's delta would equal its gamma, and anyone could forge proofs.
   if (equalBytes(base, scaledBase) || equalBytes(product, curve.G1.gAffine)) return false;
   if (!equalBytes(base, baseOf(curve, name)) || !equalBytes(challenge, challengeOf(curve, earlier, base, scaledBase))) return false;
   const factor = [challengePoint(curve, challenge), response] as const;
@@ -94,8 +94,8 @@ function isName(name: string): boolean {
 }
 
 /**
- * Derives a link's base point from the contributor's name. This protects the name, although the name is not an input of the challenge hash.
- * The base point is an input of that hash, so changing the name makes the link invalid.
+ * Derives a link's base point from the contributor's name. A link's `challenge` is a hash that covers the base point but not the name.
+ * Because the base point depends on the name, a changed name still makes the link invalid.
  */
 function baseOf(curve: Curve, name: string): Uint8Array {
   return multiply(curve, 'G1', curve.G1.gAffine, fromBigEndian(blake2b(utf8(`vouchsafe/v3/contributor/${name}`))) % curve.r);

@@ -22,7 +22,7 @@ const MATRIX_ENTRY_BYTES = 12 + SCALAR_BYTES;
 const SNARKJS_CHUNK = 2 ** 14;
 
 export interface FirstKey extends FileFacts {
-  /** The hash of alpha, beta, gamma and IC, which are the points that no contribution changes. `checkTranscript` needs this hash. */
+  /** The hash of the points alpha, beta, gamma and IC, which stay the same throughout phase 2. `checkTranscript` needs this hash. */
   readonly fixedPart: Hex;
 }
 
@@ -129,7 +129,7 @@ async function circuitHash(curve: Curve, powers: Sections, key: Sections, size: 
   return hash.digest('binary');
 }
 
-/** Returns the points (tau^size - 1) * tau^i that snarkjs hashes. */
+/** Returns the points (tau^size - 1) * tau^i, which are an input of {@link circuitHash}. */
 function vanishingPoints({ G1 }: Curve, powers: Sections, size: number): Promise<Uint8Array> {
   // For large circuits, snarkjs reads one more point of the series `tau1` than it needs. If the series has no such point, snarkjs reads
   // the first bytes of the file's next section instead. This function does the same, to get the same hash.

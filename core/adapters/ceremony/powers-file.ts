@@ -1,4 +1,4 @@
-/** The layout of a phase 1 file (ptau) of snarkjs. If members made the file, three extra sections list their contributions. */
+/** The layout of a phase 1 file (ptau) of snarkjs. If members made the file, it has three extra sections for their contributions. */
 import { blake2b } from '@noble/hashes/blake2.js';
 import type { Curve } from 'ffjavascript';
 import { utf8 } from '../../base/bytes.ts';
@@ -11,7 +11,7 @@ export const powersSection = { header: 1, beta2: 6, snarkjsContributions: 7 } as
 /**
  * A phase 1 file contains these four lists of points, called series. Point i of a series is the group's generator times (factor * tau^i).
  * A factor of null means 1. If the file is prepared for phase 2, it also stores the Lagrange bases of each series.
- * The file has one basis for each of the sizes 1, 2, 4 and so on.
+ * Each series has one basis for each of the sizes 1, 2, 4 and so on.
  */
 export const series = {
   tau1: { group: 'G1', factor: null, section: 2, basesSection: 12 },

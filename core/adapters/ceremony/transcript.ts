@@ -16,7 +16,7 @@ interface CeremonyResult {
   readonly verifyingKey: VerifyingKey;
 }
 
-/** Hashes a verifying key's fixed part: the points that no contribution changes. */
+/** Hashes a verifying key's fixed part: the points that stay the same when members contribute to the key. */
 export function fixedPartOf(key: VerifyingKey): Hex {
   return toHex(sha256(utf8(JSON.stringify([key.vk_alpha_1, key.vk_beta_2, key.vk_gamma_2, key.IC]))));
 }

@@ -1,5 +1,5 @@
 /**
- * Encodes and decodes the contract calls that operators propose.
+ * An operator can propose a call to a contract. This file encodes and decodes such calls.
  * The contract `Authorities` runs such a call once a majority of the authorities have signed it.
  */
 import { ZeroHash } from 'ethers';
