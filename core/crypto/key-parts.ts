@@ -17,7 +17,7 @@ export interface Twins {
   readonly hb: G2Element;
 }
 
-/** The values that one authority needs to make key parts. */
+/** The values from which one authority makes key parts. */
 export interface KeyShare {
   readonly twins: Twins;
   /** The secret share H_i. */

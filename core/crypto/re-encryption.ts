@@ -32,7 +32,7 @@ import { challengeOf, grantHash, headerHash, identityScalar, keyOf, maskOf } fro
 /**
  * The re-encryption key rk = (K1, K2, R). K1 and K2 are the two points of the dataset's identity key, but K2 has a mask added to it.
  * The mask is derived from a random element X, and R is X encrypted for the receiver.
- * K1 and R are public. K2 must stay secret, because the receiver could remove the mask and would then have the dataset's identity key.
+ * K1 and R are public. K2 must stay secret. If the receiver knew K2, it could remove the mask and get the dataset's identity key.
  */
 export interface ReEncryptionKey {
   readonly k1: G2Element;
@@ -170,7 +170,7 @@ export function checkReEncryptionKey(
   return reEncryptionKeyFits(engine, parameters, ownerPoint, grant.k1, mask, interpolate(engine, firstPoints(grant), 0));
 }
 
-/** The inputs that a receiver needs to open a header. */
+/** The inputs with which a receiver opens a header. */
 export interface Delivery {
   readonly sourceContext: SourceContext;
   readonly grantContext: GrantContext;

@@ -131,7 +131,8 @@ export function fragmentOf(
 
 /**
  * Checks e(g, S) = t1 * W_i^ch and e(C2, S) = t2 * F_i^ch.
- * The caller must ensure that all elements have order p. A fragment multiplied by an element of small order could pass this check.
+ * The caller must ensure that all elements have order p.
+ * Otherwise a proxy could multiply its fragment by an element of small order, and the false fragment could pass this check.
  */
 export function fragmentFits(engine: PairingEngine, c2: G1Element, commitment: GtElement, fragment: Fragment, challenge: Scalar): boolean {
   const holds = (point: G1Element, first: GtElement, image: GtElement) =>

@@ -1,7 +1,7 @@
 /**
  * Encrypts a JSON value with a passphrase (Argon2id) or a key (docs/formats-files.md, "Sealed documents").
  * Each encryption uses a fresh salt, so no AES-256-GCM key is reused. Errors never contain secrets.
- * The header and the document's name are authenticated, so one document cannot be substituted for another.
+ * The document's name and its file header are authenticated, so one document cannot be substituted for another.
  */
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';

@@ -1,7 +1,7 @@
 /**
  * Builds a ledger from an untrusted snapshot without executing the snapshot's blocks.
  * Each block's certificate is verified against the validators that earlier blocks have established.
- * Receipts and state are verified against the roots in the headers. The store cannot be opened as a ledger until `finish` has run.
+ * Receipts and state are verified against the roots in the headers. The copy cannot be opened as a ledger until `finish` has run.
  */
 import { RLP } from '@ethereumjs/rlp';
 import { decodeAs } from '../base/binary-format.ts';
@@ -309,7 +309,7 @@ class GrowingTrie {
     this.#trie.set(this.#keccak256(name), value);
   }
 
-  /** Returns the updates to the store. The caller must write them before the next `set`. */
+  /** Returns the changes that must be written to the store. The caller must write them before the next `set`. */
   commit(): StoreWrite[] {
     const { root, writes } = this.#trie.commit();
     this.#root = root;

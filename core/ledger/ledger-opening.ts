@@ -1,4 +1,4 @@
-/** Opens the chain that a store holds, and checks that the chain is consistent. If the store is empty, writes the genesis block to it. */
+/** Opens the chain in a store, and checks that the chain is consistent. If the store is empty, writes the genesis block to it. */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { encodeAs } from '../base/binary-format.ts';

@@ -153,7 +153,7 @@ export class Mempool {
    * Returns the pending transactions that a final block skipped. A transaction counts as skipped if all of the following are true:
    * - The transaction is executable, and its account is funded.
    * - The block has no transaction from that account.
-   * - The block includes a transaction that arrived in the pool later. Arrival times are measured in final blocks.
+   * - The block includes a transaction that arrived in the pool later. The pool measures arrival times by counting final blocks.
    * Call this method before removing the block's transactions from the pool.
    */
   passedOver(included: readonly SignedTransaction[]): Hex[] {

@@ -1,4 +1,4 @@
-/** Throughput and latency statistics for recent blocks. The history is bounded and lives in memory, so a restart clears it. */
+/** Keeps a bounded history of the throughput and latency of recent blocks. The history lives in memory, so a restart clears it. */
 import type { Hex } from '../base/bytes.ts';
 import type { Clock } from '../base/ports.ts';
 import type { FinalBlock } from './final-blocks.ts';

@@ -38,7 +38,7 @@ export interface SignedTransaction {
   readonly value: bigint;
   readonly data: Uint8Array;
   readonly accessList: readonly AccessListEntry[];
-  /** The offered fees in wei per gas. They are never charged. Types 0 and 1 have `gasPrice`, and type 2 has the two maximums. */
+  /** The offered fees in wei per gas. They are never charged. Types 0 and 1 have `gasPrice`, and type 2 has two maximum fees. */
   readonly fees: { readonly gasPrice: bigint } | { readonly maxFeePerGas: bigint; readonly maxPriorityFeePerGas: bigint };
   readonly signature: { readonly r: bigint; readonly s: bigint; readonly v: bigint };
 }

@@ -15,7 +15,7 @@ export interface WitnessInputs {
 /** A field element, or a list of inputs. */
 export type WitnessInput = bigint | readonly WitnessInput[];
 
-/** Everything that the prover needs to make one proof with a circuit. */
+/** Everything that the prover needs for one proof with a circuit. */
 export interface Statement {
   readonly inputs: WitnessInputs;
   /** The public signals, in the order that the circuit declares them. */

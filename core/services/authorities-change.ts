@@ -38,7 +38,8 @@ const POLL_MS = 500;
 
 /**
  * The name of the document that stores the operator's last proposal.
- * An operator may repeat a command after an interruption. The document then shows whether the removal or renewal has already happened.
+ * An operator may repeat an interrupted command that removes authorities or renews their shares.
+ * The document then shows whether that removal or renewal has already happened.
  */
 const lastDocument = 'authorities-change';
 const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });

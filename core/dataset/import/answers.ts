@@ -60,7 +60,7 @@ export const readingAnswers = z.strictObject({
   defaultsToUtc: z.boolean().exactOptional(),
   /**
    * When summer time ends, clocks go back, so one hour of local time occurs twice.
-   * A file may contain that hour only once. This answer then says whether the hour is in summer time or in standard time.
+   * If a file contains that hour only once, this answer says whether the hour is in summer time or in standard time.
    */
   repeatedHour: z.enum(['summer', 'standard']).exactOptional(),
 });

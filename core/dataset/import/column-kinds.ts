@@ -23,7 +23,7 @@ export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> 
   return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
 }
 
-/** Reports the words and numbers that are treated as missing values. Asks the user to confirm those that are not yet in the answers. */
+/** Reports the words and numbers that are treated as missing values. Asks about each of them that the user has not confirmed yet. */
 export function describeMissing(
   recipes: readonly ColumnRecipe[],
   { missing = [] }: ReadingAnswers,

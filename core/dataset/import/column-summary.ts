@@ -136,7 +136,7 @@ export class ColumnSummary {
       this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
       return;
     }
-    // Save time: if a column has had many texts and no number so far, stop trying to parse its uncommon cells as numbers.
+    // Save time: if a column has had many texts and no number so far, stop calling `parseNumber` for its cells.
     let number = this.texts > CACHE_MAX && this.numbers.count === 0 ? null : this.#cache.get(text);
     if (number === undefined) {
       number = parseNumber(text, this.#mark);

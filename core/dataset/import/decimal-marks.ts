@@ -29,7 +29,8 @@ export function decimalMarkOf(
   if (open === null) return { mark: '.', open };
   const { cell, column } = open;
   // In a comma-separated file, the comma in a quoted `1,234` separates thousands.
-  // In other files, the cell may be a decimal number or have a thousands separator. Choose the value closer to the column's integers.
+  // In other files, the cell has two possible values, because its point or comma may be a decimal mark or a thousands separator.
+  // Choose the value that is closer to the column's integers.
   // For example, `1,234` is read as 1234 if the column also has `987`. But `99,123` is read as 99.123 if the column also has `100`.
   const cells = sample.map((row) => row[column] ?? '');
   const greatest = (pattern: RegExp) =>

@@ -1,4 +1,4 @@
-/** Fills a table with the cells of a file, in blocks of rows. Only the blocks that are being filled are in memory. */
+/** Fills a table with the cells of a file, in blocks of rows. A block is in memory only while it is being filled. */
 
 import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../table/constants.ts';
 import type { Cells } from '../table/exported.ts';

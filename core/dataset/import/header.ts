@@ -79,7 +79,7 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
-  // In this row, a bare `C` or `F` is also accepted as a unit.
+  // In a row of units, a bare `C` or `F` is also accepted as a unit.
   const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
   return units.length > 0 && units.length * 2 >= measured.length;
 }

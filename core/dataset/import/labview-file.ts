@@ -13,7 +13,7 @@ import { startOf } from './titles.ts';
 import { unitInCell, unitInName } from './units.ts';
 
 /**
- * The header field X0 is the time of a segment's first row, in seconds. If X0 is above this limit, it is measured from 1904.
+ * The header field X0 is the time of a segment's first row, in seconds. If X0 is above this limit, it is measured from the year 1904.
  * Otherwise X0 is measured from the start of the measurement.
  */
 const RELATIVE_MAX = 1e9;
@@ -58,7 +58,10 @@ export function labviewRows(source: RowSource): RowSource {
   };
 }
 
-/** Returns the header rows `Date` and `Time`, which say when the segment starts. Only the first channel's values are kept. */
+/**
+ * Returns the header rows `Date` and `Time`, which say when the segment starts.
+ * These rows have one value for each measurement channel. Only the first channel's value is kept.
+ */
 function startRows(entries: Entries): readonly Row[] {
   return ['Date', 'Time'].flatMap((name) => entries.get(name) ?? []).map(({ cells, line }) => ({ cells: cells.slice(0, 2), line }));
 }

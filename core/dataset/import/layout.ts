@@ -56,7 +56,10 @@ export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): rea
   return rows;
 }
 
-/** Chooses the delimiter with which the most rows have the same number of cells, and the most cells are numbers or times. */
+/**
+ * Chooses the delimiter that gives the most regular table.
+ * In a regular table, most rows have the same number of cells, and most cells are numbers or times.
+ */
 export function delimiterOf(text: string): string {
   const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
   if (declared !== undefined) return declared;
@@ -231,7 +234,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
   let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
   if (start < 0) return 0;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
-  // The rows just above may be data too, with a remark in place of a number. Move the start up to include them.
+  // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
   while (start > 0 && mayBeData(rows[start - 1] as Row) && comparison(rows[start - 1] as Row, classes).same > 0) start--;
   return start;
 }

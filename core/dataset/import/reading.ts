@@ -75,7 +75,7 @@ export interface Reading {
   readonly recipe: Recipe;
 }
 
-/** The settings that `fillTable` needs to convert the cells of a file. */
+/** The settings with which `fillTable` converts the cells of a file. */
 export interface Recipe {
   readonly source: RowSource;
   readonly plan: Plan;

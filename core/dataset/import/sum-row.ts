@@ -5,7 +5,7 @@ import type { Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 
 /**
- * Returns a function that tests whether a row without a time holds column sums.
+ * Returns a function that takes a row without a time, and tests whether that row contains the sums of the columns.
  * Only a sample of the rows has been read, so the exact sums are not known yet.
  * The function therefore treats a number as a sum if the number is at least as large as the sum of the column's sampled values.
  */

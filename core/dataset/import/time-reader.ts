@@ -66,7 +66,7 @@ export class TimeReader {
     return found;
   }
 
-  /** Converts the time that was just read from local time to UTC. */
+  /** Converts the result of the last `read` from local time to UTC. */
   settle(offsetSeconds: number): void {
     this.seconds -= offsetSeconds;
     this.offset = offsetSeconds / 60;

@@ -11,7 +11,7 @@ type Titled = Pick<Layout, 'titles'>;
 interface Start extends Moment {
   /** Minutes east of UTC, if the text specifies a zone. */
   readonly offset: number | null;
-  /** Set if the start date is also valid with day and month swapped, and then means another day. */
+  /** Set if the start date is ambiguous: swapping its day and month gives a different valid date. */
   readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
 }
 

@@ -228,7 +228,7 @@ export function unitForPeople(code: string): string {
   return entryOf(readable, code) ?? code;
 }
 
-/** Looks up text from a user's file. A plain index would also find inherited properties, such as `constructor`. */
+/** Looks up `key`, which comes from a user's file. A plain `table[key]` would also find inherited properties, such as `constructor`. */
 function entryOf(table: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(table, key) ? table[key] : undefined;
 }

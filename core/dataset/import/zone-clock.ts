@@ -4,7 +4,7 @@
  */
 import type { Zone } from './zones.ts';
 
-/** When summer time ends, one hour occurs twice. If the file has that hour only once, the user chooses which of the two is meant. */
+/** When summer time ends, one hour occurs twice. If the file has that hour only once, the user chooses which occurrence is meant. */
 export type RepeatedHour = 'summer' | 'standard';
 
 const DAY = 86_400;

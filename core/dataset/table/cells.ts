@@ -76,7 +76,10 @@ class Collector {
   #values = 0;
   #spread = 0;
   #sum = 0n;
-  /** The part of the sum that is not yet in `#sum`. A JavaScript number is exact up to 2^53, which is enough for two million distances. */
+  /**
+   * The part of the sum that is not yet in `#sum`.
+   * A JavaScript number is exact up to 2^53, which is enough for the sum of two million distances.
+   */
   #part = 0;
 
   constructor(length: number) {

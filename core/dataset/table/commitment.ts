@@ -36,7 +36,7 @@ export interface Summary {
   readonly salt: bigint;
 }
 
-/** The data about a column that proofs need in addition to the cells. Keep this data as secret as the readings. */
+/** Proofs about a column need this data in addition to the cells. Keep this data as secret as the readings. */
 export interface ColumnCommitment {
   readonly description: Description;
   readonly facts: readonly bigint[];
@@ -50,7 +50,7 @@ export interface ColumnCommitment {
   readonly segments: readonly bigint[];
 }
 
-/** The data about a table that proofs need in addition to the cells. */
+/** Proofs about a table need this data in addition to the cells. */
 export interface Commitment {
   readonly root: bigint;
   readonly columnsRoot: bigint;
@@ -240,7 +240,7 @@ export function runningTotals(cells: Cells['cells'], segments: readonly bigint[]
   return totals;
 }
 
-/** Returns the hash of the running totals. The contract stores this hash between the proofs of two consecutive segments. */
+/** Returns the hash of the running totals. The market contract stores this hash between the proofs of two consecutive segments. */
 export function stateHash(summary: bigint, salt: bigint, { hash: shown, values, empty, sum }: Totals, hash: FieldHash): bigint {
   return hash.hash([TAG_STATE, summary, salt, shown, values, empty, sum]);
 }

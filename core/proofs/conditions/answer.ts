@@ -33,7 +33,10 @@ const shape = z.object({
  */
 export type Answer = z.infer<typeof shape>;
 
-/** The circuit always has SLOTS_MAX slots. If a requirement has fewer, this placeholder describes the column of each unused slot. */
+/**
+ * The `requirement` circuit always has SLOTS_MAX slots.
+ * If a requirement has fewer, this placeholder describes the column of each unused slot.
+ */
 export const unusedDescription: Description = { kind: 0n, quantity: 0n, numerator: 1n, denominator: 1n, shift: 0n, heading: 0n };
 
 /** Builds the answer that lists the columns at `positions`. */

@@ -99,7 +99,7 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   return moved * moved > numerator * numerator ? null : bound;
 }
 
-/** Computes the hash that identifies a requirement in contracts and proofs. The circuit and the docs call this hash `h`. */
+/** Computes the hash that identifies a requirement in contracts and proofs. The `requirement` circuit and the docs call this hash `h`. */
 export function requirementHash(slots: readonly EncodedSlot[], hash: FieldHash): bigint {
   return hash.hash([TAG_REQUIREMENT, ...slots.map((slot) => slotHash(slot, hash))]);
 }
@@ -109,7 +109,7 @@ function slotHash({ kind, quantity, claims }: EncodedSlot, hash: FieldHash): big
   return hash.hash([BigInt(kind), quantity, codes, ...claims.map(({ bound }) => toField(bound))]);
 }
 
-/** Parses a published requirement. Returns null if it is malformed or does not match the hash stored in the contract. */
+/** Parses a published requirement. Returns null if it is malformed or does not match the hash stored in the market contract. */
 export function readPublishedRequirement(json: string, stored: bigint, hash: FieldHash): Requirement | null {
   try {
     const read = parseRequirement(JSON.parse(json));

@@ -1,6 +1,6 @@
 /**
  * Defines the readable JSON form of a requirement (docs/data-and-proofs.md, "The requirement").
- * In the contract, this JSON is named `words`.
+ * In the market contract, this JSON is named `words`.
  * The buyer publishes the JSON together with the requirement's hash. Code that reads the JSON must check it against that hash.
  */
 import { z } from 'zod';
@@ -50,7 +50,7 @@ export function requirementWords(text: (lengthMax: number) => z.ZodString) {
 }
 
 /**
- * The circuit has no test for equality, only lower and upper bounds.
+ * The `requirement` circuit has no test for equality, only lower and upper bounds.
  * To ask for a specific text, a requirement therefore needs two claims with that text: one with `atLeast` and one with `atMost`.
  */
 function asksForOneText({ claims }: { readonly claims: readonly Claim[] }): boolean {

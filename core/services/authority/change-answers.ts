@@ -67,8 +67,8 @@ export class ChangeAnswers {
    */
   async settle(): Promise<boolean> {
     const { keeper, clock } = this.#base;
-    // A sealing key is a temporary key that decrypts a new share. Delete the expired sealing keys before reading the chain, because that
-    // read can fail.
+    // A sealing key is temporary, and its secret part decrypts a new share.
+    // Delete the expired sealing keys before reading the chain, because that read can fail.
     await keeper.forgetSealingKeys(clock.nowMs(), 0);
     const state = await this.#seat.follow();
     if (state !== undefined) await keeper.forgetSealingKeys(clock.nowMs(), state.changes);

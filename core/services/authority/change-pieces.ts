@@ -40,8 +40,9 @@ async function contentOf(tools: Tools, change: ChangeRounds, isInvited: boolean)
     case 'consent':
       return new Uint8Array();
     case 'sealing-key': {
-      // The inviting company controls the block times of its chain, so it could keep the sealing key alive for too long. This authority
-      // therefore also limits the key's lifetime by its own clock.
+      // If another company invited this authority, that company controls the chain's block times.
+      // That company could then keep the sealing key alive for too long.
+      // This authority therefore also limits the key's lifetime by its own clock.
       const until = Math.min(change.attempt.until, tools.clock.nowMs() / 1000 + 2 * ATTEMPT_SECONDS);
       return tools.keeper.newSealingKey(change.attempt.proposer.account, change.terms.number, until);
     }

@@ -1,5 +1,5 @@
 /**
- * Carries out a change to the list of authorities that this authority's operator has proposed.
+ * If this authority's operator proposes a change to the list of authorities, this module carries out the change.
  * The authority stores the proposal and retries it until the proposal takes effect, becomes impossible or expires.
  * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
  */
@@ -59,7 +59,10 @@ export class ChangeProposer {
     this.#parts = { ...base, ...parts };
   }
 
-  /** Approves `proposal` for this authority's operator, and makes one attempt. `proposal` replaces the operator's previous proposal. */
+  /**
+   * Approves `proposal` on behalf of this authority's operator, and makes one attempt.
+   * `proposal` replaces the operator's previous proposal.
+   */
   propose(proposal: Proposal): Promise<ChangeProgress> {
     return this.#inTurn(() => this.#advance(proposal, true)).catch((error: unknown) => {
       if (!isAppError(error)) throw error;

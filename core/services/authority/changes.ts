@@ -35,7 +35,7 @@ const ANSWER_MS = 3000;
 
 export interface NewcomerChanges extends Required<BackgroundTask> {
   /**
-   * Returns each founding of a network that is final on the chain and gave this authority a share.
+   * Returns the foundings of networks in which this authority received a share. Only foundings that are final on the chain are included.
    * Each entry includes the public parameters that this authority computed.
    */
   founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;

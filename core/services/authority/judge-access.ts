@@ -41,7 +41,7 @@ export class JudgeAccess {
     );
   }
 
-  /** Returns the sales that are due. A sale is due if the buyer has not confirmed it, and it is now this judge's turn. */
+  /** Returns the sales that are due. A sale is due during this judge's turn, unless the buyer has confirmed the sale. */
   async dueSales(): Promise<TradeOffer[]> {
     const { trade } = this.#context;
     const [state, now] = [await this.#issuer.state(), await trade.timeSeconds()];

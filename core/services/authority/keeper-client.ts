@@ -14,8 +14,8 @@ import type { KeeperCall, KeeperReply } from './keeper-process.ts';
 import type { Keeper } from './share-keeper.ts';
 
 /**
- * A call normally takes milliseconds.
- * If the keeper does not answer within this time, its process is killed. The next call starts a new process.
+ * If the keeper does not answer a call within this time, its process is killed. The next call starts a new process.
+ * A call normally takes only milliseconds.
  */
 const ANSWER_MS_MAX = 60_000;
 
