@@ -217,7 +217,7 @@ export const contract = {
   ),
 
   // Files
-  /** Returns an empty list if the user cancels. Only the kind `data` allows several files. */
+  /** Shows a dialog for choosing files. Returns an empty list if the user cancels. Only the kind `data` allows several files. */
   'file.choose': call(
     'main',
     z.strictObject({ kind: z.enum(['data', 'network', 'validator', 'pem', 'backup', 'powers']) }),
@@ -556,7 +556,7 @@ export const events = {
    * It carries the new progress, so that the window does not have to reload the task list each time.
    */
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
-  /** Data of the active profile or of a local network has changed. The window reloads the kinds of data that `topics` lists. */
+  /** Data of the active profile or of a local network has changed. `topics` names the kinds of data that the window must reload. */
   'data.changed': z.strictObject({
     topics: z.array(
       z.enum([

@@ -1,7 +1,7 @@
 /**
  * Defines the schemas of the data that the main process and the services send to windows. No schema has a field for a secret.
  * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
- * Ids and hashes are lower-case hexadecimal.
+ * Offer ids and Poseidon hashes are decimal strings. Other ids and hashes are lower-case hexadecimal.
  */
 
 import { z } from 'zod';
@@ -188,7 +188,7 @@ export const taskView = z.strictObject({
 export type TaskView = z.infer<typeof taskView>;
 export const logLineView = z.strictObject({ atMs: z.int(), service: line(100), text: line(2000) });
 
-/** A file that the user chose, or dropped on the window. In its calls, a window refers to the file by `token`, never by `path`. */
+/** A file that the user chose, or dropped on the window. A window's calls identify the file by `token`, never by `path`. */
 export const fileView = z.strictObject({ token: localId, name: line(255), path: line(4096), bytes: z.int() });
 export type FileView = z.infer<typeof fileView>;
 /**
@@ -536,6 +536,7 @@ export const outboxView = z.strictObject({
   state: z.enum(['waiting', 'sent']),
   method: line(80),
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase', 'identity', 'other']),
+  /** In Unix milliseconds. */
   since: z.int(),
 });
 
@@ -616,7 +617,7 @@ export const networkStatusView = z.strictObject({
   blockSeconds: seconds.nullable(),
   /** This machine's time minus the chain's time. Null while the chain is unreachable. */
   clockAheadSeconds: z.int().nullable(),
-  /** Whether enough groups of validators can vote to make new blocks. Null if that is unknown. */
+  /** Whether the chain can make new blocks, or null if that is unknown. It can if enough groups of validators are able to vote. */
   makesBlocks: z.boolean().nullable(),
   pkg: z.enum(['reachable', 'unreachable']),
   proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
@@ -718,7 +719,7 @@ export const validatorsView = z.strictObject({
   }),
 });
 export type ValidatorsView = z.infer<typeof validatorsView>;
-/** The content of `validator.json`, which the operator needs to add a validator. */
+/** The content of `validator.json`. The operator needs this file in order to add the validator. */
 export const listedValidatorView = z.strictObject({ key: id32, transportKey: id32, host: line(255), port: z.int().min(1).max(65_535) });
 export type ListedValidatorView = z.infer<typeof listedValidatorView>;
 /** A validator that this installation runs in order to join an existing network. */

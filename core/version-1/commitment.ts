@@ -44,7 +44,8 @@ export interface ColumnCommitment {
 
 /**
  * A dataset's root and its intermediate hashes.
- * To prove a statement about one segment, the prover also needs the segment's values and the seed of the salts.
+ * To prove a statement about one segment, the prover also needs the segment's values and the dataset's seed.
+ * The seed generates a salt for each leaf of a column's Merkle tree.
  */
 export interface Commitment {
   readonly datasetRoot: bigint;

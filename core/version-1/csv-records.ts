@@ -1,6 +1,6 @@
 /**
  * Streams the records of a CSV file with their line numbers, in bounded memory. Invalid UTF-8, malformed rows and rows of the wrong
- * length are errors. Nothing is skipped or repaired.
+ * length are errors. Only empty lines are skipped, and nothing is repaired.
  */
 import { isUtf8 } from 'node:buffer';
 import { pipeline, Readable } from 'node:stream';

@@ -1,5 +1,5 @@
 /**
- * A dataset's folder on disk. It holds the original file, `dataset.json`, and one file for each committed column (canonical-column.ts).
+ * A dataset's folder on disk. It holds the original file, one file for each committed column (canonical-column.ts), and `dataset.json`.
  * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
@@ -39,7 +39,7 @@ const documentShape = z.strictObject({
   received: z.strictObject({ seed: hexOf(32), keywords: z.array(z.string()) }).nullable(),
 });
 
-/** `dataset.json`: the description, with hashes and statistics. */
+/** The content of `dataset.json`: a dataset's description, with hashes and statistics. */
 export interface DatasetDocument extends DatasetDescription {
   /** For each committed column, the SHA-256 of the column's file. */
   readonly columnHashes: readonly Hex[];

@@ -1,7 +1,7 @@
 /**
  * Unpacks a payload (the decrypted file that a buyer receives) into a dataset folder. The payload is accepted only if:
  * - its cells are validly encoded, and the root computed from them equals the root on the chain,
- * - the hash of its original file equals the hash in its manifest, and
+ * - the hash of its original file equals the hash in its manifest (the payload's JSON metadata), and
  * - importing that file gives the same cells.
  */
 import { rm } from 'node:fs/promises';

@@ -8,7 +8,7 @@ import type { TimelineEntry } from '../sharing/timeline.ts';
 import type { RequirementFields } from './requirement.ts';
 import type { RequirementDocument } from './requirement-document.ts';
 
-/** The terms of a trade. Amounts are in wei, and times are in Unix seconds. The three windows are time limits in seconds. */
+/** The terms of a trade. Amounts are in wei, and times are in Unix seconds. Each `...Window` field is a time limit in seconds. */
 export interface MarketTerms {
   readonly price: bigint;
   readonly bond: bigint;
@@ -35,7 +35,7 @@ export interface MarketRequirement {
   readonly requestId: Hex;
   readonly state: 'open' | 'closed';
   readonly publisher: Hex;
-  /** The money that the buyer paid in for this requirement and that is not yet locked for an offer, in wei. */
+  /** The buyer's money that the market holds for this requirement, in wei. It excludes the amounts that are locked for offers. */
   readonly escrow: bigint;
   /** The hash of the requirement's fields (h' in the paper). */
   readonly requirementHash: bigint;

@@ -2,7 +2,7 @@
  * The owner's side of a version 1 trade. Once the buyer has accepted the offer, the owner lets the proxies re-encrypt the header.
  * If an offer has no proof, the workflow revokes the offer, and the owner gets the deposit back.
  * Invariants: the grant is stored before its hash is sent to the chain, so a retry uses the same grant.
- * Proxies get their shares only after the transaction with that hash is final.
+ * Proxies get their shares only after the grant's hash is recorded in a final block.
  */
 
 import { z } from 'zod';
@@ -52,7 +52,10 @@ const granted = facts.extend({
   liveUntil: z.int().positive(),
   /** The key shares, each encrypted for its proxy, in the order of the proxies. */
   shareBoxes: z.array(hexUpTo(4096)).min(1).max(255),
-  /** The unencrypted shares. If the owner has to post the delivery on the chain, the owner makes the fragments from these shares. */
+  /**
+   * The unencrypted shares. The owner may have to post a *delivery* (the header, the grant and fragments) on the chain.
+   * In that case, the owner makes the fragments from these shares.
+   */
   shares: z.array(hexUpTo(1024)).min(1).max(255),
 });
 

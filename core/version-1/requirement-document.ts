@@ -1,5 +1,5 @@
 /**
- * Converts between a readable requirement ("every Pressure (bar) between 0 and 3.5") and its stored fields.
+ * Converts a readable requirement ("every Pressure (bar) between 0 and 3.5") to the fields that the contract stores.
  * Invariant: if a value has the column's number of decimal places, then it meets either both forms of the requirement or neither.
  */
 

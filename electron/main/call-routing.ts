@@ -1,7 +1,7 @@
 /**
  * Routes a window's call to the main process or to a service. Validates the request and the answer against ipc-contract.ts.
- * A window refers to a file by a token, which the router replaces with the file's path.
- * The router also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
+ * A window refers to a file by a token, which this module replaces with the file's path.
+ * The module also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
  */
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
@@ -61,7 +61,7 @@ const callBytesMax = 1 << 20;
 const openCallsMax = 200;
 const rate = { burst: 600, perSecond: 200 } as const;
 
-/** For these channels, the router shows a save dialog before it calls the vault. Each value is the file name that the dialog suggests. */
+/** For these channels, this module shows a save dialog before it calls the vault. Each value is the file name that the dialog suggests. */
 const savedAs: Partial<Record<ChannelName, string>> = {
   'received.save': 'received.csv',
   'received.export': 'received',
@@ -160,7 +160,7 @@ export class CallRouting {
       },
       context,
     );
-    // The data process knows only the path, so the router adds the file's token for the window.
+    // The data process knows only the path, so add the file's token for the window here.
     return name === 'file.inspect' && chosen !== undefined ? { ...(answer as object), file: chosen } : answer;
   }
 

@@ -26,7 +26,7 @@ export interface JoinedValidatorPorts extends Omit<NetworkPorts, 'onUpgraded' | 
   networkText(token: string): Promise<string>;
 }
 
-/** The data from which the process of a new validator creates the validator's home folder. */
+/** A new validator's process needs this data to create the validator's home folder. */
 interface Joining {
   readonly networkFile: string;
   readonly host: string;

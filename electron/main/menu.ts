@@ -68,7 +68,7 @@ export function setMenu({ words, command, lock }: MenuPorts): () => void {
         ],
       },
       {
-        // These items show no shortcuts. The window maps Ctrl+1 to Ctrl+9 to its navigation rail, which differs for each role.
+        // These items show no shortcuts. The window uses Ctrl+1 through Ctrl+9 for its navigation rail, which differs for each role.
         label: words(say`Go`),
         submenu: [
           { label: words(say`Home`), click: () => command('home') },

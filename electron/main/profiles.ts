@@ -144,7 +144,7 @@ export class Profiles {
     return vaultId(id);
   }
 
-  /** Stops a profile's vault while `work` runs. Calls to the vault wait meanwhile. */
+  /** Stops a profile's vault while `work` runs. Any call to the vault waits meanwhile. */
   async whileClosed<Result>(id: string, work: () => Promise<Result>): Promise<Result> {
     const { services } = this.#ports;
     const result = services.stop(vaultId(id)).then(work);

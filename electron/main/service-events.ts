@@ -27,11 +27,11 @@ export function eventsOfServices({ installation, services, tasks, window, words,
   const notices = { words, isWanted: () => installation.state.settings.notifications && !window.isFocused, open: openNotice };
   const tellOperator = (pkg: string): void => {
     const network = installation.state.networks.find(({ id }) => pkg === `pkg-${id}`);
-    // While the user is setting up a profile, the membership application probably comes from that profile. So show no notification.
+    // If the user is setting up a profile, a new membership application probably comes from that profile. So show no notification.
     const isOwn = tasks.views().some(({ kind, state }) => kind.startsWith('profile.') && state === 'running');
     if (network === undefined || isOwn) return;
     // A notification can appear on a locked screen, so this notification omits the applicant's name.
-    // The notification appears even if the window has the focus. The user may be on a screen that does not list applications.
+    // The notification appears even if the window has the focus, because the current screen may not list applications.
     showNotice({ ...notices, isWanted: () => installation.state.settings.notifications }, null, {
       about: { kind: 'application', id: network.id, side: 'owner' },
       title: say`Somebody wants to join`,

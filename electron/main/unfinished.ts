@@ -40,7 +40,7 @@ export async function whileForgetting(folder: string, forget: () => void): Promi
   await rm(mark, { force: true });
 }
 
-/** Marks a folder so that {@link clearUnfinished} removes it. The folder must not stay listed in the installation file. */
+/** Marks a folder so that {@link clearUnfinished} removes it. The caller must also remove the folder from the installation file. */
 export function markUnfinished(folder: string): void {
   writeFileSync(`${folder}${suffix}`, '');
 }

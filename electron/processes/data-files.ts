@@ -54,7 +54,7 @@ export class FileWorker {
     this.#ports = ports;
   }
 
-  /** Calls from vaults. */
+  /** Handlers for calls from vaults. */
   readonly handlers = {
     'files.settle': async (value: unknown) => {
       const { home, datasetIds } = settleShape.parse(value);

@@ -61,8 +61,8 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
-    // Skip the questions that have no `answers`. They are about the time zone, the sheet and the table, and `layout` has fields for these
-    // three.
+    // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
+    // `layout` has a field for each of these three.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>
       answers.length === 0
         ? []
@@ -75,7 +75,8 @@ function layoutView({ source, plan: { layout, time, series, zone } }: Reading['r
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
-    // If several files are imported as one table, the title lines (lines above the data) of the first file apply to all files.
+    // JSON and Parquet files have no lines, and their `header` has no `titles` (lines above the data). If several files are imported
+    // as one table, `header` does have `titles`: the title lines of the first file apply to all files.
     hasLines: source.header === undefined || source.header.titles !== undefined,
     zone: zone?.name ?? null,
     names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),

@@ -32,7 +32,7 @@ export class ReadingsLeft {
     this.#log = log;
   }
 
-  /** Calls from a vault that is about to stop. */
+  /** Handlers for calls from a vault that is about to stop. */
   readonly peerHandlers = {
     'readings.prove': (value: unknown) => {
       const { home, datasets, files } = requestShape.parse(value);
@@ -53,7 +53,7 @@ export class ReadingsLeft {
     },
   } satisfies Handlers;
 
-  /** Calls from the main process. */
+  /** Handlers for calls from the main process. */
   readonly handlers = {
     'readings.ended': async () => {
       await this.#work;

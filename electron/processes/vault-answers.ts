@@ -1,4 +1,4 @@
-/** The vault's handlers for requests, offers and received data. Calls about trades of version 1 go to the vault-first-* modules. */
+/** The vault's handlers for requests, offers and received data. They leave trades of version 1 to the vault-first-* modules. */
 
 import type { Hex } from '../../core/base/bytes.ts';
 import { askFor } from '../../core/services/buying.ts';

@@ -115,8 +115,8 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
     ...(file ?? noFile),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
-    // Report no obstacle for a dataset that is ready, even if the download of the proving keys failed. The vault retries that download when
-    // the owner makes an offer. The task list still shows the failed download.
+    // Once a dataset is ready, the vault downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
+    // The vault retries the download when the owner makes an offer. The task list still shows the failed download.
     obstacle: file === undefined ? filesMissing : work.state === 'ready' ? null : obstacleOf(vault, name(datasetId)),
     removable: await isRemovable(vault.participant, work),
     owner: work.owner,

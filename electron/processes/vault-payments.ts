@@ -7,8 +7,9 @@ import { offerList } from './vault-first-trades.ts';
 import { offerOnChain, saleList } from './vault-sales.ts';
 
 /**
- * While the chain is unreachable, even a paid offer has the state `none`. So `paymentList` also reads offers with that state from the chain
- * again. If the chain is still unreachable, `paymentList` throws. An account statement therefore never omits a payment.
+ * If an offer's view was built while the chain was unreachable, its `chainState` is `none`, even if the offer is paid.
+ * So `paymentList` asks the chain about each such offer again.
+ * If the chain is still unreachable, `paymentList` throws. An account statement therefore never omits a payment.
  */
 const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
 

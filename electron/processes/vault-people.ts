@@ -92,7 +92,7 @@ export async function activityExport(vault: Vault, path: string): Promise<{ path
   return { path };
 }
 
-/** Lists the profile's trading partners, all buyers who have published a request, and the profile's own pseudonyms. */
+/** Lists the profile's own pseudonyms, its trading partners, and all buyers who have published a request. */
 export async function personList(vault: Vault): Promise<PersonView[]> {
   const { participant, chain } = vault;
   const names = await namesOf(vault);

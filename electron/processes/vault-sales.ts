@@ -162,8 +162,8 @@ async function viewOf(vault: Vault, offerId: string, own: ReadonlyMap<Hex, Datas
 }
 
 /**
- * Whether the data has been received. Checking that the data's folder exists is enough.
- * The folder has a temporary name until the data is complete and checked.
+ * Whether the data has been received. It is enough to check that the data's folder exists,
+ * because the folder has a temporary name until the data is complete and checked.
  */
 function isReceived({ participant }: Vault, offerId: string): boolean {
   return existsSync(participant.receivedFolder(offerId));

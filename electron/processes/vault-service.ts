@@ -179,7 +179,8 @@ async function serve(participant: Participant, warnings: Vault['warnings'], surr
       return known;
     },
   };
-  // Opening the tables also cleans up the dataset folders after a crash. This clean-up must finish before anything uses those folders.
+  // Opening the profile's tables also cleans up the dataset folders after a crash.
+  // This clean-up must finish before anything uses those folders.
   await participant.tables;
   agenda.begin();
   await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);

@@ -19,7 +19,7 @@ export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
   cancelTask(id: string): void;
 }
 
-/** Starts watching the profile's folder, if the user has chosen a folder. */
+/** If the user has chosen a folder for automatic imports, starts watching that folder. */
 export async function openWatched(vault: Vault, main: Link, onFault: (error: unknown) => void): Promise<WatchedFiles> {
   const { home } = vault.participant;
   const states = new Map<string, string>();

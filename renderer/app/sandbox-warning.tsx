@@ -1,4 +1,7 @@
-/** Warns if the window runs without Chromium's sandbox. On systems that forbid the sandbox, an AppImage disables it without a warning. */
+/**
+ * Warns if the window runs without Chromium's sandbox.
+ * The user may not know this, because an AppImage silently disables the sandbox on systems that forbid it.
+ */
 import { useState } from 'react';
 import { Button, Notice } from '../ui/index.ts';
 import styles from './shell.module.css';

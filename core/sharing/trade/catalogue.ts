@@ -15,7 +15,7 @@ import { listingWords } from './listing.ts';
 import { isDigestSignedBy } from './messages.ts';
 
 export const LISTING_BYTES_MAX = 8192;
-/** The maximum number of entries that a proxy stores, including empty entries. A client applies the same limit to each proxy. */
+/** The maximum number of entries that a proxy stores, including empty entries. A client reads no more than this from any one proxy. */
 export const ENTRIES_MAX = 5000;
 export const PAGE_ENTRIES = 50;
 

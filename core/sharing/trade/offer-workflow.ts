@@ -102,9 +102,9 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
         waitsFor: 'proxies',
         step: async (work) => {
           if (work.state !== 'granted') return undefined;
-          // The offer may already exist, if the program crashed right after the transaction.
+          // The offer may already exist, if the program crashed right after sending the offer to the chain.
           const running = await trade.offer(BigInt(work.offerId)).catch(async (error: unknown) => {
-            // If the chain is unreachable, compute the proofs now, because that works offline.
+            // If the chain is unreachable, compute the proofs of the readings now, because that works offline.
             if (isAppError(error, 'CHAIN_UNREACHABLE')) await ports.proveReadings(work);
             throw error;
           });
