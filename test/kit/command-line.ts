@@ -12,7 +12,7 @@ const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
  */
 const commandMsMax = 840_000;
 
-/** The commands that are still running. They are stopped on exit, because a test that times out cannot stop them itself. */
+/** The commands that are still running. This process stops them when it exits, because a test cannot stop them after it has timed out. */
 const running = new Set<ChildProcess>();
 process.once('exit', () => {
   for (const child of running) child.kill('SIGTERM');

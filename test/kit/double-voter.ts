@@ -13,7 +13,7 @@ import { voteBytes } from '../../core/consensus/vote.ts';
 import { type ListedValidator, membersOf } from '../../core/ledger/validators.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 
-/** Sends double votes until the other validators record the misbehaviour. Stop the real validator with these keys first. */
+/** Sends double votes until the other validators record the misbehaviour. First stop the real validator that uses `keys`. */
 export async function voteTwice(network: Network, keys: ValidatorKeys): Promise<void> {
   const provider = new ChainProvider(network.chain.rpcUrls, network.chain.chainId);
   const name = publicKeyName(keys.consensus);

@@ -21,7 +21,7 @@ import { type Running, startService } from '../../core/services/service-home.ts'
 import { cheapCost } from './cheap-passphrase.ts';
 
 const archive = new URL('../vectors/network-version-1.tar.gz', import.meta.url);
-/** The ports are hard-coded, because the archived homes contain them. */
+/** The network's ports are fixed, because the archived homes contain them. This one is the chain's port. */
 const CHAIN_PORT = 17_810;
 export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
 

@@ -54,7 +54,7 @@ export class MemoryTrade {
   }
 }
 
-/** Returns a market with a threshold of 1. The caller adds the proxy once the proxy's keys are known. */
+/** Returns a market with a threshold of 1 and no proxies. The caller adds a proxy once that proxy's keys are known. */
 export function marketOfOne(): TradeMarket {
   const address = (digits: string) => `0x${digits.repeat(20)}` as const;
   return { version: 2, address: address('44'), verifier: address('55'), circuits: {}, threshold: 1, proxies: [] };
@@ -117,7 +117,7 @@ export function askOnChain(world: World, trade: MemoryTrade, buyer = freshPseudo
 }
 export type AskedRequest = ReturnType<typeof askOnChain>;
 
-/** Sets the offer's state. `dueAt` is the deadline of that state, and may be in the past. */
+/** Creates or replaces an offer, in the given state. `dueAt` is the deadline of that state, and may be in the past. */
 export function setOffer(
   trade: MemoryTrade,
   { record }: RecordedDataset,

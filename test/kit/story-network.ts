@@ -11,8 +11,8 @@ import { cheapCost } from './cheap-passphrase.ts';
 const sample = new URL('../../resources/sample/machine-temperature.csv', import.meta.url);
 const chainId = 76_402;
 /**
- * The product assigns ports from 20,000 up. This harness uses lower ports. So another test's network cannot take the port of one of
- * the harness's services, even while that service is stopped.
+ * If another test lets the product choose its network's ports, those ports are 20,000 or higher. This file chooses lower ports.
+ * So that test cannot take the port of one of the story's services, even while that service is stopped.
  */
 const portsFrom = 10_000;
 const portsTo = 20_000;

@@ -132,7 +132,7 @@ const isUseless = (key: IdentityKey) => {
   expect(keyOf(engine, decapsulationOf(engine, key, target.header), encodeSourceContext(target.sourceContext))).not.toEqual(target.key);
 };
 
-test('in the paper’s corrected scheme, the owner can decrypt, and the receiver can decrypt only after re-encryption', () => {
+test('in the paper’s scheme (misprints fixed), the owner can decrypt, and the receiver can decrypt only after re-encryption', () => {
   const [owner, receiver] = [paperKeyGen(engine, secret, victim, random), keyOfPaper('receiver')];
   expect(opens(owner)).toBe(true);
   expect(opens(receiver)).toBe(false);

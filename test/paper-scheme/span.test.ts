@@ -94,7 +94,7 @@ const reach = (play: (net: Network) => Scalar) =>
     return net.world;
   });
 
-test('control case: the attacker can decrypt with the victim’s key or a full delivery, and old shares decrypt a new header', () => {
+test('control case: the victim’s key or a full delivery decrypts a header, and old shares decrypt the victim’s next header too', () => {
   expect(
     reach(({ key, leak, header }) => {
       const { m } = header('victim');

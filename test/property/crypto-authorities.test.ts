@@ -1,6 +1,6 @@
 /**
- * Tests that any majority of the authorities can make a key, even after the list of authorities changes. Also tests that modified shares,
- * key parts and contributions are refused.
+ * Tests that any majority of the authorities can make an identity key, even after the list of authorities changes. Also tests that
+ * modified shares, key parts and contributions are refused.
  */
 import { describe, expect, test } from 'vitest';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
@@ -92,7 +92,7 @@ describe('five authorities that create a master secret together', () => {
     }
   });
 
-  test('a key part is valid only for the authority that made it, and only for its own identity', () => {
+  test('a key part is valid only for the authority that made it, and only for the requested identity', () => {
     const part = keyFrom(twins, shares.slice(1, 2));
     const matches = (name: string) =>
       checkDeal(engine, deal, parameters.zc)?.map((commitment) => checkKeyPart(engine, parameters, commitment, name, part));
@@ -113,7 +113,7 @@ describe('five authorities that create a master secret together', () => {
       expect(checkPublishedShares(engine, parameters, { twins: { ...twins, [name]: engine.g2 }, deal })).toBeNull();
   });
 
-  test('a deal (a list of encrypted shares) is refused if it divides another secret, or needs more shares than a majority has', () => {
+  test('a deal is refused if it divides the wrong secret, or if a majority of its shares is too few to recover the secret', () => {
     expect(checkDeal(engine, deal, engine.gt)).toBeNull();
     expect(checkDeal(engine, deal.slice(0, 3), parameters.zc)).toBeNull();
   });

@@ -47,8 +47,8 @@ const flipped = (bytes: Uint8Array, bit: number) =>
   bytes.map((byte, position) => (position === bit >> 3 ? byte ^ (0x80 >> (bit & 7)) : byte));
 const withFlags = (bytes: Uint8Array, flags: number) => bytes.map((byte, position) => (position === 0 ? (byte & 0x1f) | flags : byte));
 /**
- * Picks the position of a random bit, but never the bit that stores the sign of y. Flipping that bit would give the negated point, which is
- * valid.
+ * Picks the position of a random bit in an encoded point, but never the bit that stores the sign of the y coordinate.
+ * Flipping that bit would give the negated point, which is valid.
  */
 const anyBit = (bytes: Uint8Array, from = 0) => {
   for (;;) {
@@ -307,7 +307,8 @@ describe('the check that an element of GT has order p', () => {
     const forge = () => {
       for (let tries = 1; tries <= 30; tries++) {
         const { respond, ...claim } = fragmentOf(noble, dataset.header.c2, share.share, randomScalar(random));
-        // The forged fragment is F * w, where w has order 3. The forger also multiplies t2 by w^2.
+        // The verifier of a fragment F computes t2 * F^challenge, where t2 is part of the fragment's proof.
+        // The forger sends F * w and t2 * w^2, where w has order 3. This adds the factors w^2 and w^challenge to the verifier's result.
         // For one challenge in three, w^challenge = w. The two extra factors then cancel, because w * w^2 = 1.
         const f = made(Fp12.mul(raw(claim.f), rootOfUnity));
         const t2 = made(Fp12.mul(raw(claim.t2), Fp12.sqr(rootOfUnity)));

@@ -126,7 +126,7 @@ test('the whole scheme gives the same bytes on both engines', () => {
   );
 });
 
-test('KeyGen picks a new t if A1 would be the identity element', () => {
+test('KeyGen picks a new random exponent t if the key’s point A1 would be the point at infinity', () => {
   for (const engine of engines) {
     const { masterSecret } = setUp(engine, seededRandom('redraw'));
     const drawn = [groupOrder - masterSecret.c, 0n, 5n];

@@ -359,7 +359,7 @@ describe('leaked shares', () => {
     return { a1: granted.grant.k1, a2: engine.subtractG2(masked(granted), maskOf(engine, x, encoded)) };
   })();
 
-  test('t proxies and the receiver together recover the key of that dataset', () => {
+  test('t proxies and the receiver together recover the identity key of the granted dataset', () => {
     expect(checkIdentityKey(engine, parameters, first.sourceContext.ownerIdentity, stolen)).toBe(true);
     expect(decapsulate(engine, parameters, stolen, first.header, first.sourceContext)).toEqual(first.key);
   });

@@ -1,6 +1,7 @@
 /**
- * A payload is the decrypted content of a dataset's file. The judge must reach a verdict on every altered payload. If `openTable` threw an
- * exception instead, the judge could not decide, and a cheating owner would keep the deposit.
+ * A payload is the decrypted content of a dataset's file. The judge checks a payload with `openTable`, which must return a verdict even
+ * for an altered payload. If `openTable` threw an exception instead, the judge could not decide, and a cheating owner would keep the
+ * deposit.
  */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';

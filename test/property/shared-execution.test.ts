@@ -106,7 +106,7 @@ async function entriesOf(store: LedgerStore): Promise<string[]> {
 }
 
 const who = fc.nat({ max: validators - 1 });
-/** Validator 0 builds most blocks. The others can then fall so far behind that the shared cache has dropped the results they need. */
+/** Validator 0 builds most blocks. The others can then fall so far behind that the execution results they need are no longer cached. */
 const builder = fc.constantFrom(0, 0, 0, 0, 1, alone);
 const step = fc.oneof(
   // One validator builds a block of storage writes, transfers and contract creations. All up-to-date validators execute the block.

@@ -22,7 +22,7 @@ import { World } from '../simulator/world.ts';
 const textOf = (records: readonly DurableRecord[]) => records.map((record) => toHex(encodeRecord(record))).join('\n');
 
 describe('the log', () => {
-  it('keeps all acknowledged records across restarts, power loss and compaction, and leaves no gaps among later records', async () => {
+  it('keeps all acknowledged records and a prefix of the unacknowledged ones, across restarts, power loss and compaction', async () => {
     const act = fc.oneof(
       { weight: 12, arbitrary: fc.constant('append' as const) },
       { weight: 4, arbitrary: fc.constant('wait' as const) },

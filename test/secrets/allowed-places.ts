@@ -6,7 +6,7 @@ export interface AllowedPlace {
   readonly file: RegExp;
   readonly secret: RegExp;
   readonly reason: string;
-  /** If set, the search must find a matching secret in this place. If it finds none, the search or the recording is broken. */
+  /** If set, a matching secret must be found in this place. If none is found, the test failed to record or search this place. */
   readonly mustHold?: true;
 }
 

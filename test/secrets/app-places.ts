@@ -1,6 +1,6 @@
 /**
  * Lists where each secret is allowed in the app, and why.
- * The search reads the recorded messages (message-recorder.ts), the memory dumps and the user's data folder.
+ * The test searches the app's recorded messages (message-recorder.ts), memory dumps of its processes, and the user's data folder.
  * No entry may allow a recovery phrase, passphrase or key in the main window, in that window's messages or on disk.
  * No entry may allow a secret in a crash dump, except for a sensor reading that is left in the processor's registers.
  */

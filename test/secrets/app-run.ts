@@ -54,7 +54,7 @@ export async function checkAppSecrets(onNote: (text: string) => void): Promise<S
 class AppRun {
   readonly #folder: string;
   readonly #onNote: (text: string) => void;
-  /** Maps the app's random ids to roles, such as `owner`. The run renames its recorded files after these roles. */
+  /** Maps the app's random ids to roles, such as `owner`. In the names of recorded files, the run replaces each id with its role. */
   readonly #roles = new Map<string, string>();
   #running: RunningApp | undefined;
   #coresMissing: string | undefined;
@@ -143,7 +143,7 @@ class AppRun {
     return this.#running;
   }
 
-  /** Makes a call that opens the secret window. Then fills in that window. */
+  /** Makes a call that opens the secret window (the app's window for passphrases and recovery phrases). Then fills in that window. */
   async #answering<Result>(call: () => Promise<Result>, answer: (secretWindow: Page) => Promise<void>): Promise<Result> {
     const opened = this.#app.app.waitForEvent('window', { timeout: patienceMs });
     const [result] = await Promise.all([call(), opened.then(answer)]);

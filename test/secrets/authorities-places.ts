@@ -1,7 +1,7 @@
 /**
  * Lists where and when the secrets of authorities-run.ts are allowed. If several entries match, the first one applies.
  * The companies A, B and C are the founders. D later replaces C. During the founding, A's authority runs in the process `A-create`.
- * No entry may allow the network's secret anywhere. No entry may allow any secret in network traffic, a log or an unencrypted file.
+ * No entry may allow the network's master secret anywhere. No entry may allow any secret in network traffic, a log or an unencrypted file.
  */
 import type { AllowedPlace } from './allowed-places.ts';
 

@@ -1,6 +1,7 @@
 /**
  * Derives the secrets that the run in authorities-run.ts creates.
- * To prove that the shares, the sealing secrets and the ceremony's secrets are correct, this file checks them against public values.
+ * They include the authorities' shares, the private halves of the sealing keys, and the secrets of a ceremony.
+ * To prove that these three kinds of secrets are correct, this file checks them against public values.
  */
 import assert from 'node:assert/strict';
 import { invert } from '@noble/curves/abstract/modular.js';

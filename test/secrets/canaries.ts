@@ -1,4 +1,7 @@
-/** Creates deliberate leaks that the search must find. This file uses none of the search's code, so it cannot share the search's bugs. */
+/**
+ * Creates deliberate leaks to test the search for secrets (search.ts), which must find them all.
+ * This file uses none of the search's code, so it cannot share the search's bugs.
+ */
 import type { Secret } from './encodings.ts';
 
 /** Returns the secret in each encoding in which a program might leak it, together with the encoding's name. */

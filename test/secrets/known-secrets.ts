@@ -195,7 +195,7 @@ async function keysOfPhrase(who: string, phrase: string): Promise<Secret[]> {
   ];
 }
 
-/** Returns the key under which all other documents of a home are sealed. */
+/** Returns a home's key, under which the home's documents are sealed. */
 async function homeKey(who: string, home: string, lock: DocumentLock): Promise<Secret> {
   const sealed = await readFile(join(home, 'home-key.sealed'));
   const opened = (await openDocument(systemSealing, 'home-key', lock, sealed)) as { key: Hex };

@@ -14,7 +14,7 @@ const { VOUCHSAFE_WATCH_FOLDER: folder = '', VOUCHSAFE_WATCH_NAME: parent = '' }
 const program = process.argv[1] ?? '';
 const name = parent + (program.endsWith('ceremony-process.ts') ? '-job' : program.endsWith('keeper-process.ts') ? '-keeper' : '');
 
-/** The call stack is tested against these patterns in order. The first match determines the kind of secret. */
+/** When the process generates random bytes, its call stack is tested against these patterns. The first match gives the kind of secret. */
 const kinds = [
   [/randomSecret/, 'contribution'],
   [/randomScalar.*setUp/s, 'founding secret'],
@@ -27,7 +27,7 @@ const parentPid = process.ppid;
 let draws = 0;
 let isPauseDue = false;
 
-/** Writes a marker file, then blocks until the watcher deletes that file or the parent process exits. */
+/** Writes a marker file, then blocks until the watcher (watcher.ts) deletes that file or the parent process exits. */
 function pause(): void {
   isPauseDue = false;
   const marker = join(folder, 'paused', `${name}.${process.pid}`);

@@ -29,7 +29,7 @@ interface Count {
   readonly honestIn: number[];
 }
 
-/** The part of its group's Raft log that an honest member still stores. `base` is the number of earlier entries. */
+/** The part of a group's Raft log that an honest member of that group still stores. `base` is the number of earlier entries. */
 interface GroupLog {
   readonly term: number;
   readonly base: number;

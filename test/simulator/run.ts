@@ -146,8 +146,8 @@ class Run {
     const dead = members === 1 && world.honest.some(({ needsRecovery }) => needsRecovery) ? [] : deadGroups;
     const gone = world.nodes.filter(({ member }) => member !== undefined && dead.includes(world.committee.groupOf(member)));
     world.heal(gone);
+    // A selfish member is a Byzantine member that leads its group normally, but sends nothing to other groups.
     // Restart the honest nodes to force a new election. The selfish members can win that election, because they campaign first.
-    // As leaders, they then send nothing to other groups.
     if (selfishLeaders.length > 0)
       for (const node of world.honest.filter(({ isUp }) => isUp)) {
         world.crash(node);

@@ -262,7 +262,7 @@ export class ToyLedger {
     return true;
   }
 
-  /** Returns true if some transaction has been left out of too many blocks. The count for that transaction then restarts at zero. */
+  /** Returns true if some transaction has been left out of too many blocks. Then resets that transaction's count of such blocks. */
   takeLeftOut(): boolean {
     for (const [text, count] of this.#leftOut)
       if (count >= blocksLeftOutMax) {
