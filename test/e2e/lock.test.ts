@@ -152,7 +152,7 @@ describe('the lock', () => {
 
   test('the app locks after the configured idle time', async () => {
     const { window } = running;
-    // The virtual desktop gets no input, so it really is idle, and the app locks itself.
+    // The tests run on a virtual desktop that gets no input. So the system really is idle, and the app locks itself.
     await ask(window, 'app.settings', { autoLockMinutes: 1 });
     await locked();
     await ask(window, 'app.settings', { autoLockMinutes: 0 });

@@ -117,7 +117,7 @@ describe('an operator', () => {
       .getByRole('row', { name: /^Validator 1/ })
       .click();
     await window.getByRole('dialog', { name: 'Group 2, Validator 1' }).waitFor();
-    // This group has exactly three validators.
+    // This group has exactly three validators, so none of them can be removed.
     await says(window, 'A group has at least 3 validators. This one can be replaced, but not removed.');
     expect(await window.getByRole('button', { name: 'Remove', exact: true }).count()).toBe(0);
     expect.soft(await lookAt(running, 'operator-member')).toEqual([]);

@@ -88,7 +88,7 @@ test('the owner is notified only of matching requests, and Home and the navigati
   await look('home');
 });
 
-test('the request screen shows why a dataset does not match, and one click accepts a column with a different name', async () => {
+test('the request screen shows why a dataset does not match, and one click accepts a column that lacks the requested name', async () => {
   await hands.open('Requests');
   await look('requests');
   await hands.choose(/Low pressure.*Does not fit/);
@@ -120,14 +120,14 @@ test('the app keeps the chosen dataset as a filter while the owner goes from the
 
 test('a notice disappears when the user switches profiles', async () => {
   const notices = window.getByRole('region', { name: 'Notices' }).getByRole('listitem');
-  // A notice under the pointer does not expire.
+  // Keep the pointer on the notice. Otherwise the notice would expire even without a profile switch.
   await notices.last().hover();
   await ask(window, 'profile.switch', { profileId: sample.consumer });
   await hands.button('Profile Carl; switch').waitFor();
   await expect.poll(() => notices.count(), { timeout: 30_000 }).toBe(0);
 });
 
-test('the price arrives in the balance, and the checklist is gone', async () => {
+test('after a sale, the price arrives in the owner’s balance, and Home no longer shows the checklist of the first trade', async () => {
   const [offer] = await until(
     'the offer',
     () => ask(window, 'offer.list', {}),

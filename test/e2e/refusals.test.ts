@@ -100,7 +100,7 @@ describe('refused actions', () => {
     await hands.become('Carl');
   });
 
-  test('the check fails if received data was changed on disk', async () => {
+  test('received data fails the app’s check if the data was changed on disk', async () => {
     const { window } = running;
     const hands = handsAt(window);
     const { offerId } = await tradeSample(window, sample);

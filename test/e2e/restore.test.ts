@@ -1,5 +1,5 @@
 /**
- * Sets up the app on a system without a keyring. Then restores the profile and the network in a second, empty installation. The tests
+ * Sets up a network and a profile on a system without a keyring. Then restores both in a second, empty installation. The tests
  * restore the profile twice: once from the recovery phrase, and once from a backup. They type all passphrases and recovery phrases into the
  * separate window that the app uses for secrets.
  */
@@ -58,8 +58,8 @@ describe('backup and restore', () => {
     expect(await choosePassphrase(app, passphrase)).toContain('This system has no secure keychain');
     await window.getByLabel('Name of the network').waitFor();
     expect((await ask(window, 'app.get', {})).keychain).toMatchObject({ mode: 'passphrase', available: false });
-    // The header of the sealed key must specify lock type 1, which means a passphrase. It must also specify the Argon2id parameters: 64
-    // MiB, three passes and one lane.
+    // The app stores its sealing key in encrypted form. The header of the stored key must specify lock type 1, which means a passphrase.
+    // The header must also specify the Argon2id parameters: 64 MiB, three passes and one lane.
     const { state } = JSON.parse(readFileSync(join(first.userData, 'installation.json'), 'utf8'));
     const sealed = Buffer.from(state.keychain.sealed, 'base64');
     expect(sealed.subarray(0, 8).toString()).toBe('vouchdoc');

@@ -1,6 +1,6 @@
 /**
  * Tests the running app against Electron's security checklist (electronjs.org, "Security"). Each test name starts with the number of the
- * checklist item.
+ * checklist item that the test covers.
  * Item 19 (Electron's fuses) applies only to a packaged app, so `npm run package` checks that item.
  */
 import { readFileSync } from 'node:fs';

@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([alder, birch, cedar, buyer].map((running) => running.close())));
 
-test('an invalid address creates no network, and valid addresses invite two companies to found a network', async () => {
+test('the app refuses an invalid company address, and uses valid addresses to invite two companies to found a network', async () => {
   const addresses = await Promise.all([runAuthority(birch, 'Birch', host), runAuthority(cedar, 'Cedar', host)]);
   const { window } = alder;
   const { type, press } = handsAt(window);
@@ -55,7 +55,7 @@ test('an invalid address creates no network, and valid addresses invite two comp
   await looksRight(birch, 'founding-invitation');
 });
 
-test('the founding resumes after the app was locked, and finishes when both invited companies check the code and approve', async () => {
+test('the founding resumes after the app was locked, and finishes when both invitees check the founding code and approve', async () => {
   await approveProposal(birch, code);
   await says(alder, /^These companies have not approved yet: Cedar\./);
   await ask(alder.window, 'lock.lock', {});
@@ -144,7 +144,7 @@ test('a payment needs the approval of a second company, which can first refuse t
   await hasCoins(buyer, 102n);
 });
 
-test('two companies replace the offline company, and members see the new list', async () => {
+test('two companies replace the offline company, and members see the new list of authorities', async () => {
   cedar = await start();
   const address = await runAuthority(cedar, 'Dogwood', host);
   const { pick, type, agree } = handsAt(birch.window);

@@ -116,7 +116,7 @@ test('the buyer buys data from the other installation', async () => {
   await expect.poll(balance, patience).toBe(coins(35n));
 });
 
-test('the operator sees who owes what, marks a payment and saves the statement', async () => {
+test('the operator sees who owes what, marks a debt as paid and saves the settlement statement', async () => {
   const { app, window } = operator;
   const { become, open, choose, type, press, pick } = handsAt(window);
   await become('Operator');
@@ -135,7 +135,7 @@ test('the operator sees who owes what, marks a payment and saves the statement',
   expect(readFileSync(path, 'utf8')).toContain('Carl Analytics GmbH,carl@example.org,5,0,0,-5,-5,0,Invoice 17');
 });
 
-test('a backup restores the certificates and the marked payments in a new installation', async () => {
+test('in a new installation, a backup restores the network’s TLS certificates and the record of paid debts', async () => {
   const backup = join(folder, 'network.vouchsafe-backup');
   const passphrase = 'seven pumps hum in the valley tonight';
   const { open, press } = handsAt(operator.window);

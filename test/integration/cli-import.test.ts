@@ -91,7 +91,7 @@ describe('standard input', () => {
     expect(copies()).toEqual([]);
   });
 
-  test('is read like a file, together with a pipe that is passed as a path', async () => {
+  test('is read like a file, and so is a pipe that is passed as a path', async () => {
     const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset inspect - <(printf 'time,x\\n2024-01-02,2\\n')`;
     const child = spawn('bash', ['-c', script, process.execPath, main], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
     expect(await text(child.stdout)).toContain('rows  2\ntime  from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');

@@ -84,7 +84,7 @@ describe('a record in a home', () => {
     expect(await does(['dataset', 'list', '--home', home])).toContain('No dataset yet');
   });
 
-  test('can be damaged, and the other records are still listed', async () => {
+  test('does not prevent the listing of the other records, even if it is damaged', async () => {
     const damaged = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const whole = datasetIn(await does(['dataset', 'import', csv, '--home', home]));
     const file = join(home, readdirSync(home).find((name) => name.startsWith(`dataset-${damaged.slice(2)}`)) as string);

@@ -108,7 +108,7 @@ test('the fourth judge replaces a judge that cannot download the dataset, and th
 test.each<[string, 'good' | 'bad', Judgement, string]>([
   ['buyer', 'good', { ok: false, step: 4, reason: 'a lie' }, 'paid'],
   ['owner', 'bad', { ok: true }, 'at-fault'],
-])('two judges that lie in favour of the %s are outvoted and logged', async (_, quality, lie, state) => {
+])('if two judges lie in favour of the %s, they are outvoted and logged', async (_, quality, lie, state) => {
   const { offerId, offer, judges, decide } = await sold(quality);
   const liars = judges.slice(0, 2);
   for (const liar of liars) await tamper(liar, (documents) => documents.save(`verdict-${offerId.toString(16)}`, judgementSchema, lie));
@@ -131,7 +131,7 @@ test('a comparison of two datasets needs the approval of two other companies', a
   expect(await compare()).toMatchObject({ isSameFile: true, common: 50 });
 });
 
-test('a buyer gets the data despite one lying and one stopped authority, and the command reports both authorities', async () => {
+test('a buyer gets the data despite one lying and one stopped authority, and the command line reports both authorities', async () => {
   const offerId = await offered('good');
   const [stopped, liar] = net.companies as Five;
   const { engine, home } = net.buyer;

@@ -120,7 +120,7 @@ afterAll(async () => {
 }, 120_000);
 
 describe('one authority', { timeout: 300_000 }, () => {
-  test("removes a chain node with the operator's signature", async () => {
+  test("needs only the operator's signature to remove a chain node", async () => {
     const { rpcUrls } = network.chain;
     const { output } = await vouchsafe(['network', 'nodes', '--home', alder, '--remove', rpcUrls[11] as string, '--json'], lock);
     expect(JSON.parse(output)).toMatchObject({ changed: true, nodes: rpcUrls.slice(0, 11), behind: [] });

@@ -298,7 +298,7 @@ describe('a validator that is replaced', () => {
 });
 
 describe('a validator that votes twice', () => {
-  test('is reported by the other validators, even if their accounts have no coins, and the proof is recorded once', async () => {
+  test('is reported by the other validators, even if their accounts have no coins, and its misbehaviour is recorded once', async () => {
     const home = homeOf(3, 0);
     await stop(home);
     const store = await HomeStore.open(home, lock);

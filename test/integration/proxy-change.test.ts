@@ -121,7 +121,7 @@ test('an open offer on the old market can be bought, and the proxies of that mar
   expect(await readCatalogue(buyer)).toMatchObject([{ title: 'Listed before' }]);
 });
 
-test('old data is sold on the new market without the retired proxies, and its readings are not proved again', async () => {
+test('an existing dataset is sold on the new market without the retired proxies, and its readings are not proved again', async () => {
   const retired = net.services.proxies.slice(0, 3);
   for (const proxy of retired) await net.stop(proxy);
   const proved = vi.spyOn(await owner.tables, 'keepReadings');
@@ -195,7 +195,7 @@ test('the balances of both markets are paid out', async () => {
   const { account } = owner.keysOf(0);
   const receiver: Hex = `0x${'77'.repeat(20)}`;
   // The owner's balance consists of three prices and four returned deposits.
-  // The owner paid all other deposits out of this balance, so their return does not increase the total.
+  // The owner paid all other deposits out of this balance, so getting those deposits back does not increase the total.
   const earned = 3n * PRICE + 4n * DEPOSIT;
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);

@@ -22,7 +22,8 @@ test('connects to the web proxy that the script returns', () =>
     server.on('request', (_, response) => response.end(`function FindProxyForURL() { return 'PROXY ${proxy}'; }`));
     server.on('connect', (_, socket) => socket.on('error', () => socket.destroy()).end('HTTP/1.1 403 Forbidden\r\n\r\n'));
     writeFileSync(join(folder, 'genesis.json'), JSON.stringify(testGenesis()));
-    // The test machine may lack GNOME. Without GNOME, Chromium reads the script's address from the environment variable `auto_proxy`.
+    // The test machine may lack GNOME, so a fake `gsettings` tells the app that the system uses a PAC script.
+    // Without GNOME, Chromium reads the PAC script's address from the environment variable `auto_proxy`.
     writeFileSync(join(folder, 'gsettings'), `#!/bin/sh\necho "org.gnome.system.proxy mode 'auto'"`, { mode: 0o755 });
     const env = { HOME: folder, PATH: `${folder}:${process.env.PATH}`, auto_proxy: `http://${proxy}/proxy.pac` };
     const verify = ['verify', '--block', '1', '--genesis', 'genesis.json', '--node', 'https://service.test'];

@@ -228,7 +228,7 @@ describe('restoring a lost home', () => {
       [4, backup],
     ] as const) {
       const pipe = child.stdio[fd] as NodeJS.WritableStream;
-      // The pipe breaks if the command exits without reading from it. Ignore that error, because the exit status reports the failure.
+      // The pipe breaks if the command exits without reading from it. Ignore that error, because the exit status reports any failure.
       pipe.on('error', () => undefined);
       pipe.end(`${text}\n`);
     }

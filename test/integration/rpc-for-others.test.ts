@@ -71,7 +71,7 @@ it('queues the calls of a busy client network, and still serves other clients an
   const endless = { from: address, data: '0x5b600056', gas: '0x1c9c380' };
   const outcomes: string[] = [];
   const note = ({ error }: Answer) => void outcomes.push(error?.message ?? '');
-  // When the validator stops, any calls in its queue will fail.
+  // Ignore failed requests. Calls that are still in the validator's queue will fail when the validator stops after this test.
   for (let call = 0; call < 100; call++) ask('eth_call', [endless], { host: name }, '127.0.0.66').then(note, () => undefined);
   await vi.waitFor(() => expect(outcomes).toContain('out of gas'), 60_000);
 

@@ -160,7 +160,7 @@ describe('the PKG on a real chain', () => {
   });
 });
 
-/** Returns a function that sends a contract call from the funded account and waits until it is final. */
+/** Returns a function that sends a contract call from the account of `privateKey`, and waits until the call is final. */
 function transactions(provider: ChainProvider, addresses: ContractAddresses, privateKey: Uint8Array) {
   const sender = new EthersTransactionSender(provider, addresses, 0);
   const account = new Wallet(toHex(privateKey)).address.toLowerCase() as Hex;

@@ -147,7 +147,8 @@ describe('after a kill', () => {
       const { applicationId } = await client(enrolmentAddress).apply(applicant, { name: `Person ${position}`, contact: 'x', roles: 3 });
       acknowledged.push({ applicationId, position });
       const deciding = client(enrolmentAddress).decide(operator, applicationId, { outcome: 'approve', roles: 3, reason: '' });
-      // The PKG is killed during the request. Afterwards, either the decision is stored or the operator can repeat it.
+      // For every second applicant, the test kills the PKG during the operator's request.
+      // Afterwards, either the decision is stored or the operator can repeat it.
       if (position % 2 === 0) child?.kill('SIGKILL');
       await deciding.catch((error: unknown) => {
         if (!isAppError(error, 'SERVICE_UNREACHABLE')) throw error;

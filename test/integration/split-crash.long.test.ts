@@ -79,7 +79,7 @@ beforeAll(async () => {
 afterEach(killAll);
 afterAll(() => net.end());
 
-test.each([1, 2, 3, 4, 5])('survives a kill after transaction %i of the deployment', async (count) => {
+test.each([1, 2, 3, 4, 5])('survives a kill during the deployment of the new contracts, after transaction %i', async (count) => {
   await startPkg();
   await expectKey();
   const before = await height();
@@ -91,7 +91,7 @@ test('survives a kill after the first copy of the new network file is written', 
   await killWhen(async () => (await networkNow()).authorities !== undefined);
 });
 
-test('survives a kill after the invitations', async () => {
+test('survives a kill after the other companies are invited', async () => {
   await startPkg();
   await expectKey();
   const operators = await Promise.all(joining.map((name) => openOwnAuthority(at(name), lock)));

@@ -211,7 +211,7 @@ test("after the old PKG's home is deleted, an old dataset stays in the catalogue
   expect((await owner.trade.timeline({ ...offered, datasetId }))[0]).toMatchObject({ contract: 'dataRecords' });
 });
 
-test('the old contract records a dataset that was encrypted before the split', async () => {
+test('if a dataset was encrypted before the split, it is recorded in the old contract for data records', async () => {
   expect(await advanceTable(owner, before.unrecorded)).toMatchObject({ state: 'ready' });
   expect(await owner.chain.dataRecord(before.unrecorded)).toMatchObject({ holder: before.contracts.dataRecords });
 });

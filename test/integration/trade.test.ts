@@ -320,7 +320,7 @@ describe('a sale', () => {
       await net.wait(4 * DAY);
       expect(await advanceSale(owner, String(offerId))).toMatchObject({ state: 'ended', outcome: 'unsold' });
     });
-    // The second deposit was paid from the existing balance.
+    // The owner paid the second deposit out of the balance before `gains` was called. So only the return of that deposit is measured.
     expect(gained.owner).toBe(DEPOSIT);
   });
 
@@ -339,7 +339,7 @@ describe('a sale', () => {
     expect((await owner.trade.offer(first))?.state).toBe('unsold');
   });
 
-  test('takes effect only when its block is final, and the judge downloads the data once and warns of a low balance', async () => {
+  test('takes effect only when its block is final, and the judge downloads the data once and warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
     const careful = createEthersTrade(provider, net.network.contracts, 1);
@@ -419,7 +419,7 @@ describe('terms of use', () => {
     expect(await codeOf(agreeToTerms(buyer, String(offerId), termsHash('Never stored.')))).toBe('TERMS_OF_USE_MISSING');
 
     await agreeToTerms(buyer, String(offerId), termsHash('Use for a year.'));
-    // The owner also overstates the number of rows.
+    // Just before the buyer pays, the owner replaces the offer again. The new offer has different terms and overstates the number of rows.
     vi.spyOn(await owner.tables, 'extent').mockResolvedValueOnce({ rows: 999, period: null });
     const perform = buyer.outbox.perform.bind(buyer.outbox);
     vi.spyOn(buyer.outbox, 'perform').mockImplementationOnce(async (...given) => {

@@ -46,7 +46,7 @@ test('before the upgrade, received data is readable but no new trade can start',
   expect(() => requireUpgraded(owner)).toThrow('no market for new requests');
 });
 
-test('running trades finish, and the old market pays out', async () => {
+test('after the upgrade, the unfinished trades can be completed, and the old market pays out', async () => {
   await net.upgrade();
   const { none, proving, verified, accepted, granted } = net.contents.offers;
   const end = async (offerId: string): Promise<void> => {

@@ -231,7 +231,7 @@ describe('a network hosted in the app', () => {
 
   test('shows how fast blocks became final', async () => {
     const pace = await operator.ask('ownNetwork.pace', { networkId, minutes: 60 });
-    // The field `waits` counts the transactions that were submitted to the reporting validators.
+    // The field `waits` counts the transactions that were submitted to the validators since the validators last started.
     // There were four: two transfers, an enrolment and a revocation.
     expect(pace).toMatchObject({ blocks: expect.any(Number), at: expect.any(Array), waits: { count: 4 } });
     // The field `transactions` can be higher than four. A validator may receive the last block of the network's set-up only after the

@@ -86,6 +86,7 @@ test('a home can be read when its disk is full or read-only', async () => {
       expect(await run([...args, '--home', copy])).toMatchObject({ code: 0, errors: '' });
     expect((await run(['purchase', 'list', '--home', copy])).output).toContain('The next step is unknown');
     // This command opens the home's dataset folders. They do not exist yet, and the command cannot create them on this disk.
+    // The command must still report that the data has not been received, and must not fail with a disk error.
     expect((await run(['purchase', 'save', '7', join(folder, 'saved.csv'), '--home', copy])).errors).toContain('PURCHASE_NOT_RECEIVED');
     for (const full of [copy, pkg]) {
       const args = ['backup', 'save', join(folder, `${basename(full)}.backup`), '--home', full, '--backup-passphrase-fd', '3'];
@@ -160,8 +161,8 @@ describe('a backup', () => {
     expect(await does(['pkg', 'list', '--network-home', other()])).toContain(`${application}  approved`);
     await does(['network', 'fund', address, '2', '--home', other()]);
     expect(await does(['identity', 'show', '--home', bea])).toMatch(/pseudonym 0 .* 7 coins/);
-    // Publishing a dataset shows that both restored services work. The command checks a key from the PKG against the network's
-    // parameters. The command also needs the proxy's files.
+    // Publishing a dataset shows that both restored services work. `dataset publish` checks a key from the PKG against the network's
+    // parameters, and also needs the restored proxy's files.
     expect(await publishes(bea)).toContain('ready');
     expect(readdirSync(join(other(), 'proxy-1', 'ciphertexts'))).toHaveLength(2);
     expect(readdirSync(join(other(), 'proxy-1', 'artifacts')).length).toBeGreaterThan(0);
