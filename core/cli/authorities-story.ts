@@ -183,6 +183,6 @@ async function tellReaders({ companies, listener }: Scene, members = ['the owner
   const { threshold, accounts } = await companies.state();
   const readers = [...members, ...companies.readers().map(({ name }) => `${name} as a judge`)];
   listener.done(
-    `could have read the data: ${readers.join(', ')}; once it is stored, also ${threshold} of ${accounts.length} companies together`,
+    `Who could have read the data: ${readers.join(', ')}. Together, ${threshold} of the ${accounts.length} companies can read any stored data.`,
   );
 }

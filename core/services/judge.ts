@@ -312,6 +312,6 @@ function notComparable(what: Sentence): AppError {
   return new AppError('DATASETS_NOT_COMPARABLE', {
     what,
     consequence: 'Nothing was compared.',
-    remedy: 'Use the ids of datasets that were recorded in this network. `activity` and the lists show them.',
+    remedy: 'Use the ids of datasets that were recorded in this network. A buyer finds them with `vouchsafe purchase list`.',
   });
 }
