@@ -1,5 +1,5 @@
 /**
- * The vault is the process that holds a profile's keys. The vault delegates file operations to the data process.
+ * The vault is the process that holds a profile's keys. The vault delegates file operations to a separate data process.
  * These tests check those operations. They also check that a dataset's identity key stays in the vault.
  */
 
@@ -50,7 +50,7 @@ test('imports a file as a dataset, computes its commitment, and removes the data
   await tables.finishImport(datasetId);
   expect(await tables.document(datasetId)).toMatchObject({ rows: 3 });
 
-  // The workflow passes the whole record to `commit`, including the dataset's identity key. That key must not reach the data process.
+  // In the app, `commit` gets the dataset's whole record, including its identity key. That key must not reach the data process.
   const record = { datasetId, seed: `0x${'3'.repeat(64)}`, identityKey: '0xfeed' } as unknown as ReadyDataset;
   const progress: number[] = [];
   const { datasetRoot } = await tables.commit(record, { onProgress: (done, total) => void progress.push(done / total) });

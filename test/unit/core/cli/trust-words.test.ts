@@ -27,7 +27,7 @@ test('describes the proving keys, unless the network has a single authority and 
   expect(trustLines(networkOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');
 });
 
-test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but not once the document %s exists', async (document) => {
+test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but not if the document %s exists', async (document) => {
   const home = { network: networkOf('ABC'), documents: new MemoryDocuments() };
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   await tellBeforeFirstTrade(home);

@@ -309,7 +309,7 @@ describe('V3: joining a view change', () => {
   const leave = (members: readonly number[], view: number): Message[] =>
     members.map((member) => ({ kind: 'view-change', proven: viewChange(committee, member, view, null, null) }));
 
-  test('joins a view change only once F + 1 groups have asked for it', () => {
+  test('joins a view change only after F + 1 groups have asked for it', () => {
     const victim = new Victim().hear(...leave([0, 1, 2], 7));
     expect(victim.machine.status.view).toBe(0);
     victim.hear(...leave([3], 7));

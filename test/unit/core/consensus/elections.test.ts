@@ -179,7 +179,7 @@ test("a member follows the group's leader again after its own campaign has faile
   while (group.leader === undefined) group.turn();
   const { leader, term } = group;
   const [lonely = 0, other = 0] = [0, 1, 2].filter((member) => member !== leader);
-  // The isolated member gets one pre-vote, and its vote requests are lost.
+  // The member `lonely` is cut off from its leader and starts an election. It gets one pre-vote, and its vote requests are lost.
   const raft = group.members.get(lonely);
   while (raft?.leader !== null) raft?.tick();
   raft.step(other, { kind: 'pre-vote', term: term + 1, signature });

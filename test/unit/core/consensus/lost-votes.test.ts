@@ -125,7 +125,7 @@ class Forgetful {
 const quorum = quorumOf(committee);
 
 describe('a member with a truncated log', () => {
-  test('keeps asking all peers and signs nothing', () => {
+  test('keeps asking all peers for its lost votes, and signs nothing', () => {
     const member = new Forgetful();
     const asked = () => member.sent.filter(({ message }) => message.kind === 'votes-wanted').map(({ to }) => to);
     expect(asked()).toEqual(Array.from({ length: 11 }, (_, to) => to));

@@ -31,6 +31,7 @@ describe('groups', () => {
   test.each(sizes)('with %i groups, the quorum is safe, reachable and minimal', (k) => {
     const { quorum, unsafeGroupsMax } = new Committee(genesisHash, 0, membersOf(...Array.from({ length: k }, () => 1)));
     expect(3 * unsafeGroupsMax).toBeLessThan(k);
+    // A group is safe if its Byzantine members are too few to make it cast conflicting votes.
     // Any two quorums have at least one safe group in common.
     expect(2 * quorum - k).toBeGreaterThan(unsafeGroupsMax);
     // The safe groups alone form a quorum.

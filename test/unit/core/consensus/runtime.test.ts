@@ -38,7 +38,7 @@ class Node {
   readonly sent: { readonly to: Hex; readonly envelope: Envelope }[] = [];
   readonly log: DurableRecord[];
   readonly reads: number[] = [];
-  /** If this field is null, ledger reads complete at once. Otherwise a read stays pending until the test calls this function. */
+  /** If null, each read from the ledger ends at once. Otherwise a read stays pending until the test calls the function in this field. */
   endRead: (() => void) | null = null;
   readonly lines: string[] = [];
   readonly refused: Hex[] = [];

@@ -28,7 +28,7 @@ const next = certificate(committee, 'prepare', { height: 2, view: 1, blockHash: 
 
 const holds = (newView: NewView) => isNewView(committee, verify, start, newView);
 const isProven = (proven: ProvenViewChange) => isProvenViewChange(committee, verify, start, proven);
-/** Returns enough VIEW-CHANGEs for view 2 to form a quorum. The first message is `special`, and `others` creates the rest. */
+/** Returns a quorum of VIEW-CHANGEs for view 2. The argument `special` comes first, and the function `others` creates the rest. */
 const viewChanges = (
   special: ProvenViewChange,
   others: (member: number) => ProvenViewChange = (member) => viewChange(committee, member, 2, null, null),
@@ -161,7 +161,7 @@ describe('a NEW-VIEW', () => {
     expect(holds(newViewOf(3, free))).toBe(false);
     const mixedViews = [...free.slice(1), viewChange(committee, 0, 3, null, null)];
     expect(holds(newViewOf(2, mixedViews))).toBe(false);
-    // Six members from three groups can form a quorum. These six members come from only two groups.
+    // Six members from three groups can form a quorum. But the six members below come from only two groups.
     const members = [0, 1, 2, 3, 4, 5].map((member) => viewChange(committee, member, 2, null, null));
     expect(holds(newViewOf(2, members))).toBe(false);
   });

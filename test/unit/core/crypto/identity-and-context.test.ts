@@ -1,6 +1,6 @@
 /**
  * Tests the encodings of identities and contexts. Each identity and each context has exactly one valid encoding.
- * A context says which dataset (source context) or which offer (grant context) some encrypted data belongs to.
+ * A context says what some encrypted data belongs to. A source context names a dataset, and a grant context names an offer.
  * A context also contains identities, and they must refer to that same dataset or offer.
  */
 import { describe, expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 /**
- * Derives every key from the standard test phrase, and compares the keys with known answers (test vectors).
+ * Derives every key from the standard test phrase of BIP-39, and compares the keys with known answers (test vectors).
  * As a cross-check, ethers derives the accounts, and the HKDF of node:crypto derives the request keys and the applicant key.
- * Other tests cover invalid phrases.
+ * Request keys sign HTTP requests, and the applicant key signs an application for membership. Other tests cover invalid phrases.
  */
 import { hkdfSync } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -88,7 +88,7 @@ describe('a copy', () => {
       }
       const copy = await copyOf(changedBlocks, changedParts);
       if (typeof copy === 'string') refused++;
-      // Some changes are harmless. A certificate stays valid without its surplus signatures, and some receipt fields come from the block.
+      // Some changes are harmless. A certificate stays valid without its surplus signatures, and the copy recomputes some receipt fields.
       else expect((await contentOf(copy)).join()).toBe(expected);
     }
     expect(refused).toBeGreaterThan(120);

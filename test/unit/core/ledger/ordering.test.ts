@@ -190,7 +190,8 @@ describe("the ledger's interface to consensus", () => {
       }
     }
     // Six blocks left out the transaction of account 1. A block counts as skipping it only if the block includes a newer transaction.
-    // Arrival times are measured in final blocks, so the transaction in the first block is not newer. Only the other five blocks count.
+    // Arrival times are measured in final blocks. The first block's transaction arrived at the same height, so it is not newer.
+    // Only the other five blocks count.
     expect(reports).toBe(1);
   });
 

@@ -317,7 +317,7 @@ describe('the validator list under the control of the authorities', () => {
     expect(await refused(0, { authorities: account.address })).toContain('there is no contract');
   });
 
-  test('changes only once for each approval in an earlier block; any account may send the change, even after a restart', async () => {
+  test('needs a new approval in an earlier block for each change; any account may send the change, even after a restart', async () => {
     const store = memoryStore();
     await handedOver(store);
     const ledger = await openLedger({ store });

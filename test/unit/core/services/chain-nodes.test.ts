@@ -66,7 +66,7 @@ test.each([
   ['ignores a new node that only two of four authorities list', [true, true, false, false], operatorKey, false],
   ['contacts a new node from a file that the sole operator signed', [true], operatorKey, true],
   ['ignores a new node from a file that a stranger signed', [true], new Uint8Array(32).fill(99), false],
-])('a member without a working node %s', async (_, serving, key, expected) => {
+])('if no known node is working, a member %s', async (_, serving, key, expected) => {
   let isAsked = false;
   const lost = await serve((request) => request.socket.destroy());
   const added = await serve((request) => {

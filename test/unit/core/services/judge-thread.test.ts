@@ -75,8 +75,8 @@ describe('the judge reaches a verdict on', () => {
     ['an empty payload', 3, () => new Uint8Array()],
     ['an empty frame', 3, () => payload(manifestOf([number], 1), new Uint8Array(4))],
     ['a truncated frame', 3, () => payload(manifestOf([number], 1), new Encoder().bytes(zero.subarray(4, -1)).finish())],
-    ['a unit with a factor too large for the field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
-    ['a unit with a factor too small for the field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
+    ['a unit with a factor too large for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'km9.km9.km9' }], 1), zero)],
+    ['a unit with a factor too small for the finite field', 3, () => payload(manifestOf([{ ...number, unit: 'um9.um9' }], 1), zero)],
     // The text consists of capital letters, so the judge must convert every character to lower case.
     [
       'the longest text that fits in a frame',

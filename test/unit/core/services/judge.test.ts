@@ -48,7 +48,7 @@ afterEach(() => vi.useRealTimers());
 function sale(offerId: bigint, owner: Hex): void {
   sold.push({ offerId, owner } as TradeOffer);
 }
-/** Advances the clock to the judge's next scan. */
+/** Advances the clock to the judge's next scan for sales that are due. */
 const nextScan = () => vi.advanceTimersByTimeAsync(10 * 60 * 1000);
 const soon = () => vi.advanceTimersByTimeAsync(1);
 

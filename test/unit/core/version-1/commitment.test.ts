@@ -62,7 +62,7 @@ describe('the root', () => {
     expect(commitment).toMatchObject({ segmentCount: 3, totalRows: rows });
   });
 
-  test('depends on every fact about the dataset, but not on the letter case, order or repetition of keywords', async () => {
+  test('depends on every property of the dataset, but not on the letter case, order or repetition of keywords', async () => {
     const one = { ...facts, schema: { columns: columns.slice(2) } };
     const reader: ColumnReader = { read: (_, firstRow, count) => readerOf(cells).read(2, firstRow, count) };
     const rootOf = async (change: Partial<DatasetFacts>, otherSeed = seed) =>

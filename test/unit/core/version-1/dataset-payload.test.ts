@@ -195,7 +195,7 @@ describe('a payload whose original file differs from the committed cells', () =>
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
   });
 
-  test('does not block a later, correct payload if an interrupted comparison of the file with the cells left files behind', async () => {
+  test('does not block a later, correct payload, even if its check was interrupted and temporary files remain', async () => {
     await mkdir(join(home, 'received.imported'));
     expect(await receiveWithFile(content)).toMatchObject({ ok: true });
     expect(await readdir(home)).toEqual(['received']);

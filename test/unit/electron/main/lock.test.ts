@@ -80,7 +80,7 @@ function installation(system: SystemKeychain) {
   const replace = (next: SystemKeychain) => {
     current = next;
   };
-  /** Sets a step to run while the services are stopping. */
+  /** Sets a step to run during locking, while the app's services are stopping. */
   const whileLocking = (step: () => Promise<void>) => {
     locking = step;
   };
@@ -285,7 +285,7 @@ test('earlier lock requests do not undo a later unlock', async () => {
   expect(lock.state).toBe('unlocked');
 });
 
-test('the delay grows with each further wrong passphrase, and is reset after the right passphrase', async () => {
+test('the delay before the next try grows with each further wrong passphrase, and is reset after the right one', async () => {
   const { lock, texts, waits, problems } = installation(keychain('none', false));
   texts.push('correct horse');
   await lock.begin(false);

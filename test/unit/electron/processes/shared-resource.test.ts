@@ -1,4 +1,4 @@
-/** Tests the order in which calls get a resource. Ordinary calls share the open resource, and exclusive work needs the resource closed. */
+/** Tests the order in which calls get a resource. Ordinary calls can share it while it is open. For exclusive work, it must be closed. */
 import { expect, test } from 'vitest';
 import { SharedResource } from '../../../../electron/processes/shared-resource.ts';
 

@@ -232,7 +232,7 @@ describe('money', () => {
   });
 });
 
-describe('the first-trade guide in a network other than the sample', () => {
+describe('outside the sample network, the first-trade guide', () => {
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;

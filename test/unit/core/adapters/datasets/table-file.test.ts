@@ -60,7 +60,7 @@ test('a table with random cells is unchanged after it is written and read again'
         await read.close();
       }
     }),
-    // The example tests the smallest integer that a cell can hold. That integer is EMPTY + 1, because EMPTY marks an empty cell.
+    // `examples` adds the smallest integer that a cell can hold. That integer is EMPTY + 1, because EMPTY marks an empty cell.
     { numRuns: 30, examples: [[EMPTY + 1n, [[0n, null]]]] },
   );
 });

@@ -120,7 +120,7 @@ test('texts that look like formulas stay text, and get a leading space in CSV', 
   expect(readFileSync(join(folder, 'comma.csv'), 'utf8').split('\n')[1]).toBe('2026-01-31 23:59:58,0;-12,34;1;running');
 });
 
-test('files exported to the same folder share one datapackage.json, and the datapackage.json of another program is kept', async () => {
+test('writes one datapackage.json for all exports to a folder, and keeps the datapackage.json of another program', async () => {
   await write('csv');
   await write('parquet');
   await write('csv', 'data.csv', true);

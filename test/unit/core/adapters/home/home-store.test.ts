@@ -23,7 +23,7 @@ afterEach(() => rm(parent, { recursive: true }));
 
 const person = z.object({ phrase: z.string() });
 
-/** Starts the child process, and kills it once it has reported `saves` saves. Returns the last count that the child reported. */
+/** Starts the child process, and kills it once it has reported the given number of saves. Returns the last reported count. */
 async function killAfter(saves: number): Promise<number> {
   const child = spawn(process.execPath, [fileURLToPath(new URL('./home-store-child.ts', import.meta.url)), folder], {
     stdio: ['ignore', 'pipe', 'inherit'],

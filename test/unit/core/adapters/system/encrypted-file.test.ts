@@ -1,4 +1,4 @@
-/** Tests file encryption on disk, including source files that change, cancellation, disk errors and killed processes. */
+/** Tests file encryption on disk, including cancellation, disk errors, killed processes and source files that change. */
 
 import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
@@ -44,7 +44,7 @@ describe('files encrypted to disk', () => {
     expect(Buffer.compare(await readFile(join(folder, 'back')), content)).toBe(0);
   });
 
-  test('a source whose content or size has changed is refused, and no output file remains', async () => {
+  test('if the content or size of the source has changed, the source is refused and no output file remains', async () => {
     const { path, content, plaintextSha256 } = await sourceFile();
     const attempt = () =>
       encryptToFile({ source: fileSource(path), outputPath: join(folder, 'out'), encapsulatedKey: freshKey(), label, plaintextSha256 });

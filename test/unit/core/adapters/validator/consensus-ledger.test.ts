@@ -43,6 +43,6 @@ test.each([
   });
   const blocks = await new Promise<readonly CertifiedBlock[]>((resolve) => port.read(1, resolve));
   expect(blocks.length).toBe(sent);
-  // The extra read looks up the epoch of the first block.
+  // The validator needs one more read to look up the epoch of the first block.
   expect(reads).toBe(read + 1);
 });

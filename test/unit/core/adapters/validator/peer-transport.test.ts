@@ -227,7 +227,7 @@ describe('peers', () => {
     await until(() => expect(second.transport.peers.map(({ state }) => state)).not.toEqual(['connected']));
     second.transport.send(first.name, poll(1));
     expect(first.received).toEqual([]);
-    // The member gets a new key, so the old key is refused.
+    // The node `third` now expects a new key from the node `first`, so it refuses the old key.
     const [other] = keys(1) as [KeyObject];
     third.transport.setPeers([{ ...addressOf(first), transportKey: publicKeyName(other) }]);
     await until(() => expect(third.transport.strangers.fault?.code).toBe('PEER_WRONG_KEY'));

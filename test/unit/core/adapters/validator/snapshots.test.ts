@@ -317,7 +317,7 @@ describe('the folder of a ledger', () => {
 
   afterAll(() => rmSync(home, { recursive: true }));
 
-  /** Runs a copying process that dies after `steps` steps. Returns its last step, and the entries of the reopened ledger. */
+  /** Runs a copying process that dies after the given number of steps. Returns its last step, and the entries of the reopened ledger. */
   async function killedAfter(steps: number): Promise<{ step: string | undefined; content: string[] }> {
     const folder = join(home, `ledger-${steps}`);
     await cp(join(home, 'old'), folder, { recursive: true });

@@ -100,7 +100,7 @@ function encodedBytes(records: readonly DurableRecord[]): number {
 }
 
 describe('acknowledgements', () => {
-  it('come in order, and all appends that arrive during one fsync share the next fsync', async () => {
+  it('come in order, and if several appends arrive during one fsync, they share the next fsync', async () => {
     const disk = new PowerLossDisk();
     const { log } = await open(disk, await FileVoteLog.create(disk));
     const acknowledged: number[] = [];
@@ -201,7 +201,8 @@ it('a truncation is reported at every start until the validator has asked its pe
   const { log } = await open(whole, logId);
   await written(log, votes(2));
   const torn = whole.bytesOf(voteLogName).slice(0, -1);
-  // Simulates a second power failure while the log is being opened. In each round, the failure happens one system call later.
+  // The truncated log stands for a first power failure. The loop simulates a second one while the log is being opened.
+  // In each round, the second failure happens one system call later.
   for (let failAt = 1; failAt < 12; failAt++) {
     let disk = new PowerLossDisk();
     disk.put(voteLogName, torn);

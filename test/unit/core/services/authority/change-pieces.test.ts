@@ -67,7 +67,7 @@ test('an authority keeps the share of a completed change, even if it later reads
   expect([await scene.canMakeKey([a]), await scene.canMakeKey([b])]).toEqual([false, true]);
 });
 
-test('an authority sends no key part if the share cannot be stored', async () => {
+test('an authority sends no key part if it cannot store its new share', async () => {
   const { scene, b } = await sceneWith(1);
   b.documents.save = () => Promise.reject(new Error('disk full'));
   await expect(scene.drive([b])).rejects.toThrow('disk full');
@@ -147,7 +147,7 @@ test('a keeper must exit when its share is replaced, even if it holds a long-liv
   expect([await scene.canMakeKey([a]), a.keeper.mustExit]).toEqual([true, true]);
 });
 
-test('a keeper that cannot delete a replaced share does not exit after each request', async () => {
+test('if a keeper cannot delete a replaced share, it does not exit after each request', async () => {
   const { scene, a } = await sceneWith(1);
   a.documents.save = () => Promise.reject(new Error('disk full'));
   await expect(a.keeper.currentTwins({ ...scene.state, changes: 2, shares: '0x01' })).rejects.toThrow('disk full');

@@ -1,5 +1,5 @@
 /**
- * In these tests, the host of a ceremony lists false codes, names and files to mislead a member or an operator.
+ * In these tests, a ceremony has a dishonest host. It tries to mislead a member or an operator with false codes, names and files.
  * A code is the short fingerprint that identifies one contribution.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Founding a network and changing its authorities both take several rounds, which docs/authorities.md describes.
- * In each round, the proposer asks authorities for a signed answer, called a piece. A document collects the pieces of all rounds.
+ * In each round, the proposer asks authorities for a signed answer, called a piece. The pieces of all rounds form a change document.
  * These tests check that every round refuses invalid pieces.
  */
 
@@ -133,7 +133,7 @@ test.each([1n, -1n])("blames an authority whose sealing key is another authority
   expect(outcome).toMatchObject({ kind: 'stopped', obstacles: [{ account: c.card.account }] });
 });
 
-test("refuses a founder's deal and contribution if they are the inverses of another founder's, and would cancel them out", () => {
+test("refuses a founder's deal and contribution if they are inverses that would cancel out those of another founder", () => {
   const { attempt, pieces } = founding.document;
   const open = new ChangeRounds(engine, founding.state, { attempt, pieces: pieces.slice(0, 2) });
   const [honest, own] = pieces[2] as [Piece, Piece];

@@ -1,4 +1,4 @@
-/** Tests which earlier offers of a dataset block a new offer. */
+/** Tests when a dataset cannot be offered because of its earlier offers. */
 import { expect, test } from 'vitest';
 import { exclusiveConflict } from '../../../../../core/sharing/trade/exclusivity.ts';
 
