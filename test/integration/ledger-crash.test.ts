@@ -14,7 +14,7 @@ const kills = 12;
 const senders = 4;
 const chainId = 7331;
 const code = compileContract(
-  'pragma solidity 0.8.37; contract Store { mapping(uint256 => uint256) public slots; event Put(uint256 indexed key); fallback() external { uint256 key = block.number % 7; slots[key] = slots[key] == 0 ? block.number : 0; emit Put(key); } }',
+  'pragma solidity 0.8.37; contract Store { mapping(uint256 => uint256) public slots; uint256 public neverEmpty = 1; event Put(uint256 indexed key); fallback() external { uint256 key = block.number % 7; slots[key] = slots[key] == 0 ? block.number : 0; emit Put(key); } }',
   'Store',
 ).bytecode;
 
@@ -71,9 +71,7 @@ describe('a killed validator', () => {
           for (let nonce = nonces[index] as number; ; nonce++) {
             const to = contract === null || random(3) === 0 ? testWallet(9).address : contract;
             const fields =
-              kill === 0 && index === 0
-                ? { to: null, data: code, gasLimit: 1_000_000n }
-                : { to, value: to === contract ? 0n : 1n, gasLimit: 200_000n };
+              kill === 0 ? { to: null, data: code, gasLimit: 1_000_000n } : { to, value: to === contract ? 0n : 1n, gasLimit: 200_000n };
             const hash = await send(url, await testWallet(index).signTransaction({ type: 0, gasPrice: 0n, chainId, nonce, ...fields }));
             if (hash === null) return;
             acknowledged.add(hash);
@@ -83,7 +81,8 @@ describe('a killed validator', () => {
             return;
           }
         };
-        await Promise.all(nonces.map((_, index) => sendFrom(index)));
+        // Before the first kill, only the deployment is sent. Otherwise that kill could come first, and the contract would never exist.
+        await Promise.all(nonces.slice(0, kill === 0 ? 1 : senders).map((_, index) => sendFrom(index)));
         await exited;
         contract ??= getCreateAddress({ from: testWallet(0).address, nonce: 0 });
       }

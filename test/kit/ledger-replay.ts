@@ -63,7 +63,7 @@ async function requireSameState(store: LedgerStore, replayedStore: LedgerStore):
     const range = { from: Uint8Array.of(kind.charCodeAt(0)), to: Uint8Array.of(kind.charCodeAt(0) + 1), limit: 1_000_000 };
     const [entries, expected] = [await store.scan(range), await replayedStore.scan(range)];
     const format = (pairs: typeof entries) => pairs.map(([key, value]) => `${toHex(key)}=${toHex(value)}`).join('\n');
-    if (entries.length === 0 || format(entries) !== format(expected))
-      throw new Error(`the entries with the key prefix "${kind}" are missing or differ after the replay`);
+    if (format(entries) !== format(expected)) throw new Error(`the entries with the key prefix "${kind}" differ after the replay`);
+    if (entries.length === 0) throw new Error(`the test has created no entries with the key prefix "${kind}"`);
   }
 }
