@@ -99,7 +99,7 @@ export function endWords(state: SaleState, side: TradeSide): string {
   return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${stateSentences[state]}`}`;
 }
 
-/** Describes the next step of an offer to the owner or to the buyer, depending on `side`. */
+/** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
 export function turnWords(network: Network, offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
   if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
   const { actions, until } = turnOf(side, offer, now);

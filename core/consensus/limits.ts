@@ -33,8 +33,9 @@ export const heartbeatMs = 100;
 export const electionMs = 500;
 /**
  * A cooldown is a period in which a member refuses to vote for a recent candidate or leader.
- * It lasts for several elections, but can end early after a fixed time (`cooldownMs` in raft/raft.ts).
- * This constant is that time, as a multiple of the longest election timeout.
+ * A cooldown normally ends after as many elections as the group has members.
+ * It ends sooner if the group stays without a leader for `cooldownMs` (raft/raft.ts).
+ * `cooldownMs` is this constant times the longest election timeout.
  */
 export const cooldownTimeouts = 3;
 /** How often votes and VIEW-CHANGEs are resent while there is no progress. */

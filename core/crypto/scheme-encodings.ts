@@ -22,7 +22,10 @@ export interface Grant {
   readonly k1: G2Element;
   /** The commitments W_1..W_n to the proxies' shares. */
   readonly commitments: readonly GtElement[];
-  /** R, which is X encrypted for the receiver. X is the random element from which the mask in K2 is derived. */
+  /**
+   * A random element of GT, encrypted for the receiver. The mask that hides the dataset's identity key in K2 is derived from this element.
+   * The scheme's formulas call the element X, and this header R.
+   */
   readonly receiverHeader: Header;
 }
 

@@ -254,7 +254,8 @@ export class MerklePatriciaTrie {
   }
 
   /**
-   * Returns a node that has the content of `node`, with `path` added in front of its own path. `nodePath` is the old position of `node`.
+   * Returns a replacement for `node` in which every key starts with the extra nibbles `path`.
+   * `nodePath` is the path from the trie's root to the old position of `node`.
    */
   #prefix(path: Uint8Array, node: Loaded, nodePath: Uint8Array): Loaded {
     if (node.kind === 'branch') return this.#created({ kind: 'extension', path, child: node, reference: null });

@@ -98,7 +98,8 @@ async function newerFile(home: string, known: HeldNetwork, asking: Asking): Prom
     if (named === null) return files.find((file) => mayReplace(known, file));
   }
   if (named === undefined || named === networkFileHash(known.text)) return undefined;
-  // An operator stores a copy of each file that it proposes. The company's authority stores a copy of each file whose hash it signs.
+  // Look for a local copy first. An operator's home has a copy of each file that the operator has proposed.
+  // If the operator runs an authority, the subfolder `pkg` has a copy of each file whose hash that authority has signed.
   const copy = (await storedNetworkFile(home, named)) ?? (await storedNetworkFile(join(home, 'pkg'), named));
   const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? copy;
   const services = [...(network.authorities?.members ?? []), ...network.proxies];

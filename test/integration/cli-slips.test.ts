@@ -122,7 +122,7 @@ describe("a network's folder", () => {
     expect(await keyFrom(moved)).toEqual({ status: 200, complains: false });
   });
 
-  test('without proving keys still lets a proxy start, and the proxy logs that the keys are missing', async () => {
+  test('a proxy starts even if the network’s folder has no proving keys, and logs that the keys are missing', async () => {
     const moved = join(home, '..', 'moved');
     cpSync(join(folder, 'network'), moved, { recursive: true });
     rmSync(join(moved, 'artifacts'), { recursive: true });

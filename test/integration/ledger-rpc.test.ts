@@ -227,7 +227,7 @@ describe('bad input', () => {
     expect(large).toMatchObject({ status: 413, json: { error: { code: -32_005 } } });
   });
 
-  it('from another web page is refused', async () => {
+  it('a request is refused if its Origin or Host header names a foreign website', async () => {
     const chainId = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'eth_chainId' });
     expect((await post(chainId, { origin: 'https://attacker.example' })).status).toBe(403);
     expect((await post(chainId, { origin: 'null' })).status).toBe(403);

@@ -47,8 +47,8 @@ function flipped(bytes: Uint8Array | undefined, position: number): Uint8Array {
 
 const code = (value: string) => expect.objectContaining({ code: value, message: expect.stringMatching(/\S+ .*\. .*\. .*\.$/) });
 
-describe('a validator does not start', () => {
-  it('on a port that is taken', async () => {
+describe('failed starts', () => {
+  it('a validator does not start on a port that is taken', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { port } = server.address() as { port: number };
@@ -60,7 +60,7 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on a public address without a certificate', async () => {
+  it('a validator does not start on a public address without a certificate', async () => {
     await withFolder(async (folder) => {
       await expect(start({ folder, genesis: testGenesis(), port: 0, order: alone, host: '0.0.0.0' })).rejects.toThrow(
         code('LEDGER_HOST_REFUSED'),
@@ -68,7 +68,7 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on a folder that is in use, or on a path that is a file', async () => {
+  it('a validator does not start on a folder that is in use, or on a path that is a file', async () => {
     await withFolder(async (folder) => {
       const config = { folder, genesis: testGenesis(), port: 0, order: alone };
       const first = await start(config);
@@ -80,7 +80,7 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on corrupt database files, until they are restored', async () => {
+  it('a validator does not start on corrupt database files, until they are restored', async () => {
     await withLedger(async (config) => {
       // Start the validator once, so that LevelDB moves the latest writes from its journal into table files.
       await (await start(config)).stop();
@@ -95,14 +95,14 @@ describe('a validator does not start', () => {
     });
   });
 
-  it('on the ledger of another network', async () => {
+  it('a validator does not start on the ledger of another network', async () => {
     await withLedger(async (config) => {
       await expect(start({ ...config, genesis: testGenesis(7332) })).rejects.toThrow(code('LEDGER_OTHER_NETWORK'));
       await (await start(config)).stop();
     });
   });
 
-  it('on a ledger that is damaged', async () => {
+  it('a validator does not start on a ledger that is damaged', async () => {
     const damages: ((store: LedgerStore) => StoreWrite[])[] = [
       (store) => [{ key: headKey, value: flipped(store.get(headKey), 60) }],
       () => [{ key: headKey, value: null }],
@@ -120,7 +120,7 @@ describe('a validator does not start', () => {
     }
   });
 
-  it('on a ledger that has a newer format version', async () => {
+  it('a validator does not start on a ledger that has a newer format version', async () => {
     await withLedger(async (config) => {
       const body = new Encoder().text('vouchsafe:ledger-store').uint(2, 2).bytes(new Uint8Array(9)).finish();
       await change(config.folder, () => [{ key: headKey, value: new Encoder().bytes(body).fixed(keccak_256(body), 32).finish() }]);

@@ -506,7 +506,7 @@ describe('an owner who cheats', () => {
     ['a changed unit', 4, () => recorded((own) => replaced(own, '"unit":""', '"unit":"K"'))],
     ['a changed original file', 4, () => recorded((own) => replaced(own, '2026-01-01T00:01', '2027-01-01T00:01'))],
   ];
-  test.each(ways)('with %s is caught by the buyer, fails step %i of the judge’s check, and loses the deposit', async (_, step, cheat) => {
+  test.each(ways)('the buyer detects %s, the judge’s check fails at step %i, and the owner loses the deposit', async (_, step, cheat) => {
     const id = await cheat();
     requestId ??= await asked({ everyReading: false });
     const offerId = await offered(requestId, id);

@@ -27,7 +27,7 @@ describe('the Poseidon hash', () => {
   });
   const element = fc.oneof(fc.constantFrom(0n, 1n, FIELD_ORDER - 1n), fc.bigInt(0n, FIELD_ORDER - 1n));
 
-  test.each([2, 5, 6, 7, 8, 9, 10, 16])('of %i inputs is the same in WebAssembly and in plain JavaScript', (arity) => {
+  test.each([2, 5, 6, 7, 8, 9, 10, 16])('the hash of %i inputs is the same in WebAssembly and in plain JavaScript', (arity) => {
     fc.assert(
       fc.property(fc.array(element, { minLength: arity, maxLength: arity }), (inputs) => {
         expect(hash.hash(inputs)).toBe(plainPoseidon(inputs));

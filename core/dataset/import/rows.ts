@@ -49,7 +49,10 @@ export interface Plan {
   readonly mark: DecimalMark;
   /** The decimal mark of each column that does not use `mark`, by column index. */
   readonly columnMarks: ReadonlyMap<number, DecimalMark>;
-  /** If the decimal mark is ambiguous, a cell that shows the ambiguity, such as `1,234`. Otherwise null. */
+  /**
+   * An example cell for the question that asks the user for the decimal mark. For instance, `1,234` can mean 1234 or 1.234.
+   * Null if the decimal mark is known.
+   */
   readonly openNumber: string | null;
   readonly time: TimePlan | null;
   /** The date columns other than the main time column. */
@@ -58,8 +61,8 @@ export interface Plan {
   /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;
   /**
-   * The user's choice of summer time or standard time, for each ambiguous hour.
-   * When summer time ends, one hour of local time occurs twice. That hour is ambiguous if the file contains it only once.
+   * When summer time ends, one hour of local time occurs twice: first in summer time, then in standard time.
+   * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
    */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
 }

@@ -183,7 +183,7 @@ describe('a backup', () => {
     expect(validator.errors).toContain('vouchsafe validator init');
   });
 
-  test("of a network's folder restores all its homes, and one passphrase unlocks them", async () => {
+  test("a backup of a network's folder restores all the network's homes, and one passphrase unlocks them", async () => {
     expect(await save('net', other())).toMatchObject({ code: 0, errors: '' });
     const third = join(folder, 'third');
     const restored = await withBackup(['backup', 'restore', backupOf('net'), '--home', third], [ofBackup, passphrase]);

@@ -44,7 +44,7 @@ describe('the demo', () => {
     expect(code).toBe(1);
   });
 
-  test('with --force shows that unsuitable data gets no proof, and the contract refuses a proof for another requirement', async () => {
+  test('demo --force shows that unsuitable data gets no proof, and the contract refuses a proof for another requirement', async () => {
     const { code, output, errors } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600', '--force');
     expect(errors).toBe('');
     expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);

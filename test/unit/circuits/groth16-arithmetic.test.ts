@@ -105,11 +105,11 @@ describe.each(['G1', 'G2'] as const)('a sum in %s', (group) => {
     ['opposite points', [3n, -3n, 3n, -3n].map((factor) => ({ factor, scalar: 11n }))],
     ['opposite scalars', [5n, ORDER - 5n].map((scalar) => ({ factor: 3n, scalar }))],
     ['a point, its opposite, and infinity between them', [3n, 0n, -3n].map((factor) => ({ factor, scalar: 2n }))],
-  ] satisfies [string, Term[]][])('of %s is correct', (_, terms) => {
+  ] satisfies [string, Term[]][])('the sum of %s is correct', (_, terms) => {
     for (const bits of [4, 9, 14]) expectRight(group, terms, bits);
   });
 
-  it('of random terms and edge cases is correct for every digit size from 4 to 14 bits', () => {
+  it('the sum of random terms and edge cases is correct for every digit size from 4 to 14 bits', () => {
     const random = seededRandom('sums of multiples');
     const below = (limit: number): number => Buffer.from(random.bytes(4)).readUInt32LE() % limit;
     const large = (): bigint => BigInt(toHex(random.bytes(32))) % ORDER;

@@ -17,7 +17,7 @@ test.each([
   ['ABC', '0x02', '2 of these companies check the data 3 days after the sale: A, B, C'],
   ['ABC', '0x01', 'A checks the data one day after the sale'],
   ['BCD', '0x01', 'the sale times out, because its judge has left the network'],
-] as const)('with the authorities %s, says who judges a sale on market %s', (names, market, clause) => {
+] as const)('with the authorities %s, checkClause says who judges a sale on market %s', (names, market, clause) => {
   expect(checkClause(networkOf(names), market)).toBe(clause);
 });
 

@@ -178,7 +178,7 @@ describe('V1: NEW-VIEW', () => {
 });
 
 describe('V2: votes and locks', () => {
-  test('after sending a VIEW-CHANGE, signs nothing in a lower view, even after a restart', () => {
+  test('after sending a VIEW-CHANGE, a member signs nothing in a lower view, even after a restart', () => {
     const victim = new Victim().addPendingWork().prePrepare(a, 0).wait(1_600);
     expect(victim.viewChanges.map(({ viewChange: said }) => said.newView)).toEqual([1]);
     for (const attacked of [victim, victim.restart()]) {

@@ -44,17 +44,17 @@ describe('files with the same columns', () => {
   });
 });
 
-describe('files are refused', () => {
+describe('files that cannot be joined', () => {
   const model = 'time,level (m)\n2024-01-01,1\n';
   test.each([
     ['with a missing column', 'time\n2024-01-01\n', '2.csv has no column "level (m)", but 1.csv has one.'],
     ['with an extra column', 'time,level (m),flow\n2024-01-01,1,1\n', '1.csv has no column "flow", but 2.csv has one.'],
     ['with a damaged row', `${model}2024-01-02,1,5\n2024-01-03,1\n`, '2.csv: Line 3 of the file has 3 cells, but the table has 2 columns.'],
-  ])('%s', async (_, text, what) => {
+  ])('a file %s is refused', async (_, text, what) => {
     await expect(joined(model, text)).rejects.toMatchObject({ text: { what } });
   });
 
-  test('with a column in another unit', async () => {
+  test('two files are refused if they give a column different units', async () => {
     const file = (unit: string) => `time,level\n,${unit}\n2024-01-01,1\n2024-01-02,1\n`;
     await expect(joined(file('m'), file('ft'))).rejects.toMatchObject({
       text: { what: 'The column "level" has the unit "ft" in 2.csv, but "m" in 1.csv.' },

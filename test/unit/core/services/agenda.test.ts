@@ -41,29 +41,29 @@ describe('after a run, the agenda', () => {
   });
 });
 
-describe('an entry is due', () => {
+describe('due entries', () => {
   const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('if it waits for another party, and a new block has arrived or a deadline may have passed', () => {
+  it('an entry is due if it waits for another party, and a new block has arrived or a deadline may have passed', () => {
     const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, now)).toBe(false);
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
     expect(isDue({ ...waiting, lookedAtMs: 70_000 }, now)).toBe(true);
   });
 
-  it('if it waits for the network, and its retry delay has passed or the chain answers again', () => {
+  it('an entry is due if it waits for the network, and its retry delay has passed or the chain answers again', () => {
     const waiting = { state: 'waiting-for-network', retryAtMs: 110_000, lookedAtMs: 99_000 } as const;
     expect(isDue(waiting, { ...now, newBlock: true })).toBe(false);
     expect(isDue(waiting, { ...now, backOnline: true })).toBe(true);
     expect(isDue(waiting, { ...now, ms: 110_000 })).toBe(true);
   });
 
-  it('when the clock was set back, because the elapsed time is unknown', () => {
+  it('a waiting entry is due if the clock was set back, because the elapsed time is unknown', () => {
     const before = { retryAtMs: 3_700_000, lookedAtMs: 3_690_000 };
     expect(isDue({ state: 'waiting-for-network', ...before }, now)).toBe(true);
     expect(isDue({ state: 'waiting-for-other', ...before, retryAtMs: null }, now)).toBe(true);
   });
 
-  it('only if it is neither paused nor permanently failed', () => {
+  it('an entry is due only if it is neither paused nor permanently failed', () => {
     const passed = { ms: 10 ** 9, newBlock: true, backOnline: true };
     expect(isDue({ state: 'paused', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);
     expect(isDue({ state: 'failed', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);

@@ -237,7 +237,7 @@ describe('an enrolment', () => {
     expect(await knowingAfterReport(client, 80)).toBe('ABCDE');
   });
 
-  test('from an outdated program is refused, and the updated program sends the application to the new authorities', async () => {
+  test('an enrolment from an outdated program is refused, and the updated program sends the application to the new authorities', async () => {
     const applicant = freshKeySigner();
     const { applicationId } = await clientOf(a).apply(applicant, person);
     await approve(applicationId, [a]);

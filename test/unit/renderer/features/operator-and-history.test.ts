@@ -90,7 +90,7 @@ describe('a network', () => {
     [{ makesBlocks: null }, []],
     [{ proxies: reachable(true, false, true) }, ['someProxies']],
     [{ proxies: reachable(true, false, false), pkg: 'unreachable' }, ['tooFewProxies', 'pkg']],
-  ])('with the status %j has the problems %j', (change, problems) => {
+  ])('a network with the status %j has the problems %j', (change, problems) => {
     expect(networkProblems(status(change))).toEqual(problems);
   });
 });

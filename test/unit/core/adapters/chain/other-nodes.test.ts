@@ -86,7 +86,7 @@ test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction if
 test.each([
   ['waits for a lagging node', 9, 9n],
   ['stops waiting if the first node reported a false height', 1e9, 50n],
-])('after a failover, %s', async (_, claimed, readAt) => {
+])('after a failover, the provider %s', async (_, claimed, readAt) => {
   let height = 0;
   const first = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: claimed } : { status: 500 }));
   const lagging = await nodeThat(({ method }) => ({ result: method === 'eth_blockNumber' ? ++height : height }));

@@ -79,7 +79,7 @@ test('a table of several blocks is read from a stream whose chunks end in the mi
   await read.close();
 });
 
-describe('a file is refused', () => {
+describe('refused files', () => {
   const table = tableOf([number([1n, 2n]), text(['x', 'y'])]);
   const damage: Record<string, (bytes: Buffer) => Buffer> = {
     'if it is truncated': (bytes) => bytes.subarray(0, -1),
@@ -87,7 +87,7 @@ describe('a file is refused', () => {
     'if the length prefix of its first frame is too large': (bytes) => Buffer.from(bytes).fill(0x7f, 0, 1),
     'if a frame is corrupt': (bytes) => Buffer.from(bytes).fill(0, 6, 9),
   };
-  test.each(Object.entries(damage))('%s', async (_, damaged) => {
+  test.each(Object.entries(damage))('a file is refused %s', async (_, damaged) => {
     await writeTable(path, table);
     writeFileSync(path, damaged(readFileSync(path)));
     const reading = TableFile.open(path, table).then(async (read) => {

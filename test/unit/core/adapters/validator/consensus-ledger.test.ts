@@ -22,7 +22,7 @@ test.each([
   [100, catchUpBlocksMax, catchUpBlocksMax],
   [catchUpBytesMax / 2 - 10_000, 2, 3],
   [catchUpBytesMax - 10_000, 1, 2],
-])('with blocks of %i bytes, sends %i blocks and reads %i', async (bytes, sent, read) => {
+])('with blocks of %i bytes, a catch-up sends %i blocks and reads %i', async (bytes, sent, read) => {
   let reads = 0;
   const ledger = {
     certifiedAt: (height: number) => {

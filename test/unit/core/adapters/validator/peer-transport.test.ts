@@ -482,7 +482,7 @@ describe('the greeting', () => {
     ['that is an envelope', frameOf(encodeEnvelope(poll(1))[0]!), 'PEER_GARBAGE'],
     ['that is too long', frameOf(new Uint8Array(100)), 'PEER_GARBAGE'],
     ['that is empty', ping, 'PEER_GARBAGE'],
-  ])('%s closes the connection', async (_name, greeting, code) => {
+  ])('a greeting %s closes the connection', async (_name, greeting, code) => {
     const { node, caller, name } = await nodeWithCaller();
     const socket = call(node, caller);
     socket.on('secureConnect', () => socket.write(concatBytes(greeting, frameOf(encodeEnvelope(poll(2))[0]!))));

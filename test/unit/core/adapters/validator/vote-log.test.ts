@@ -316,7 +316,7 @@ describe('a damaged log', () => {
 });
 
 describe('a crash', () => {
-  it('between any two system calls loses no acknowledged record, and adds no record that was never appended', async () => {
+  it('a crash between any two system calls loses no acknowledged record, and adds no record that was never appended', async () => {
     const history = voteHistory(3, 16);
     const compactionBytes = 2_048;
     // The ledger lags a little behind the log.

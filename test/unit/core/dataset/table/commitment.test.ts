@@ -91,7 +91,7 @@ describe('the commitment to a table', () => {
   });
 });
 
-describe('a table is refused', () => {
+describe('malformed tables', () => {
   const number = (cells: FilledColumn['cells'], more: Partial<FilledColumn> = {}): FilledColumn => ({ ...long, cells, ...more });
   const time = (cells: FilledColumn['cells']): FilledColumn => ({ ...long, kind: 'time', unit: 's', cells });
   const cases: Record<string, readonly FilledColumn[]> = {
@@ -105,13 +105,13 @@ describe('a table is refused', () => {
     'with too many decimals': [number([1n], { decimals: 28 })],
     'with a title that takes 301 bytes as JSON': [number([1n], { title: 'x'.repeat(299) })],
   };
-  test.each(Object.entries(cases))('%s', async (_, refused) => {
+  test.each(Object.entries(cases))('a table %s is refused', async (_, refused) => {
     await expect(commitTable(tableOf(refused), { seed, original: null, datasetId: 1n }, hash)).rejects.toThrow(
       expect.objectContaining({ name: 'MalformedTable' }),
     );
   });
 
-  test('if it exceeds a limit, but not if it only reaches the limit', async () => {
+  test('a table is refused if it exceeds a limit, but not if it only reaches the limit', async () => {
     const widest = [time([0n, 2n ** 32n - 3n]), number([-5n, 2n ** 32n - 8n], { title: 'x'.repeat(298) })];
     await expect(commitTable(tableOf(widest), { seed, original: null, datasetId: 1n }, hash)).resolves.toMatchObject({ rows: 2 });
     expect(await timeCells(() => tableOf([time([5n])]).integers(0), 1)).toMatchObject({ values: 0, least: 5n, spread: 0, sum: 0n });

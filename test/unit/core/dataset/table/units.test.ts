@@ -46,7 +46,7 @@ describe('the conversion', () => {
     ['[degF]', 1, 5n * 10n ** 17n, 9n, 229835n * 10n ** 16n],
     ['[psi]', 2, 1112055403815125n * 10n ** 9n, 16129n, 0n],
     ['kW.h', 0, 36n * 10n ** 23n, 1n, 0n],
-  ])('of %s with %i decimals has the known numerator, denominator and shift', (unit, decimals, numerator, denominator, shift) => {
+  ])('%s with %i decimals converts with the known fraction and shift', (unit, decimals, numerator, denominator, shift) => {
     expect(conversionOf({ kind: 'number', unit, decimals })).toMatchObject({ numerator, denominator, shift });
   });
 

@@ -103,7 +103,7 @@ describe('a draft', () => {
     [{ timeUsed: true, from: '2026-03-02', to: '2026-03-01' }, 'to', 'order'],
     [{ timeUsed: true, longestGapMinutes: '0' }, 'longestGapMinutes', 'notNumber'],
     [{ exclusive: true, exclusiveDays: '4000' }, 'exclusiveDays', 'range'],
-  ])('with %j has an error in the field %s: %s', (change, path, problem) => {
+  ])('a draft with %j has an error in the field %s: %s', (change, path, problem) => {
     const { problems, request } = readDraft({ ...complete, ...change }, '.');
     expect(problems.get(path)).toBe(problem);
     expect(request).toBeNull();
