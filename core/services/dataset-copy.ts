@@ -6,7 +6,7 @@ import { datasetPaths } from '../adapters/datasets/home-folders.ts';
 import { copyTable } from '../adapters/datasets/table-copy.ts';
 import { AppError } from '../base/app-error.ts';
 import { toHex } from '../base/bytes.ts';
-import { unitForPeople } from '../dataset/import/units.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
 import type { KnownColumn } from '../proofs/conditions/matching.ts';
 import { withAskedUnits } from '../proofs/conditions/missing-units.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';

@@ -1,5 +1,5 @@
 /** Formats a column's title with its unit. */
-import { unitForPeople } from '../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 
 /** Appends the unit, unless the title already ends with it. */
 export function columnName({ title, unit }: { readonly title: string; readonly unit: string }): string {

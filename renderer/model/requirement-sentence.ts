@@ -1,6 +1,6 @@
 /** Formats a request's conditions as a sentence: "Every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". */
 
-import { unitForPeople } from '../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import type { RequirementWordsView } from '../../electron/views.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';

@@ -6,7 +6,7 @@
 import { ZoomIn, ZoomOut } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import uPlot from 'uplot';
-import { unitForPeople } from '../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import { localeOf } from '../../electron/language.ts';
 import { columnName } from '../model/column-name.ts';
 import { timeLabels } from './chart-times.ts';

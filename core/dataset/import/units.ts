@@ -207,27 +207,6 @@ export function unitInLegend(text: string): string | null {
   return factor + (entryOf(longUnits, name.toLowerCase()) ?? name);
 }
 
-const readable: Readonly<Record<string, string>> = {
-  Cel: '°C',
-  '[degF]': '°F',
-  deg: '°',
-  Ohm: 'Ω',
-  kOhm: 'kΩ',
-  MOhm: 'MΩ',
-  '[ppm]': 'ppm',
-  '[ppb]': 'ppb',
-  '[psi]': 'psi',
-  '[kn_i]': 'kn',
-  '[mi_i]': 'mi',
-  '[ft_i]': 'ft',
-  '[in_i]': 'in',
-};
-
-/** Returns the common spelling of a UCUM code. */
-export function unitForPeople(code: string): string {
-  return entryOf(readable, code) ?? code;
-}
-
 /** Looks up `key`, which comes from a user's file. A plain `table[key]` would also find inherited properties, such as `constructor`. */
 function entryOf(table: Readonly<Record<string, string>>, key: string): string | undefined {
   return Object.hasOwn(table, key) ? table[key] : undefined;

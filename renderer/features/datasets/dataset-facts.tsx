@@ -1,6 +1,6 @@
 /** The details of a dataset: its file, its columns and its hashes. */
 
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Bytes, Copyable, Count, formatCount, KeyValueList, PersonName, Section, Stack, Text, Time } from '../../ui/index.ts';

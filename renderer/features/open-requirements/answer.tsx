@@ -6,7 +6,7 @@
 import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { Redirect } from 'wouter';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';

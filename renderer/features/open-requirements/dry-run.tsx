@@ -1,6 +1,6 @@
 /** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
 import { Check, X } from 'lucide-react';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

@@ -4,7 +4,7 @@
  */
 import { LineChart } from 'lucide-react';
 import { useState } from 'react';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';

@@ -1,7 +1,7 @@
 /** Prefills the form for a new request. The values come from a published request, a catalogue entry or an example file. */
 import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { InspectionView, ListedView, ListingView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
 import { boundOf, type Claim, type Slot } from '../../model/requirement-sentence.ts';

@@ -1,5 +1,5 @@
 /** Shows the details that help a buyer compare offers. Each detail is a row, and the rows of neighbouring offer cards line up. */
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';

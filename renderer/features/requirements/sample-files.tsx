@@ -1,6 +1,6 @@
 /** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
-import { unitForPeople } from '../../../core/dataset/import/units.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
