@@ -9,7 +9,7 @@ import { inspectTable } from '../adapters/import/inspect.ts';
 import { isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
-import { ucumOf } from '../dataset/import/units.ts';
+import { readUnit } from '../dataset/units/spelling.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { advanceBuying, askFor, publishRequest, requests, saveBought } from '../services/buying.ts';
 import { datasets } from '../services/datasets.ts';
@@ -190,7 +190,7 @@ export async function requirementFor({ data, column, between, keywords }: StoryP
   const found = column === undefined ? numbers[0] : numbers.find(({ name }) => name === column);
   if (found === undefined)
     throw argumentInvalid(column === undefined ? 'the file has no column of numbers' : `the file has no number column "${column}"`);
-  const unit = found.unit === null ? '' : (ucumOf(found.unit) ?? found.unit);
+  const unit = found.unit === null ? '' : readUnit(found.unit, found.name).recorded;
   const [low, high] = between;
   return {
     version: 2,

@@ -6,6 +6,7 @@ import { SPREAD_MAX } from '../table/constants.ts';
 import { recordedUnit } from '../table/conversion.ts';
 import { powerOfTen } from '../table/integers.ts';
 import { type Column, EMPTY, INTEGER_END } from '../table/table.ts';
+import { readUnit } from '../units/spelling.ts';
 import { isMissingMark } from './cell-class.ts';
 import { toNumber } from './column-summary.ts';
 import { NumberReader, parseNumber } from './numbers.ts';
@@ -15,7 +16,6 @@ import { markOf, type Plan } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 import type { TimeSummary } from './time-summary.ts';
 import type { Moment } from './times.ts';
-import { ucumOf } from './units.ts';
 
 const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
@@ -91,7 +91,7 @@ export class ColumnCells {
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
     const [, zeros, symbol = unit ?? ''] = /^0\.(0*)1 (.+)$/.exec(unit ?? '') ?? [];
     const decimals = this.#decimals + (zeros === undefined ? 0 : zeros.length + 1);
-    const column = { unit: cutTo(ucumOf(symbol) ?? symbol, UNIT_BYTES_MAX - 2), decimals };
+    const column = { unit: cutTo(readUnit(symbol, name).recorded, UNIT_BYTES_MAX - 2), decimals };
     const [least, greatest] = this.#range.map((value) => toFixedPoint(value, this.#decimals)?.integer ?? 0n);
     return { kind: 'number', title, ...column, unit: recordedUnit(column, least as bigint, greatest as bigint), rounded: this.#isRounded };
   }

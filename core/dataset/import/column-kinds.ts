@@ -1,5 +1,6 @@
 /** Decides the kind, the unit and the missing values of each column and sensor. */
 import { type Said, say } from '../../base/sentence.ts';
+import { unitInLegend } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { type ColumnSummary, isConstant } from './column-summary.ts';
 import { nameOf, type Question, sentinelQuestion, wordQuestion } from './decisions.ts';
@@ -7,7 +8,6 @@ import { columnNamed, legendOf } from './layout.ts';
 import type { ColumnRecipe, Pass } from './reading.ts';
 import type { Plan } from './rows.ts';
 import { sensorNames, unitName } from './series.ts';
-import { unitInLegend, unitMeant } from './units.ts';
 
 const ODD_TEXTS_MAX = 3;
 const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
@@ -118,7 +118,7 @@ export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined,
     if (units.size > 1) for (const unit of units) values.units.add(unit);
     const [unit = column?.unit ?? null] = [...units, ...values.units];
     const settled = settleNumbers(name, values, unit, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
-    return { key, sensor, recipe: { ...settled, name, position, unit: settled.kind === 'number' ? unitMeant(unit, name) : null } };
+    return { key, sensor, recipe: { ...settled, name, position, unit: settled.kind === 'number' ? unit : null } };
   });
 }
 
@@ -146,7 +146,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
   // The file's own columns are then not part of the dataset, so do not report decisions about them.
   const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
-  return { ...base, ...settled, unit: settled.kind === 'number' ? unitMeant(unit, name) : null };
+  return { ...base, ...settled, unit: settled.kind === 'number' ? unit : null };
 }
 
 function explainText(name: string, { code, units, words: found }: ColumnSummary, words: ReadonlySet<string>, decisions: Said[]): void {
@@ -168,8 +168,7 @@ export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: rea
     const isNext = /^(value|wert)$/i.test(changed[position + 1]?.name ?? '') && changed[position - 1]?.name !== changed[position + 1]?.name;
     const measured = changed.findLastIndex((column) => column.position < position + (isNext ? 2 : 0) && column.kind === 'number');
     const column = changed[measured];
-    if (column !== undefined && column.unit === null)
-      changed[measured] = { ...column, unit: unitMeant([...words.keys()][0] as string, column.name) };
+    if (column !== undefined && column.unit === null) changed[measured] = { ...column, unit: [...words.keys()][0] as string };
   }
   return changed;
 }

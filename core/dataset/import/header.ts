@@ -1,8 +1,10 @@
 /** Finds the column names and units among the rows above the data. */
+
+import { isUnit } from '../units/spelling.ts';
+import { unitInCell, unitInName } from '../units/titles.ts';
 import { type CellClass, classOf, timeName } from './cell-class.ts';
 import type { Row } from './layout.ts';
 import { ALIGNED } from './records.ts';
-import { isUnit, unitInCell, unitInName } from './units.ts';
 
 const HEADER_ROWS_MAX = 10;
 

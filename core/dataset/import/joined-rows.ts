@@ -2,6 +2,7 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
+import { unitInLegend } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from './decisions.ts';
 import { legendOf } from './layout.ts';
@@ -10,7 +11,6 @@ import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
 import { zoneInTitles } from './titles.ts';
-import { unitInLegend } from './units.ts';
 
 export interface NamedSource {
   readonly name: string;

@@ -5,12 +5,12 @@
  */
 import { say } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
+import { unitInCell, unitInName } from '../units/titles.ts';
 import type { Row } from './layout.ts';
 import type { RowSink } from './records.ts';
 import { noRows, secondTable } from './refusals.ts';
 import type { RowSource } from './rows.ts';
 import { startOf } from './titles.ts';
-import { unitInCell, unitInName } from './units.ts';
 
 /**
  * The header field X0 is the time of a segment's first row, in seconds. If X0 is above this limit, it is measured from the year 1904.

@@ -1,5 +1,6 @@
 /** Detects the delimiter, titles, header and units of a table from the first and last rows of a file. */
 
+import { unitInName } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { type CellClass, classOf } from './cell-class.ts';
 import { headerOf, namesOf, unitOf } from './header.ts';
@@ -7,7 +8,6 @@ import { isNumericHeader } from './numeric-header.ts';
 import { ALIGNED, RecordSplitter } from './records.ts';
 import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
-import { unitInName } from './units.ts';
 
 /** A row, and the number of the line on which it starts. */
 export interface Row {

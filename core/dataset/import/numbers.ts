@@ -1,7 +1,7 @@
 /** Parses and sums numbers in their common notations. All results are exact. */
 import { compareDecimals, type Decimal, type DecimalMark, decimalPlaces, formatDecimal, parseDecimal } from '../decimal.ts';
 import { powerOfTen } from '../table/integers.ts';
-import { isUnit } from './units.ts';
+import { isUnit } from '../units/spelling.ts';
 
 const ZERO = 0x30;
 const PLUS = 0x2b;

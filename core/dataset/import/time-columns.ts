@@ -1,6 +1,7 @@
 /** Detects the columns that hold the time of a row. */
 
 import type { DecimalMark } from '../decimal.ts';
+import { readUnit } from '../units/spelling.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { isMissingMark, timeName } from './cell-class.ts';
 import { orderOf } from './date-order.ts';
@@ -10,7 +11,6 @@ import { noTimes, nothingCounts } from './refusals.ts';
 import { secondsIn } from './time-reader.ts';
 import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
 import { startOf } from './titles.ts';
-import { ucumOf } from './units.ts';
 
 /** The part of a time that one column provides. */
 export type TimePart =
@@ -369,7 +369,7 @@ function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark,
       return planOf([[position, 'seconds since the start']], { start });
     const unit =
       units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
-    const count = counts.get(ucumOf(unit) ?? '');
+    const count = counts.get(readUnit(unit, 'time').recorded);
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
       return planOf([[position, 'seconds since the start']], { start, ...count });
   }

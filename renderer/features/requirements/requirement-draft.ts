@@ -3,8 +3,8 @@
  * This file does not check whether the conditions can be met at all. The call `requirement.check` does that.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
-import { ucumOf } from '../../../core/dataset/import/units.ts';
 import { parseTimestamp } from '../../../core/dataset/timestamp.ts';
+import { readUnit } from '../../../core/dataset/units/spelling.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/words.ts';
 import { publicationLimits, type RequestOf } from '../../../electron/ipc-contract.ts';
 import { type RequirementWordsView, titleLengthMax, unitLengthMax } from '../../../electron/views.ts';
@@ -174,7 +174,7 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
     if (column.type === 'text') return { asks, kind: 'text', claims: [...readText(column, path, mark, note), ...rows] };
     const unit = column.unit.trim();
     note(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : undefined);
-    return { asks, kind: 'number', unit: ucumOf(unit) ?? unit, claims: [...readNumbers(column, path, mark, note), ...rows] };
+    return { asks, kind: 'number', unit: readUnit(unit, asks).recorded, claims: [...readNumbers(column, path, mark, note), ...rows] };
   });
   const times = draft.timeUsed ? readTime(draft, mark, note) : [];
   const keywords = keywordsOf(draft.keywords);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { rowsOf } from '../../../../../core/dataset/import/layout.ts';
 import { previewOf } from '../../../../../core/dataset/import/preview.ts';
 import { type Reading, readTable } from '../../../../../core/dataset/import/reading.ts';
-import { ucumOf } from '../../../../../core/dataset/import/units.ts';
+import { readUnit } from '../../../../../core/dataset/units/spelling.ts';
 
 function reading(text: string): Promise<Reading> {
   const rows = rowsOf(text, ',', Number.POSITIVE_INFINITY);
@@ -40,7 +40,7 @@ test('shows rows with unexpected cells, wherever they are in the file', async ()
 });
 
 test('the word "constructor" is neither a unit nor a time zone', async () => {
-  expect([ucumOf('constructor'), ucumOf('kg/constructor')]).toEqual([null, null]);
+  expect(['constructor', 'kg/constructor'].flatMap((text) => readUnit(text).meanings)).toEqual([]);
   const rows = steady(20).map((row) => row.replace(',', ' constructor,'));
   const { columns } = await previewOf(await reading(['time,flow,state', ...rows, ''].join('\n')));
   expect(columns.map(({ kind }) => kind)).not.toContain('time');

@@ -1,0 +1,19 @@
+/** Tells a buyer what the import's rounding did to a column. The text follows from the column's description, so it reveals no reading. */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { unitForPeople } from '../units/for-people.ts';
+import { decimalText } from './facts.ts';
+import type { Column } from './table.ts';
+
+/** Returns the smallest difference that a column can store, with its unit. */
+export function stepOf({ decimals, unit }: Pick<Column, 'decimals' | 'unit'>): string {
+  return `${decimalText(1n, decimals)} ${unitForPeople(unit.replace('{since1970}', ''))}`.trim();
+}
+
+/** Returns null if the import rounded nothing. */
+export function roundingNote(column: Pick<Column, 'kind' | 'title' | 'unit' | 'decimals' | 'rounded'>): Sentence | null {
+  const { kind, title, unit, decimals, rounded } = column;
+  if (!rounded) return null;
+  if (kind === 'time' || unit === 's{since1970}')
+    return say`The times in "${title}" were rounded to steps of ${stepOf(column)}. Two times that were closer than that can be equal now.`;
+  return say`The values in "${title}" were rounded to steps of ${stepOf(column)}. For example, a value of ${decimalText(4n, decimals + 1)} would have become 0.`;
+}

@@ -1,0 +1,202 @@
+/**
+ * Reads a unit as people spell it (docs/inspecting-files.md, "Units").
+ * Invariant: proofs convert a recorded unit only if its spelling has exactly one plausible meaning.
+ */
+import { unitInSi } from '../table/units.ts';
+import { differenceIn } from './differences.ts';
+import { unitForPeople } from './for-people.ts';
+import { type Doubt, doubtfulFactors, doubtfulUnits, nameOfCode, names, symbols } from './vocabulary.ts';
+
+export interface UnitReading {
+  /** The unit to record. This is the one meaning, or else a form of the spelling that proofs do not convert. */
+  readonly recorded: string;
+  /** The codes that the spelling can stand for. The list is empty if the spelling is unknown. */
+  readonly meanings: readonly string[];
+}
+
+const SPELLING_LENGTH_MAX = 100;
+const FACTORS_MAX = 5;
+const superscripts: Readonly<Record<string, string>> = { '⁻': '-', '−': '-', '¹': '1', '²': '2', '³': '3', '^': '', '**': '' };
+/** The owner adds these words to say that a column holds temperatures, although its title suggests differences. */
+const NO_DIFFERENCE = ' (no difference)';
+const differenceOf: ReadonlyMap<string, string> = new Map([
+  ['Cel', 'K'],
+  ['[degF]', '[degR]'],
+]);
+const codesInBrackets = new Set([...names.values(), '[degF]', '[cft_i]'].filter((code) => /[[{]/.test(code)));
+/** The results of {@link isUnit}, which the importer calls for every cell that has a unit. */
+const unitsSeen = new Map<string, boolean>();
+const SEEN_MAX = 1000;
+const byLowerCase = Map.groupBy(symbols.keys(), (symbol) => symbol.toLowerCase());
+
+/** Reads a spelling such as `°C`, `m³/h` or `kwh`. The column's `title` settles some spellings, such as `g` under `Acceleration`. */
+export function readUnit(spelling: string, title = ''): UnitReading {
+  const text = spelling.trim();
+  const meanings = text.length > SPELLING_LENGTH_MAX ? [] : [...new Set(meaningsOf(text, title))];
+  return { recorded: meanings.length === 1 ? (meanings[0] as string) : unconverted(text), meanings };
+}
+
+/** Returns a form of `text` that proofs compare only with the same text. The table format converts no unit that has braces. */
+export function unconverted(text: string): string {
+  return isConverted(text) ? `{${text}}` : text;
+}
+
+/** Returns whether proofs convert a recorded unit. The format returns an unknown product unchanged, and simplifies a known one. */
+export function isConverted(code: string): boolean {
+  const product = `${code}.s/s`;
+  return differenceOf.has(code) || unitInSi(product).si !== product;
+}
+
+/** Returns whether two recorded units give every number the same meaning, like `L` and `dm3`. */
+export function isSameUnit(left: string, right: string): boolean {
+  return [left, right].map((code) => Object.values(unitInSi(code)).join()).every((each, _, [first]) => each === first);
+}
+
+/** Returns a spelling for people that {@link readUnit} reads as `code`, such as `gram` for `g`. */
+export function sureSpelling(code: string, title = ''): string {
+  const usual = unitForPeople(code);
+  const inWords = code.replaceAll(/[^./]+/g, (part) => (readUnit(part).recorded === part ? part : (nameOfCode(part) ?? part)));
+  const spellings = [usual, nameOfCode(code) ?? usual, inWords, usual + NO_DIFFERENCE];
+  return spellings.find((spelling) => isSameUnit(readUnit(spelling, title).recorded, code)) ?? code;
+}
+
+/** Returns whether a text in a file looks like a unit. Some spellings are more often the name of a column or an ordinary word. */
+export function isUnit(text: string): boolean {
+  let known = unitsSeen.get(text);
+  if (known === undefined) {
+    known = !/^([TGM]|[Ii]n|IN|MT|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su.test(text.trim()) && readUnit(text).meanings.length > 0;
+    if (unitsSeen.size >= SEEN_MAX) unitsSeen.clear();
+    // The copy does not keep the chunk of the file in memory from which `text` was cut.
+    unitsSeen.set([...text].join(''), known);
+  }
+  return known;
+}
+
+function meaningsOf(spelling: string, title: string): readonly string[] {
+  if (spelling === '' || /^\{.*\}$/su.test(spelling) || spelling === 's{since1970}') return [spelling];
+  if (spelling.endsWith(NO_DIFFERENCE)) return meaningsOf(spelling.slice(0, -NO_DIFFERENCE.length), '');
+  const text = normalized(spelling);
+  if (text === 'ΔCel') return ['K'];
+  if (text === 'Δ[degF]') return ['[degR]'];
+  const doubt = doubtfulUnits.get(text) ?? doubtfulUnits.get(text.toLowerCase());
+  const name = codesInBrackets.has(text) ? text : names.get(text.toLowerCase());
+  const meanings = doubt !== undefined ? settled(doubt, title) : name !== undefined ? [name] : productMeanings(text, title);
+  const difference = differenceIn(title);
+  return meanings.flatMap((code) => {
+    const asDifference = differenceOf.get(code);
+    if (asDifference === undefined || difference === 'no') return [code];
+    return difference === 'yes' ? [asDifference] : [code, asDifference];
+  });
+}
+
+/** Replaces the many ways to write one sign with a single way. */
+function normalized(spelling: string): string {
+  return spelling
+    .replaceAll(/\s+/g, ' ')
+    .replaceAll(/[µμ]/g, 'u')
+    .replaceAll(/ohms?|[ΩΩ]/giu, 'Ohm')
+    .replaceAll(/[⁻−¹²³^]|\*\*/g, (sign) => superscripts[sign] as string)
+    .replaceAll(/[\u3380-\u33df\uff01-\uff5e]/g, (sign) => sign.normalize('NFKC').replace('μ', 'u').replace('∕', '/'))
+    .replaceAll(/[⋅∙•]/g, '·')
+    .replaceAll(/ ?([/·]) ?/g, '$1')
+    .replace(/^(∆|delta ?)/i, 'Δ')
+    .replace(/(?:(?:[°º˚]|^\*|(?<![a-z[])(?:deg(?:rees?)?|grad)[._]?) ?(?:c|celsius|centigrade)|℃|celsius|centigrade)(?![a-z])/i, 'Cel')
+    .replace(/(?:(?:[°º˚]|^\*|(?<![a-z[])(?:deg(?:rees?)?|grad)[._]?) ?(?:f|fahrenheit)|℉|fahrenheit)(?![a-z])/i, '[degF]')
+    .replace(/(?:[°º˚]|(?<![a-z[])deg(?:rees?)?[._]?) ?(?:k|kelvin)(?![a-z])/i, 'K');
+}
+
+function settled({ usual, hints = [] }: Doubt, title: string): readonly string[] {
+  const [, ...meanings] = hints.find(([pattern]) => pattern.test(title)) ?? [null, ...usual];
+  return meanings;
+}
+
+/** One factor of a product, such as the `m2` of `W/m2`. */
+interface Factor {
+  readonly text: string;
+  /** The sign before the factor. It is empty for the first factor. */
+  readonly sign: string;
+  readonly divides: boolean;
+}
+
+/** Products that people write with a space or a hyphen. Other words with a space between them are not a product. */
+const spacedProducts = /(?<![a-z])([mkM]?N(?=[ -]m)|[mkMG]?W(?=[ -]h)|m?A(?=[ -]h)|m?Pa(?=[ -]s)|[kM]?Ohm(?=[ -]c?m))[ -]/g;
+
+function productMeanings(text: string, title: string): readonly string[] {
+  const plain = text
+    .replace(spacedProducts, '$1·')
+    .replace(/ per /i, '/')
+    .replace(/(?<=\b(?:us|imp|short|long|million)) /i, '_')
+    .replace(/^1\//, '/')
+    .replace(/\/\(([^()/]+)\)$/, (_, group: string) => `/${group.replaceAll(/[.·* ]/g, '/')}`);
+  const parts = plain.split(/([./·* ])/);
+  const factors: Factor[] = [];
+  for (let at = plain.startsWith('/') ? 2 : 0; at < parts.length; at += 2) {
+    const [sign = '', part = ''] = [parts[at - 1], parts[at]];
+    const divides = sign === '/' || factors.at(-1)?.divides === true;
+    if (sign === ' ' && !/-\d$/.test(part) && !(divides && part === 'K')) return [];
+    factors.push({ text: part, sign, divides });
+  }
+  // Letters with points between them, such as `m.s.l`, are an abbreviation.
+  if (factors.length > FACTORS_MAX || /^(\p{L}\.){2}/u.test(plain)) return [];
+  // If one symbol has the wrong letter case, the writer does not care about case. The case of the other symbols then proves nothing.
+  const ignoresCase = !/[a-z]/.test(plain) && factors.some(({ text: part }) => hasWrongCase(part));
+  const meanings = factors.map((factor) => factorMeanings(factor, title, ignoresCase));
+  const asDivisors = combined(factors, meanings);
+  // People read `J/kg.K` as J/(kg.K). UCUM reads it from left to right, as (J/kg).K.
+  if (!factors.some(({ sign, divides }) => divides && sign === '.')) return asDivisors;
+  const literal = factors
+    .map((factor, place) => ({ ...factor, divides: factor.sign === '/', place }))
+    .toSorted((left, right) => Number(left.divides) - Number(right.divides));
+  const reordered = literal.map(({ place }) => meanings[place] as readonly string[]);
+  return [...asDivisors, ...combined(literal, reordered)];
+}
+
+function combined(factors: readonly Factor[], meanings: readonly (readonly string[])[]): readonly string[] {
+  let codes = [''];
+  for (const [place, { divides }] of factors.entries()) {
+    const sign = divides ? '/' : place === 0 ? '' : '.';
+    // UCUM reads from left to right, so `g/kWh` must become `g/kW/h`.
+    const written = (code: string) => (divides ? code.replaceAll(/[./]/g, (each) => (each === '.' ? '/' : '.')) : code);
+    codes = codes.flatMap((before) => (meanings[place] ?? []).map((code) => before + sign + written(code)));
+  }
+  return codes;
+}
+
+function withoutExponent(text: string): readonly [name: string, exponent: string] {
+  const [, name = '', exponent = ''] = /^(.*?)(-?[1-9])?$/su.exec(text) ?? [];
+  return [name, exponent];
+}
+
+function hasWrongCase(text: string): boolean {
+  const [name] = withoutExponent(text);
+  return name === 'H' || name === 'S' || (!symbols.has(name) && byLowerCase.has(name.toLowerCase()));
+}
+
+function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: boolean): readonly string[] {
+  // `Nm3` means normal cubic metres, and `Mm3` often means a million cubic metres. Neither is a symbol with an exponent.
+  if (/^[NS]m3$/i.test(text)) return text === 'nm3' || text === 'sm3' ? [] : [`${text[0]}m3`];
+  const [name, exponent] = doubtfulFactors.has(text) || text === 'million_m3' ? [text, ''] : withoutExponent(text);
+  const meanings = nameMeanings(name, title, divides || exponent.startsWith('-'), ignoresCase);
+  if (exponent === '') return meanings;
+  // Only lengths and times have positive exponents. `H2` and `A1` are names.
+  const canRise = (code: string) => exponent.startsWith('-') || (exponent !== '1' && ['m', 's'].includes(unitInSi(code).si));
+  return meanings.filter((code) => !/[./\d]/.test(code) && canRise(code)).map((code) => code + exponent);
+}
+
+function nameMeanings(name: string, title: string, isDivisor: boolean, ignoresCase: boolean): readonly string[] {
+  if (isDivisor && /^[HSDa]$/.test(name)) return [name.toLowerCase()];
+  const doubt = doubtfulFactors.get(name);
+  if (doubt !== undefined) return settled(doubt, title);
+  // Only the UCUM codes have brackets, so nobody can mean something else by them.
+  if (codesInBrackets.has(name) || (name.includes('[') && isConverted(name))) return [name];
+  const code = symbols.get(name) ?? names.get(name.toLowerCase().replace('_', ' '));
+  if (code !== undefined && (!ignoresCase || name.length === 1 || !symbols.has(name))) return [name === 'G' ? 'g' : code];
+  if (name.length === 1 && !/[Mvw]/.test(name)) return [];
+  // `Mwh` keeps the case of its prefix. `mwh` and `MWH` do not.
+  const keepsPrefix = /[a-z]/.test(name) && /[A-Z]/.test(name) && /^m/i.test(name);
+  const alike = (byLowerCase.get(name.toLowerCase()) ?? []).filter((symbol) => !keepsPrefix || symbol[0] === name[0]);
+  // Milli and mega differ by 10^9, so the case of this prefix is never corrected without a question.
+  if (alike.every((symbol) => /^m/i.test(symbol) && symbols.has(symbol.slice(1)) && symbol[0] !== name[0])) return [];
+  const codes = alike.map((symbol) => symbols.get(symbol) as string);
+  return codes.filter((each, place) => codes.findIndex((other) => isSameUnit(each, other)) === place);
+}

@@ -1,0 +1,112 @@
+/** Finds units in the titles of columns, in rows of units and in legends. */
+import { isUnit } from './spelling.ts';
+
+/** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
+const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
+
+/** Reads the unit from a cell below or above a column name. Removes any brackets around the unit. */
+export function unitInCell(cell: string): string | null {
+  const text = cell.trim();
+  const inner = text.replace(/^[[(](.*)[\])]$/su, '$1');
+  // The brackets of a UCUM code such as `[in_i]` are part of the code.
+  const unit = inner !== text && !isUnit(inner) && isUnit(text) ? text : inner;
+  return noUnit.has(unit.toLowerCase()) ? null : unit;
+}
+
+/** Matches a unit with a power of ten before it, such as `0.1 °C`. The groups are the zeros after the point, and the unit. */
+export const inFractions = /^0[.,](0{0,8})1 ?(\D.*)$/su;
+
+/** Units at the end of a column name, as in `power_kw`. */
+const endings =
+  /[_ ]([kmg]?wh|[km]w|kva|kvar|[hkm]pa|mbar|barg|psig|degc|degf|ppm|ppb|rpm|lux|pct|percent|celsius|mm|cm|km|kg|khz|hz|mah|m3|db ?\([ac]\)|(?:m?bar|psi|kpa) ?\([ag]\))$/i;
+/** A single letter or a common word is read as a unit only if the name also says what is measured, as in `temp_c`. */
+const letters: readonly (readonly [measured: RegExp, ending: RegExp, unit: string])[] = [
+  [/temp\w*$/i, /([_ ]c|\(c\))$/i, '°C'],
+  [/temp\w*$/i, /([_ ]f|\(f\))$/i, '°F'],
+  [/rain|precip|snow/i, /[[(]in[\])]$/i, 'inch'],
+  [/volt\w*$/i, /[_ ]v$/i, 'V'],
+  [/current\w*$/i, /([_ ]a|\(a\))$/i, 'A'],
+  [/power\w*$/i, /[_ ]w$/i, 'W'],
+  [/press\w*$/i, /[_ ]bar$/i, 'bar'],
+  [/press\w*$/i, /[_ ]psi$/i, 'psi'],
+  [/acc|vib/i, /[[(]G[\])]$/, 'G'],
+];
+
+interface Found {
+  readonly unit: string;
+  /** The name without the unit. */
+  readonly rest: string;
+}
+
+/** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)` or `power_kw`. */
+export function unitInName(name: string): string | null {
+  return find(name)?.unit ?? null;
+}
+
+/** Returns a title without the unit that {@link unitInName} finds in it. */
+export function titleWithoutUnit(title: string): string {
+  return find(title)?.rest.replaceAll(/ {2,}/g, ' ').trim() || title;
+}
+
+function find(name: string): Found | null {
+  const cut = (match: RegExpExecArray, unit = match[1] as string): Found => ({
+    unit: unit.trim(),
+    rest: name.slice(0, match.index) + name.slice(match.index + match[0].length),
+  });
+  const ending = endings.exec(name);
+  // In `Noise dB (A)` and `Line bar (g)`, the brackets belong to the unit before them.
+  if (ending?.[0].endsWith(')')) return cut(ending);
+  const brackets = [...name.matchAll(/[[(（]((?:[^[\]()（）]|\([^()]{1,12}\)|\[[^[\]]{1,12}\]){1,24})[\])）]/gu)];
+  const bracketed = brackets.findLast((match, place) => isUnitInBrackets(name, match, brackets[place - 1]?.[1] ?? ''));
+  if (bracketed !== undefined) return cut(bracketed);
+  const afterComma = /(?<=^[^,]+), ?([^\s,]{1,12})(?= \(|$)/u.exec(name);
+  if (afterComma !== null && isUnit(afterComma[1] as string)) return cut(afterComma);
+  // `Pressure in bar`, `T / K`, `Temp °C`, `Wind m/s`
+  const last = /(?: in | \/ | (?=[°%]|\S+\/(?:s|h|min|m[23²³]|[lL])$))(\S{1,12})$/u.exec(name);
+  if (last !== null && isUnit(last[1] as string)) return cut(last);
+  if (ending !== null) return cut(ending);
+  for (const [measured, pattern, unit] of letters) {
+    const match = pattern.exec(name);
+    if (match !== null && measured.test(name.slice(0, match.index))) return cut(match, unit);
+  }
+  return null;
+}
+
+/** @param before the text of the previous pair of brackets in the name */
+function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegExpExecArray, before: string): boolean {
+  const unit = inFractions.exec(inner)?.[2] ?? inner.trim();
+  if (!isUnit(unit)) return false;
+  // The brackets in `Sensor(s)` and `Temperature (min)` do not hold units.
+  if (unit === 'min') return /time|dur|interval|period|zeit|dauer/i.test(name);
+  if (unit.length > 1) return true;
+  // A single letter can name a phase, a pump or a direction: `Energy Wh (A)`, `Flow (l/s) (C)`, `Latitude (N)`.
+  if (/^[A-Z]$/.test(unit) && before.length > 1 && isUnit(before)) return false;
+  if (/^[NSW]$/.test(unit) && /\b(lat|lon)|itude/i.test(name)) return false;
+  const own = unit === 'A' ? /current|amp|strom/i : /temp|dew|capac|kapaz/i;
+  if (/^[ACF]$/.test(unit) && !own.test(name) && /energy|power|volt|phase \(|temp|current|press|flow|level|speed|noise/i.test(name))
+    return false;
+  return (
+    whole.startsWith('[') ||
+    /\s/.test(name[index - 1] ?? '') ||
+    /^[%°VWm]$/.test(unit) ||
+    (unit === 'g' && /acc|vib|mass|weigh/i.test(name))
+  );
+}
+
+const longUnits: ReadonlyMap<string, string> = new Map([
+  ['degrees celsius', '°C'],
+  ['percents', '%'],
+  ['percent', '%'],
+  ['hour', 'h'],
+  ['hours', 'h'],
+  ['minutes', 'min'],
+  ['seconds', 's'],
+]);
+
+/** Returns the unit at the end of a description such as `Temperature (in 0.1 degrees Celsius)`. */
+export function unitInLegend(text: string): string | null {
+  const unit = [...text.matchAll(/\(in ([^)]{1,30})\)/g)].at(-1)?.[1];
+  if (unit === undefined) return null;
+  const [, factor = '', name = ''] = /^(0\.0*1 )?(.*)$/.exec(unit) ?? [];
+  return factor + (longUnits.get(name.toLowerCase()) ?? name);
+}

@@ -1,0 +1,376 @@
+/**
+ * The spellings of units that Vouchsafe knows, and the codes that it records for them.
+ * A code is UCUM (Unified Code for Units of Measure). A unit that UCUM cannot tell from another, such as kVA, keeps its usual spelling.
+ */
+
+const words = (text: string) => text.split(' ');
+
+/** Symbols with the prefixes that occur in measurements. `-` stands for the symbol without a prefix. */
+const prefixed: Readonly<Record<string, string>> = {
+  m: '- n u m c d h k',
+  g: '- p n u m k M',
+  s: '- n u m',
+  L: '- n u m c d h k M G',
+  l: '- n u m c d h k M',
+  A: '- p n u m k M',
+  V: '- n u m k M',
+  W: '- n u m k M G T',
+  Wh: '- m k M G T',
+  Ah: '- m k',
+  VA: '- m k M',
+  VAh: '- k M',
+  var: '- m k M',
+  varh: '- k M',
+  J: '- u m k M G T',
+  cal: '- k M G',
+  Pa: '- u m h k M G',
+  bar: '- u m c d k M',
+  Hz: '- m k M G',
+  N: '- m da k M',
+  Nm: '- m k M',
+  mol: '- n u m k',
+  Ohm: '- u m k M G',
+  S: '- u m d',
+  F: '- p n u m',
+  H: '- u m',
+  T: '- n u m',
+  G: '- m',
+  rad: '- u m',
+  lx: '- k',
+  Bq: '- m k M G',
+  Gy: '- u m',
+  Sv: '- n u m',
+  P: 'c',
+  St: 'c',
+  B: 'k M G T Ki Mi Gi Ti',
+  By: '- k M G T Ki Mi Gi Ti',
+  bit: '- k M G',
+};
+const codesOfSymbols: Readonly<Record<string, string>> = { Wh: 'W.h', Ah: 'A.h', Nm: 'N.m', B: 'By' };
+
+/** Maps each symbol to its code. The letter case of a symbol matters. */
+export const symbols: ReadonlyMap<string, string> = new Map([
+  ...Object.entries(prefixed).flatMap(([symbol, prefixes]) =>
+    words(prefixes)
+      .map((prefix) => prefix.replace('-', ''))
+      .map((prefix) => [prefix + symbol, prefix + (codesOfSymbols[symbol] ?? symbol)] as const),
+  ),
+  ...words('t ha har min h d wk atm K % deg lm cd Cel dB dBm dBA dBC NTU FNU PSU octants arb EUR USD GBP CHF € $ £').map(
+    (symbol) => [symbol, symbol] as const,
+  ),
+  ...words('Wp kWp MWp barg mbarg psig kPag MPag Nm3 Sm3').map((symbol) => [symbol, symbol] as const),
+]);
+
+/**
+ * Codes and their names. Letter case does not matter in a name, and `_` stands for a space.
+ * Questions offer the first name of a code if its symbol has several meanings.
+ */
+const named: Readonly<Record<string, string>> = {
+  K: 'kelvin kelvins',
+  deg: 'degree_of_angle degt',
+  '%': 'percent percents pct prozent %rh %_rh rh% %r.h. %rf %_rf',
+  '[ppth]': '‰ permille ppth',
+  '[ppm]': 'ppm',
+  '[ppb]': 'ppb',
+  '[pptr]': 'pptr',
+  '[pH]': 'ph',
+  '[g]': 'g₀ standard_gravity',
+  'm[g]': 'mg₀',
+  '[degR]': 'δ°f',
+  s: 'second seconds sec secs sek',
+  ms: 'millisecond milliseconds msec',
+  min: 'minute minutes mins',
+  h: 'hour hours hr hrs',
+  d: 'day days',
+  a: 'year years yr',
+  m: 'metre metres meter meters',
+  mm: 'millimetre millimetres millimeter millimeters',
+  nm: 'nanometre',
+  Mm: 'megametre',
+  hm3: 'million_m3',
+  '[in_i]': 'inch inches',
+  '[ft_i]': 'ft foot feet',
+  '[mi_i]': 'mi mile miles',
+  '[nmi_i]': 'nmi',
+  '[kn_i]': 'knot knots kts',
+  '[mi_i]/h': 'mph',
+  'km/h': 'kph kmh',
+  'm/s': 'ms-1',
+  'm/s2': 'ms-2',
+  '/min': 'rpm 1/min u/min',
+  g: 'gram grams',
+  mg: 'milligram milligrams',
+  Mg: 'megagram',
+  t: 'tonne tonnes',
+  Gg: 'kilotonne',
+  '[lb_av]': 'pound lb lbs',
+  '[lbf_av]': 'lbf',
+  '[ston_av]': 'short_ton',
+  '[lton_av]': 'long_ton',
+  L: 'litre litres liter liters',
+  mL: 'millilitre millilitres milliliter milliliters',
+  ML: 'megalitre megalitres megaliter megaliters',
+  'L/min': 'lpm',
+  '[gal_us]': 'us_gal',
+  '[gal_br]': 'imp_gal',
+  '[bbl_us]': 'bbl',
+  '[cft_i]/s': 'cfs',
+  '[cft_i]/min': 'cfm',
+  bar: 'bara bar_a bar(a) bar_(a) bar_abs',
+  barg: 'bar_g bar(g) bar_(g) barü bar_ü bar_gauge',
+  mbar: 'millibar millibars',
+  Mbar: 'megabar',
+  mbarg: 'mbar_g mbar(g) mbar_(g)',
+  kPa: 'kpa(a) kpa_(a) kpa_a kpaa',
+  kPag: 'kpa_g kpa(g) kpa_(g)',
+  MPag: 'mpa_g mpa(g) mpa_(g)',
+  '[psi]': 'psi psia psi_a psi(a) psi_(a)',
+  psig: 'psi_g psi(g) psi_(g)',
+  'mm[Hg]': 'mmhg mm_hg',
+  // This is how UCUM defines inches of mercury and of water. The table format converts these products, but not UCUM's short codes.
+  '[in_i].m[Hg]/m': 'inhg in_hg in._hg',
+  '[in_i].m[H2O]/m': 'inh2o in_h2o inwc in_wc',
+  'm[H2O]': 'mh2o m_h2o',
+  'cm[H2O]': 'cmh2o cm_h2o',
+  'mm[H2O]': 'mmh2o mm_h2o mmws mmwc',
+  N: 'newton newtons',
+  V: 'volt volts',
+  MV: 'megavolt',
+  A: 'ampere amperes amp amps',
+  MA: 'megaampere',
+  W: 'watt watts',
+  'W/m2': 'wm-2',
+  'W/m/K': 'w/mk',
+  'W/m2/K': 'w/m2k',
+  'kW/h': 'kw_per_hour',
+  'L/m': 'litre_per_metre',
+  '[HP]': 'mechanical_hp',
+  'hp{metric}': 'metric_hp',
+  '[Btu_IT]': 'btu',
+  cal: 'calorie',
+  C: 'coulomb',
+  F: 'farad',
+  H: 'henry',
+  S: 'siemens',
+  T: 'tesla',
+  G: 'gauss',
+  mG: 'milligauss',
+  'uS/cm': 'us/cm',
+  'mS/cm': 'ms/cm',
+  'mol/L': 'molar',
+  lx: 'lux',
+  dBA: 'db(a) db_(a) db_a',
+  dBC: 'db(c) db_(c) db_c',
+  MBy: 'megabyte megabytes',
+  'bit/s': 'bps',
+};
+const spaced = (name: string) => name.replaceAll('_', ' ');
+
+/** Maps each name, in lower case, to its code. */
+export const names: ReadonlyMap<string, string> = new Map(
+  Object.entries(named).flatMap(([code, spellings]) => words(spellings).map((name) => [spaced(name), code] as const)),
+);
+
+/** Returns the first name of a code, or undefined if the code has no name. */
+export function nameOfCode(code: string): string | undefined {
+  return Object.hasOwn(named, code) ? spaced(words(named[code] as string)[0] as string) : undefined;
+}
+
+/** The meanings of a spelling that is not settled by its letters alone. */
+export interface Doubt {
+  /** The meanings if no hint applies. */
+  readonly usual: readonly string[];
+  /** The first pattern that matches the column's title gives the meanings. */
+  readonly hints?: readonly (readonly [title: RegExp, ...meanings: string[]])[];
+}
+
+const acceleration = /acc(el|\b|_)|vib|shock|beschl|schwing|g.?force/i;
+const mass = /mass|weigh|gewicht|dose|dosage|yield/i;
+const pressure = /press|baro|druck|vacuum|\b(slp|qnh|qff)\b/i;
+const speed = /speed|wind|gust|veloc|geschw/i;
+const duration = /time|dur|interval|period|elapsed|zeit|dauer/i;
+const length = /length|dist|depth|height|level|rain|precip|snow|width|displac|länge|höhe|tiefe/i;
+const temperature = /temp|dew.?p|taupunkt/i;
+const angle: Doubt = { usual: ['deg'], hints: [[temperature, 'Cel', '[degF]']] };
+const gallons: Doubt = { usual: ['[gal_us]', '[gal_br]'] };
+const tons: Doubt = { usual: ['t', '[ston_av]', '[lton_av]'] };
+const sure = (code: string): Doubt => ({ usual: [code] });
+
+/** Doubts about a whole unit. They come before all other rules. A key in lower case also stands for the other letter cases. */
+export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
+  [
+    'g',
+    {
+      usual: ['g', '[g]'],
+      hints: [
+        [acceleration, '[g]'],
+        [mass, 'g'],
+      ],
+    },
+  ],
+  [
+    'G',
+    {
+      usual: ['[g]', 'G', 'g'],
+      hints: [
+        [acceleration, '[g]'],
+        [/magn/i, 'G'],
+      ],
+    },
+  ],
+  [
+    'mg',
+    {
+      usual: ['mg', 'm[g]'],
+      hints: [
+        [acceleration, 'm[g]'],
+        [mass, 'mg'],
+      ],
+    },
+  ],
+  [
+    'mG',
+    {
+      usual: ['m[g]', 'mG'],
+      hints: [
+        [acceleration, 'm[g]'],
+        [/magn/i, 'mG'],
+      ],
+    },
+  ],
+  ['Mg', { usual: ['mg', 'Mg'] }],
+  ['MG', { usual: ['mg', 'Mg'] }],
+  ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
+  ['MB', { usual: ['MBy'], hints: [[pressure, 'mbar']] }],
+  ['c', { usual: ['Cel'], hints: [[/charge$|charge [[(]|ladung/i, 'C', 'Cel']] }],
+  ['f', { usual: ['[degF]'], hints: [[/capac|kapaz|^c[ps]?\b/i, 'F']] }],
+  [
+    'm',
+    {
+      usual: ['m'],
+      hints: [
+        [length, 'm'],
+        [duration, 'min', 'm'],
+      ],
+    },
+  ],
+  ['M', { usual: ['m', 'mol/L'], hints: [[length, 'm']] }],
+  [
+    'ms',
+    {
+      usual: ['ms'],
+      hints: [
+        [speed, 'm/s', 'ms'],
+        [/conduct|leitf/i, 'mS'],
+      ],
+    },
+  ],
+  ['mS', { usual: ['mS'], hints: [[duration, 'ms']] }],
+  ['Ms', { usual: ['ms', 'mS'] }],
+  ['MS', { usual: ['ms', 'mS'], hints: [[duration, 'ms']] }],
+  ['uS', { usual: ['uS'], hints: [[duration, 'us']] }],
+  [
+    'S',
+    {
+      usual: ['s', 'S'],
+      hints: [
+        [duration, 's'],
+        [/conduct|leitw/i, 'S'],
+      ],
+    },
+  ],
+  [
+    'H',
+    {
+      usual: ['h', 'H'],
+      hints: [
+        [duration, 'h'],
+        [/induct|indukt/i, 'H'],
+      ],
+    },
+  ],
+  [
+    'nm',
+    {
+      usual: ['nm'],
+      hints: [
+        [/torque|moment/i, 'N.m'],
+        [/dist|visib|range/i, '[nmi_i]', 'nm'],
+      ],
+    },
+  ],
+  ['Nm', sure('N.m')],
+  ['nM', sure('nmol/L')],
+  ['NM', { usual: ['N.m', '[nmi_i]', 'nm'], hints: [[/torque|moment/i, 'N.m']] }],
+  [
+    'kn',
+    {
+      usual: ['[kn_i]', 'kN'],
+      hints: [
+        [speed, '[kn_i]'],
+        [/force|load|kraft/i, 'kN'],
+      ],
+    },
+  ],
+  ['kN', sure('kN')],
+  ['kt', { usual: ['[kn_i]', 'Gg'], hints: [[speed, '[kn_i]']] }],
+  ['lb', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
+  ['lbs', { usual: ['[lb_av]'], hints: [[/force|thrust|tension/i, '[lbf_av]']] }],
+  ['in', sure('[in_i]')],
+  ['°', angle],
+  ['deg', angle],
+  ['degree', angle],
+  ['degrees', angle],
+  ['grad', { usual: [] }],
+  ['ML/d', sure('ML/d')],
+  ['ML/day', sure('ML/d')],
+  ['mL/d', sure('mL/d')],
+  ['Ml/d', sure('ML/d')],
+  ['ml/d', { usual: ['mL/d', 'ML/d'] }],
+  ['l/m', { usual: ['L/min', 'L/m'] }],
+  ['kw/h', { usual: ['kW.h', 'kW/h'] }],
+  ['gpm', { usual: ['[gal_us]/min', '[gal_br]/min'] }],
+  ['hp', { usual: ['[HP]', 'hp{metric}'] }],
+  ['ppt', { usual: ['[ppth]', '[pptr]'] }],
+  ['kbps', sure('kbit/s')],
+  ['Kbps', sure('kbit/s')],
+  ['kBps', sure('kBy/s')],
+  ['KBps', sure('kBy/s')],
+  ['Mbps', sure('Mbit/s')],
+  ['mbps', { usual: ['Mbit/s', 'MBy/s'] }],
+  ['Gbps', sure('Gbit/s')],
+]);
+
+/** Doubts about one factor of a unit, such as the `gal` of `gal/h`. Letter case matters. */
+export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt>([
+  ['ML', { usual: ['ML', 'mL'] }],
+  ['Ml', { usual: ['ML', 'mL'] }],
+  ['Mg', { usual: ['mg', 'Mg'] }],
+  ['Mm', { usual: ['mm', 'Mm'] }],
+  ['Mm3', { usual: ['hm3', 'mm3'] }],
+  ['MM3', { usual: ['hm3', 'mm3'] }],
+  ['MM', { usual: ['mm', 'mmol/L'], hints: [[length, 'mm']] }],
+  ['MA', { usual: ['mA', 'MA'] }],
+  ['MV', { usual: ['mV', 'MV'] }],
+  ['Mbar', { usual: ['mbar', 'Mbar'] }],
+  ['MBAR', sure('mbar')],
+  ['MT', { usual: ['t', 'mT'] }],
+  ['mt', { usual: ['t', 'mT'] }],
+  ['T', { usual: ['t', 'T'], hints: [[/magn|field/i, 'T']] }],
+  ['Cal', { usual: ['kcal', 'cal'] }],
+  ['mM', sure('mmol/L')],
+  ['uM', sure('umol/L')],
+  ['UM', { usual: ['um', 'umol/L'] }],
+  ['Kb', { usual: ['kbit', 'kBy'] }],
+  ['kb', { usual: ['kbit', 'kBy'] }],
+  ['Mb', sure('Mbit')],
+  ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
+  ['Gb', sure('Gbit')],
+  ['gb', { usual: ['GBy', 'Gbit'] }],
+  ['C', sure('Cel')],
+  ['F', { usual: ['[degF]', 'F'] }],
+  ['in', sure('[in_i]')],
+  ['°', sure('deg')],
+  ...words('gal Gal GAL gallon gallons Gallons').map((spelling) => [spelling, gallons] as const),
+  ...words('ton tons Ton Tons TON TONS').map((spelling) => [spelling, tons] as const),
+]);
