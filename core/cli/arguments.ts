@@ -1,10 +1,14 @@
-/** Parses and validates command arguments: numbers, coins, ids, addresses and files. */
+/** Parses and validates command arguments: numbers, coins, times, zones, ids, addresses and files. */
 import { textFile } from '../adapters/system/text-file.ts';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
-import { parseCoins as weiOf } from '../base/coins.ts';
 import { verbatim } from '../base/sentence.ts';
 import { typedHex, typedValue } from '../base/typed-text.ts';
+import type { Zone } from '../dataset/import/zones.ts';
+import { readCoins, readNumber, readWhole } from '../dataset/typed/numbers.ts';
+import { readTime, type TypedTime } from '../dataset/typed/times.ts';
+import type { Typed, TypedProblem } from '../dataset/typed/typed.ts';
+import { readZone } from '../dataset/typed/zones.ts';
 
 export { formatCoins } from '../base/coins.ts';
 
@@ -16,17 +20,50 @@ export function argumentInvalid(what: string): AppError {
   });
 }
 
+const reasons: Readonly<Partial<Record<TypedProblem, string>>> = {
+  ambiguous: 'has more than one meaning',
+  nonexistent: 'does not exist',
+  decimals: 'has too many decimal places',
+};
+
+/** Returns the value that was read, or throws an error that offers the likely spellings. `form` describes what the option takes. */
+function accepted<Value>(read: Typed<Value>, text: string, option: string, form: string): Value {
+  if (read.ok) return read.value;
+  const reason = reasons[read.problem];
+  const spellings = new Intl.ListFormat('en', { type: 'disjunction' }).format(read.suggestions.map((spelling) => `"${spelling}"`));
+  const what = `${option} takes ${form}, ${reason === undefined ? `not "${text}"` : `but "${text}" ${reason}`}`;
+  throw argumentInvalid(spellings === '' ? what : `${what}. Write ${spellings}`);
+}
+
 /** Parses the value of an option as a non-negative integer. */
-export function wholeNumber(text: string, option: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw argumentInvalid(`${option} takes a whole number, not "${text}"`);
-  return Number(text);
+export function wholeNumber(text: string, option: string, least = 0, most?: number): number {
+  const range = most !== undefined ? ` from ${least} to ${most}` : least > 0 ? ` of at least ${least}` : '';
+  return accepted(readWhole(text, least, most ?? 10 ** 15 - 1), text, option, `a whole number${range}`);
+}
+
+/** Parses a decimal number, and returns it in the form `-12.5`. */
+export function numberArgument(text: string, option: string): string {
+  return accepted(readNumber(text), text, option, 'a number such as -1 or 3.5');
 }
 
 /** Parses an amount of coins with at most 18 decimals, and returns it in wei. */
-export function parseCoins(text: string): bigint {
-  const wei = weiOf(text);
-  if (wei === null) throw argumentInvalid(`"${text}" is not an amount of coins, such as 5 or 0.25`);
-  return wei;
+export function parseCoins(text: string, option = 'this command'): bigint {
+  return accepted(readCoins(text), text, option, 'an amount of coins, such as 5 or 0.25');
+}
+
+/** Parses a date or a time. A date alone means the start or the end of that day. The default zone is UTC. */
+export function timeArgument(text: string, option: string, edge: 'start' | 'end', zone?: Zone): TypedTime {
+  return accepted(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+}
+
+export function zoneArgument(text: string, option: string): Zone {
+  return accepted(readZone(text), text, option, 'a name such as Europe/Berlin, an offset such as +01:00, or UTC');
+}
+
+/** Repeats a typed time in words that have one meaning, such as `31 March 2024, 23:59:59.999 UTC`. */
+export function timeInWords(atMs: number): string {
+  const day = new Intl.DateTimeFormat('en-GB', { dateStyle: 'long', timeZone: 'UTC' }).format(atMs);
+  return `${day}, ${new Date(atMs).toISOString().replace(/^.*T|(?:\.000)?Z$/g, '')} UTC`;
 }
 
 /** Parses a fixed number of bytes in hexadecimal, in upper or lower case. */

@@ -31,6 +31,11 @@ export class Zone {
     }
   }
 
+  /** Whether the zone was given as an offset or as `UTC`, and not by the name of a place. */
+  get isFixed(): boolean {
+    return this.#format === null;
+  }
+
   /**
    * Returns the possible offsets of a local time.
    * When summer time ends, one hour repeats. That hour has two offsets, and the summer offset comes first.

@@ -1,0 +1,98 @@
+/** Reads typed dates and times. */
+import { Zone } from '../import/zones.ts';
+import { refusal, type Typed, tidied } from './typed.ts';
+import { offsetText, readZone } from './zones.ts';
+
+export interface TypedTime {
+  readonly atMs: number;
+  /** The time in UTC, in the form that requests use: `2024-03-31T00:00:00Z` or `2024-03-31T23:59:59.999Z`. */
+  readonly text: string;
+  /** Whether the person typed a date without a time of day. */
+  readonly isDay: boolean;
+}
+
+const DAY = 86_400;
+const UTC = Zone.named('UTC') as Zone;
+const months = 'january february march april may june july august september october november december'.split(' ');
+const weekdays = 'sunday monday tuesday wednesday thursday friday saturday'.split(' ');
+const withClock = /^(.*?\d),?[T ](\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d+))?)?(?: ?([ap])m\b)? ?(.*?)(?: \(.*\))?$/i;
+
+/**
+ * Reads a date, which a time of day and then a zone may follow: `2024-03-31`, `31 March 2024 14:00`, `2024-03-31T14:00+02:00`.
+ * A date alone means the first or the last millisecond of that day, as `edge` says. `zone` applies if the text names no zone.
+ */
+export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Zone = UTC): Typed<TypedTime> {
+  // The program `date` prints the year last.
+  const text = tidied(typed).replace(/^(\D+\d{1,2}) (\d\d:.*) (\d{4})$/, '$1 $3 $2');
+  if (text === '') return refusal('empty');
+  const [, date = text, hour, minute = '', second = '00', fraction = '', half, zoneText = ''] = withClock.exec(text) ?? [];
+  const offered = (spellings: readonly string[]) => spellings.filter((spelling) => readTime(spelling, edge, zone).ok);
+  const day = readDay(date);
+  if (!day.ok) return refusal(day.problem, offered(day.suggestions.map((each) => each + text.slice(date.length))));
+  const midnight = Date.parse(day.value) / 1000;
+  if (hour === undefined) {
+    const clock = edge === 'start' ? midnight : midnight + DAY;
+    return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), true);
+  }
+
+  const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
+  const time = `${String(hours).padStart(2, '0')}:${minute}:${second}${fraction && `.${fraction}`}`;
+  const localMs = Date.parse(`${day.value}T${time}Z`);
+  if (Number.isNaN(localMs) || (half !== undefined && Number(hour) > 12)) return refusal('nonexistent');
+  const named = zoneText === '' ? ({ ok: true, value: zone } as const) : readZone(zoneText);
+  const inZones = (names: readonly string[]) => offered(names.map((name) => `${day.value}T${time}${/^[+-]/.test(name) ? '' : ' '}${name}`));
+  if (!named.ok) return refusal(named.problem, inZones(named.suggestions));
+  const clock = Math.floor(localMs / 1000);
+  const [offset, ...others] = named.value.offsetsOf(clock);
+  if (offset !== undefined && others.length === 0) return timeAt(localMs - offset * 1000, false);
+  const around = [clock - DAY, clock + DAY].map((at) => offsetText(named.value.offsetAt(at)));
+  return refusal(offset === undefined ? 'nonexistent' : 'ambiguous', inZones(around));
+}
+
+function timeAt(atMs: number, isDay: boolean): Typed<TypedTime> {
+  const text = new Date(atMs).toISOString().replace('.000', '');
+  return /^\d/.test(text) ? { ok: true, value: { atMs, text, isDay } } : refusal('range');
+}
+
+/** Reads a date without a time. The value has the form `2024-03-31`. */
+function readDay(text: string): Typed<string> {
+  const [, first = '', rest = ''] = /^([a-z]+),? (.*)$/i.exec(text) ?? [];
+  const weekday = placeIn(weekdays, first);
+  const meant = [...new Set(daysMeant(weekday < 0 ? text : rest))];
+  const [day, ...others] = meant.filter(exists);
+  if (meant.length === 0) return refusal('invalid');
+  if (day === undefined) return refusal('nonexistent', meant.flatMap(lastOfMonth));
+  if (others.length > 0) return refusal('ambiguous', [day, ...others]);
+  return weekday < 0 || weekday === new Date(day).getUTCDay() ? { ok: true, value: day } : refusal('nonexistent', [day]);
+}
+
+/** Returns every day that the text could mean, also days that do not exist. For a month or a year, returns its first and last day. */
+function daysMeant(text: string): string[] {
+  const iso = (year: string, month: string | number, day: string) => `${year}-${String(month).padStart(2, '0')}-${day.padStart(2, '0')}`;
+  const [a = '', b = '', c = ''] = text.split(/[-/., ]+/);
+  const named = (month: string, day: string) => (placeIn(months, month) < 0 ? [] : [iso(c, placeIn(months, month) + 1, day)]);
+  if (/^\d{4}([-/.])\d\d?\1\d\d?$/.test(text)) return [iso(a, b, c)];
+  if (/^\d\d?([-/.])\d\d?\1\d{4}$/.test(text)) return [iso(c, b, a), iso(c, a, b)];
+  if (/^\d\d?\.?[- ][a-z]+[.,]?[- ]\d{4}$/i.test(text)) return named(b, a);
+  if (/^[a-z]+\.? \d\d?,? \d{4}$/i.test(text)) return named(a, b);
+  if (/^\d{4}(?:-\d\d)?$/.test(text)) return [iso(a, b || 1, '1'), ...lastOfMonth(iso(a, b || 12, '31'))];
+  return [];
+}
+
+/** Finds an English name by at least its first three letters. Returns -1 if there is none. */
+function placeIn(names: readonly string[], word: string): number {
+  return word.length < 3 ? -1 : names.findIndex((name) => name.startsWith(word.toLowerCase()));
+}
+
+/** `Date` turns 30 February into a day in March, so this compares its result with the input. */
+function exists(day: string): boolean {
+  return new Date(`${day}T00:00Z`).toJSON()?.startsWith(day) === true;
+}
+
+function lastOfMonth(day: string): string[] {
+  const ends = day.slice(8) > '28' ? ['31', '30', '29', '28'] : [];
+  return ends
+    .map((end) => day.slice(0, 8) + end)
+    .filter(exists)
+    .slice(0, 1);
+}
