@@ -14,7 +14,8 @@ export function saidShape(text: z.ZodType<string>, depth: number): z.ZodType<Sai
 }
 
 function sentenceShape(text: z.ZodType<string>, depth: number): z.ZodType<Sentence> {
-  const plain = z.union([text, z.number(), z.strictObject({ atMs: z.number().min(-DATE_MS_MAX).max(DATE_MS_MAX) })]);
+  const moment = z.strictObject({ atMs: z.number().min(-DATE_MS_MAX).max(DATE_MS_MAX) });
+  const plain = z.union([text, z.number(), z.strictObject({ decimal: text }), moment]);
   const value: z.ZodType<SentenceValue> = depth === 1 ? plain : z.union([plain, sentenceShape(text, depth - 1)]);
   return z.strictObject({ template: text.refine(usesEachValueOnce), values: z.array(value) });
 }

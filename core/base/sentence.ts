@@ -9,11 +9,16 @@ interface Moment {
   readonly atMs: number;
 }
 
+/** A number such as `-0.001` that keeps all its digits. Only its decimal mark depends on the language. */
+interface ExactNumber {
+  readonly decimal: string;
+}
+
 /**
  * The value for a placeholder. Strings are inserted unchanged. Numbers and moments are formatted for the user's language.
  * Nested sentences are translated.
  */
-export type SentenceValue = string | number | Moment | Sentence;
+export type SentenceValue = string | number | ExactNumber | Moment | Sentence;
 
 /** A sentence or phrase with the placeholders `{0}`, `{1}` and so on. */
 export interface Sentence {
@@ -78,6 +83,7 @@ export function spoken(said: Said, speech: Speech): string {
   const written = said.values.map((value) => {
     if (typeof value === 'string') return value;
     if (typeof value === 'number') return speech.number(value);
+    if ('decimal' in value) return value.decimal.replace('.', speech.number(0.5).charAt(1));
     return 'atMs' in value ? speech.moment(value) : spoken(value, speech);
   });
   return speech.template(said.template).replaceAll(/\{(\d+)\}/g, (placeholder, index: string) => written[Number(index)] ?? placeholder);

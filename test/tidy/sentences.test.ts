@@ -56,6 +56,11 @@ describe('inLanguage', () => {
     );
   });
 
+  test('keeps every digit of an exact number, and writes the decimal mark of the language', () => {
+    const sentence = say`${{ decimal: '-12345.00050' }}`;
+    expect([inLanguage(sentence, 'en'), inLanguage(sentence, 'de')]).toEqual(['-12345.00050', '-12345,00050']);
+  });
+
   test('formats times in the style of the chosen language', () => {
     const sentence = say`The other side still has time until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
     expect(inLanguage(sentence, 'de')).toMatch(/^Die andere Seite hat noch Zeit bis 17\.05\.2030, \d\d:00:00\.$/);
