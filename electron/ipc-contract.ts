@@ -79,7 +79,6 @@ import {
   taskView,
   termsOfUseView,
   tradeStepName,
-  unitLengthMax,
   validatorsView,
   watchedFolderView,
   wei,
@@ -252,12 +251,8 @@ export const contract = {
       file: token,
       more: moreFiles,
       name: line(200).trim().min(1),
-      /** The columns to import, or null for all. `place` is an index into the columns that `file.inspect` returned. */
-      columns: z
-        .array(z.strictObject({ place: z.int().min(0), unit: line(unitLengthMax) }))
-        .min(1)
-        .max(COLUMNS_MAX)
-        .nullable(),
+      /** The columns to import, or null for all. Each number is an index into the columns that `file.inspect` returned. */
+      columns: z.array(z.int().min(0)).min(1).max(COLUMNS_MAX).nullable(),
       answers: readingAnswers.exactOptional(),
       /** The import settings to save for later files, if this import succeeds. */
       preset: presetView.exactOptional(),
@@ -277,6 +272,8 @@ export const contract = {
   /** Encrypts, uploads and records the dataset, then fetches its key. While the app is offline, the remaining steps wait in the outbox. */
   'dataset.publish': task('vault', datasetRef, datasetView),
   'dataset.pause': call('vault', datasetRef, datasetView),
+  /** Says that the recorded units are right, although the imported file disagrees. */
+  'dataset.confirm-units': call('vault', datasetRef, done),
   'dataset.remove': call('vault', datasetRef, done),
   'dataset.activity': call('vault', datasetRef, z.array(activityView)),
   'table.rows': call('data', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),

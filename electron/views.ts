@@ -294,6 +294,8 @@ export const inspectionView = z.strictObject({
     z.strictObject({
       name: line(titleLengthMax),
       unit: line(unitLengthMax),
+      /** What the file says about the unit. It differs from `unit` if an answer or a preset has replaced it. */
+      fileUnit: z.string().max(1000),
       type: columnView.shape.type,
       /** Identifies the column in `readingAnswers`. The user never sees this id. */
       id: z.string().max(titleLengthMax),
@@ -316,6 +318,8 @@ export const inspectionView = z.strictObject({
   /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(said),
+  /** What the import would round. `column` is the name of the column. */
+  losses: z.array(z.strictObject({ column: line(titleLengthMax), words: said })),
   /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
   questions: z.array(
     z.strictObject({ about: said, suggested: said, choices: z.array(z.strictObject({ words: said, answer: readingAnswers })) }),
@@ -332,6 +336,8 @@ export const datasetView = z.strictObject({
   fileSha256: id32,
   rows: z.int(),
   columns: z.array(columnView),
+  /** One sentence for each column whose recorded unit disagrees with the imported file. */
+  misreadUnits: z.array(said),
   state: datasetStateName,
   /** Whether the user has started publishing the dataset. The remaining steps then run automatically. */
   publishing: z.boolean(),

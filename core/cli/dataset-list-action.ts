@@ -2,6 +2,7 @@
 
 import { recordsIn } from '../services/person-home.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { warnOfMisreadUnits } from './misread-words.ts';
 import { addEntries, print, printError } from './output.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withDocuments } from './unlock.ts';
@@ -10,8 +11,12 @@ import { type HomeOptions, withDocuments } from './unlock.ts';
 export async function listDatasets(options: HomeOptions): Promise<void> {
   await withDocuments(options, async (documents) => {
     const all = await recordsIn(documents, datasetDocument('0x'), datasetWorkSchema, printError);
-    addEntries(all.map(({ datasetId, state, name }) => ({ datasetId, state, name })));
+    addEntries([]);
     if (all.length === 0) print(`No dataset yet. Import one with: ${command('dataset import FILE', options.home)}`);
-    for (const { datasetId, state, name } of all) print(`${datasetId}  ${state.padEnd(9)}  ${name}`);
+    for (const { datasetId, state, name } of all) {
+      print(`${datasetId}  ${state.padEnd(9)}  ${name}`);
+      const misreadUnits = await warnOfMisreadUnits(options.home, datasetId, name);
+      addEntries([{ datasetId, state, name, ...(misreadUnits.length > 0 ? { misreadUnits } : {}) }]);
+    }
   });
 }

@@ -32,6 +32,8 @@ function readAs(command: Command): Command {
     .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
     .option('--value <column>', 'the column with the readings, when using --sensor')
     .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
+    .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
+    .option('--outliers <column=choice...>', 'missing or reading: how to treat values or times that lie far from all others')
     .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
     .option('--decimal-mark <mark>', 'a point or a comma, if the file is ambiguous')
     .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
@@ -53,8 +55,7 @@ function datasetCommand(): Command {
     .option('--columns <names...>', 'import only these columns and the time column')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
-    .option('--for <requirement>', 'take the units from this request')
-    .option('--unit <column=unit...>', 'unit of a column', [])
+    .option('--for <requirement>', 'take the units from this request, for columns whose unit the file does not give')
     .option('--scale <column=places...>', 'has no effect: every decimal place is kept')
     .option('--width <column=bits...>', 'has no effect')
     .option('--keyword <words...>', 'has no effect')
@@ -67,6 +68,9 @@ function datasetCommand(): Command {
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
+  homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
   homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
     (await import('./dataset-list-action.ts')).listDatasets(options),
   );

@@ -1,8 +1,10 @@
 /** Parses the options that say how to read an imported file, such as its delimiter. Also describes how the file was read. */
 import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
+import type { Question } from '../dataset/import/decisions.ts';
 import type { Reading } from '../dataset/import/reading.ts';
 import { argumentInvalid } from './arguments.ts';
+import { shellWord } from './turns.ts';
 
 type Single =
   | 'encoding'
@@ -19,7 +21,7 @@ type Single =
   | 'zone'
   | 'repeatedHour';
 export type AnswerOptions = Readonly<
-  Partial<Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind', readonly string[]>>
+  Partial<Record<Single, string> & Record<'reading' | 'missing' | 'time' | 'sensor' | 'kind' | 'unit' | 'outliers', readonly string[]>>
 >;
 
 const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, string>> = {
@@ -35,6 +37,8 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   sensor: '--sensor takes columns, or none',
   value: '--value takes a column',
   kinds: '--kind takes COLUMN=number or COLUMN=text',
+  units: '--unit takes COLUMN=UNIT',
+  outliers: '--outliers takes COLUMN=missing or COLUMN=reading',
   dateOrder: `--dates takes ${dateOrders.join(', ')}`,
   decimalMark: '--decimal-mark takes . or ,',
   readings: '--reading takes up to 1000 short texts',
@@ -55,7 +59,9 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
     unitsLine: number(options.unitsLine),
     time: columns(options.time),
     sensor: columns(options.sensor),
-    kinds: options.kind && Object.fromEntries(options.kind.map((pair) => pair.split(/=(?=[^=]*$)/))),
+    kinds: byColumn(options.kind, (kind) => kind),
+    units: byColumn(options.unit, (unit) => ({ unit })),
+    outliers: byColumn(options.outliers, (choice) => choice),
     dateOrder: options.dates,
     readings: options.reading,
   };
@@ -66,12 +72,45 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
   return read.data;
 }
 
+/** Parses the values of an option such as `--unit COLUMN=UNIT`. A value without a column stays undefined, which the schema refuses. */
+function byColumn(pairs: readonly string[] = [], answerOf: (text: string) => unknown): Record<string, unknown> | undefined {
+  const entries = pairs.map((pair) => pair.split(/(?<=.)=(?=[^=]*$)/s) as [string, string?]);
+  return pairs.length === 0
+    ? undefined
+    : Object.fromEntries(entries.map(([column, text]) => [column, text === undefined ? text : answerOf(text)]));
+}
+
+type Report = Pick<Reading, 'decisions' | 'questions' | 'losses'>;
+
 /** Returns lines that describe how the file was parsed. For each ambiguity in the file, a line states what the parser assumed. */
-export function readingLines({ decisions, questions }: Pick<Reading, 'decisions' | 'questions'>): readonly string[] {
+export function readingLines({ decisions, questions, losses }: Report): readonly string[] {
   return [
     ...decisions.map((decision) => `- ${english(decision)}`),
-    ...questions.map(
-      ({ about, choices, suggested }) => `? ${english(about)} ${choices.map(english).join(' or ')}; assumed: ${english(suggested)}`,
-    ),
+    ...questions.flatMap((question) => [
+      `? ${english(question.about)} ${question.choices.map(english).join(' or ')}; assumed: ${english(question.suggested)}`,
+      ...optionLines(question),
+    ]),
+    ...losses.map((loss) => `! ${english(loss)}`),
   ];
+}
+
+/** Returns the same report as JSON fields. */
+export function readingView({ decisions, questions, losses }: Report) {
+  const asked = questions.map(({ about, choices, suggested }) => ({
+    about: english(about),
+    choices: choices.map(english),
+    suggested: english(suggested),
+  }));
+  return { decisions: decisions.map(english), questions: asked, losses: losses.map(english) };
+}
+
+/** Spells out the options that answer a question about single columns. */
+function optionLines({ choices, answers }: Question): readonly string[] {
+  return answers.flatMap(({ units = {}, outliers = {} }, place) => {
+    const options = [
+      ...Object.entries(units).map(([column, { unit }]) => `--unit ${shellWord(`${column}=${unit}`)}`),
+      ...Object.entries(outliers).map(([column, choice]) => `--outliers ${shellWord(`${column}=${choice}`)}`),
+    ];
+    return options.length === 0 ? [] : [`    ${english(choices[place] ?? '')}: ${options.join(' ')}`];
+  });
 }

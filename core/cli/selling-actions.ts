@@ -7,6 +7,11 @@ import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { withAnswer } from '../dataset/import/answers.ts';
+import { answersForLater } from '../dataset/import/column-units.ts';
+import type { Reading } from '../dataset/import/reading.ts';
+import { stepOf } from '../dataset/table/rounding.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
+import { sureSpelling } from '../dataset/units/spelling.ts';
 import { isPresetName, savePreset } from '../services/import-presets.ts';
 import type { Participant } from '../services/participant.ts';
 import {
@@ -24,9 +29,10 @@ import { depositOf } from '../sharing/trade/market.ts';
 import { askingOthers } from './answers.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import { errorView, offerView, trialView } from './json-views.ts';
+import { warnOfMisreadUnits } from './misread-words.ts';
 import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
-import { type AnswerOptions, answersIn, readingLines } from './reading-answers.ts';
+import { type AnswerOptions, answersIn, readingLines, readingView } from './reading-answers.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
@@ -37,7 +43,6 @@ export interface TableOptions extends HomeOptions, AnswerOptions {
   readonly savePreset?: string;
   readonly columns?: readonly string[];
   readonly for?: string;
-  readonly unit: readonly string[];
   readonly name?: string;
   readonly pseudonym: string;
   readonly scale?: readonly string[];
@@ -57,52 +62,62 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   const answers = withAnswer(chosen?.answers ?? {}, answersIn(options));
   if (options.for !== undefined) {
     const { requirement } = await requestNamed(participant, id32(options.for, 'request'));
-    for (const slot of requirement.slots) if (slot.kind === 'number') units.set(slot.asks, slot.unit);
-  }
-  for (const pair of options.unit) {
-    const at = pair.lastIndexOf('=');
-    if (at < 1) throw argumentInvalid(`--unit takes COLUMN=UNIT, not "${pair}"`);
-    units.set(pair.slice(0, at), pair.slice(at + 1));
+    for (const slot of requirement.slots) if (slot.kind === 'number') units.set(slot.asks, sureSpelling(slot.unit));
   }
   warnIgnored('--scale', options.scale, 'every decimal place is kept');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
   const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
-  const decided: string[] = [];
+  let read: Reading | undefined;
+  const onReading = (reading: Reading) => {
+    read = reading;
+    for (const line of readingLines(reading)) tell(line);
+  };
   const { datasetId } = await importTable(
     participant,
     files,
     {
       units,
-      numeric: options.unit.map((pair) => pair.slice(0, pair.lastIndexOf('='))),
       pseudonymIndex,
       answers,
-      onReading: (reading) => decided.push(...readingLines(reading)),
+      onReading,
       ...(columns === null ? {} : { columns }),
       ...(options.name ? { name: options.name } : {}),
     },
     { signal },
   );
+  const reading = read as Reading;
+  const chosenUnits = Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit]);
   if (options.savePreset !== undefined)
     await savePreset(documents, {
       name: options.savePreset,
       header: await readHeader(files, answers),
-      answers,
-      units: Object.fromEntries(units),
+      answers: answersForLater(reading, answers),
+      units: Object.fromEntries([...units, ...chosenUnits]),
       columns,
     });
-  addResult({ datasetId });
+  addResult({ datasetId, ...readingView(reading) });
   print(`dataset ${datasetId}`);
   printColumns(await (await participant.tables).document(datasetId));
-  for (const line of decided) tell(line);
+  if (reading.questions.length + reading.losses.length > 0)
+    print(
+      `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset remove ${datasetId}`, options.home)}`,
+    );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
 function printColumns({ columns, rows }: TableDocument): void {
   addResult({ rows, columns: columns.map(({ title, kind, unit, rounded }) => ({ title, kind, unit, rounded })) });
   print(`${rows} rows`);
-  for (const [position, { kind, title, unit, rounded }] of columns.entries())
-    print(`column ${position + 1} "${title}": ${kind}${unit === '' || kind === 'time' ? '' : `, ${unit}`}${rounded ? ', ROUNDED' : ''}`);
+  for (const [position, column] of columns.entries()) {
+    const { kind, title, unit, rounded } = column;
+    const details = [
+      kind,
+      ...(unit === '' || kind === 'time' ? [] : [unitForPeople(unit)]),
+      ...(rounded ? [`ROUNDED to steps of ${stepOf(column)}`] : []),
+    ];
+    print(`column ${position + 1} "${title}": ${details.join(', ')}`);
+  }
 }
 
 const proverWords = {
@@ -127,7 +142,8 @@ export async function publish(participant: Participant, datasetId: string, home:
 /** Returns the dataset's id for version 2 trades. A version 1 dataset must first be imported again, which gives it a new id. */
 async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
-  const { datasetId } = await tableOfDataset(participant, asked);
+  const { datasetId, name } = await tableOfDataset(participant, asked);
+  await warnOfMisreadUnits(participant.home, datasetId, name);
   if (datasetId !== asked) tell(`dataset ${datasetId}\nThis is the same data, imported again for version 2.`);
   return datasetId;
 }

@@ -65,3 +65,10 @@ function unknown(datasetId: Hex): never {
     { data: { id: datasetId } },
   );
 }
+
+/** Records the owner's word that the units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
+export async function confirmUnits(participant: Participant, datasetId: Hex): Promise<void> {
+  await datasetNamed(participant, datasetId);
+  const tables = await participant.tables;
+  if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
+}

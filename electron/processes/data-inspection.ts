@@ -2,12 +2,13 @@
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { Said } from '../../core/base/sentence.ts';
+import { type Said, sentenceOf } from '../../core/base/sentence.ts';
+import { fileUnitOf } from '../../core/dataset/import/column-units.ts';
 import { nameOf } from '../../core/dataset/import/decisions.ts';
 import type { NumberSummary } from '../../core/dataset/import/numbers.ts';
 import { plainDecimal } from '../../core/dataset/import/numbers.ts';
 import { type PreviewRow, previewOf } from '../../core/dataset/import/preview.ts';
-import type { ColumnReading, Reading } from '../../core/dataset/import/reading.ts';
+import type { ColumnReading, ColumnRecipe, Reading } from '../../core/dataset/import/reading.ts';
 import type { Sketch } from '../../core/dataset/import/sketch.ts';
 import { COLUMNS_MAX } from '../../core/dataset/table/constants.ts';
 import { type InspectionView, titleLengthMax, unitLengthMax } from '../views.ts';
@@ -16,6 +17,7 @@ import { clipped } from './data-columns.ts';
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
+const ANSWER_LENGTH_MAX = 1000;
 
 /**
  * An `InspectionView` without the file's token. The token is the id by which a window refers to the file.
@@ -28,7 +30,7 @@ type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<Inspectio
  * If a faulty row lies far from the start of the file, this function reads the file again to show that row in the preview.
  */
 export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
-  const { rows, header, columns, series, time, decisions, questions, recipe } = reading;
+  const { rows, header, columns, series, time, decisions, questions, losses, recipe } = reading;
   const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
   const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
   const found = series.length > 0 ? series : columns;
@@ -38,19 +40,21 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
     rows,
     layout: layoutView(recipe),
     columns: found.map(({ name, unit, kind, missing, min, max }, place) => {
-      const { numbers, sketch, position = 0 } = recipes[place] ?? {};
+      const column = recipes[place] as ColumnRecipe;
+      const { numbers, sketch, position } = column;
       const isTime = time !== null && kind === 'time' && time.columns.includes(name);
       return {
         name: clipped(name, titleLengthMax),
         unit: clipped(unit ?? '', unitLengthMax),
+        fileUnit: clipped(fileUnitOf(column), ANSWER_LENGTH_MAX),
         type: typeOf(kind),
-        id: series.length > 0 ? clipped(name, titleLengthMax) : `(column ${position + 1})`,
+        id: column.id.length <= titleLengthMax || series.length > 0 ? clipped(column.id, titleLengthMax) : `(column ${position + 1})`,
         missing,
         least: figure(isTime ? time.first : min),
         greatest: figure(isTime ? time.last : max),
-        mean: kind === 'number' && numbers !== undefined ? meanOf(numbers) : null,
+        mean: kind === 'number' ? meanOf(numbers) : null,
         // A dataset has at most COLUMNS_MAX columns, so further columns get no chart.
-        sketch: kind === 'number' && sketch !== undefined && place < COLUMNS_MAX ? rangesOf(sketch) : [],
+        sketch: kind === 'number' && place < COLUMNS_MAX ? rangesOf(sketch) : [],
       };
     }),
     time: time === null ? null : { first: figure(time.first), last: figure(time.last) },
@@ -61,6 +65,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
+    losses: losses.map((words) => ({ column: clipped(String(sentenceOf(words).values[0]), titleLengthMax), words })),
     // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
     // `layout` has a field for each of these three.
     questions: questions.flatMap(({ about, suggested, choices, answers }) =>

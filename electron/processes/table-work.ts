@@ -28,10 +28,7 @@ const expected = z.object({
 const choices = z.object({
   units: z.map(z.string().max(1000), z.string().max(1000)),
   fileName: z.string().max(4096).exactOptional(),
-  picked: z
-    .array(z.tuple([position, z.string().max(1000)]))
-    .max(1024)
-    .exactOptional(),
+  picked: z.array(position).max(1024).exactOptional(),
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
   answers: readingAnswers.exactOptional(),
 });
@@ -57,6 +54,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
   finishImport: { takes: [id], writes: (datasetId) => datasetId },
   remove: { takes: [id], writes: (datasetId) => datasetId },
+  misreadUnits: { takes: [id] },
+  confirmUnits: { takes: [id] },
   header: { takes: [path] },
   document: { takes: [id] },
   received: { takes: [offerIdText] },

@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { ReadingAnswers } from '../../core/dataset/import/answers.ts';
 import type { Preset } from '../../core/dataset/import/preset.ts';
+import { misreadWords } from '../../core/dataset/units/misread.ts';
 import { copyWithUnits } from '../../core/services/dataset-copy.ts';
-import { datasetNamed, datasets, isRemovable, removeDataset } from '../../core/services/datasets.ts';
+import { confirmUnits, datasetNamed, datasets, isRemovable, removeDataset } from '../../core/services/datasets.ts';
 import { savePreset } from '../../core/services/import-presets.ts';
 import { importTable, requestNamed, sales, tableOfDataset } from '../../core/services/selling.ts';
 import { requireUpgraded } from '../../core/services/trade-tools.ts';
@@ -42,7 +43,7 @@ export async function datasetImport(
     /** Further files, which are joined with the first file into one table. */
     readonly morePaths?: readonly string[];
     readonly name: string;
-    readonly columns: readonly { readonly place: number; readonly unit: string }[] | null;
+    readonly columns: readonly number[] | null;
     readonly answers?: ReadingAnswers;
     readonly preset?: Preset;
     readonly pseudonymIndex: number;
@@ -50,7 +51,7 @@ export async function datasetImport(
   { signal, onProgress }: CallContext,
 ): Promise<DatasetView> {
   const { path, morePaths = [], name: called, columns, pseudonymIndex, answers = {} } = request;
-  const picked = columns === null ? {} : { picked: columns.map(({ place, unit }) => [place, unit] as const) };
+  const picked = columns === null ? {} : { picked: columns };
   const watch = { signal, onTransfer: progressOf('import', onProgress) };
   const work = await importTable(
     vault.participant,
@@ -98,6 +99,12 @@ export async function datasetRemove(vault: Vault, datasetId: Hex): Promise<Recor
   return {};
 }
 
+export async function datasetConfirmUnits(vault: Vault, datasetId: Hex): Promise<Record<string, never>> {
+  await confirmUnits(vault.participant, datasetId);
+  vault.changed('datasets');
+  return {};
+}
+
 /** Lists the profile's offers of versions 1 and 2. */
 async function offersOf({ participant }: Vault): Promise<readonly { readonly datasetId: Hex }[]> {
   return [...(await offers(participant)), ...(await sales(participant))];
@@ -129,23 +136,31 @@ async function viewOf(vault: Vault, work: DatasetWork, offered: number): Promise
   };
 }
 
-type FileFacts = Pick<DatasetView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns'>;
+type FileFacts = Pick<DatasetView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
 
 /** The placeholder for a dataset whose files are missing. */
-const noFile: FileFacts = { fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [] };
+const noFile: FileFacts = { fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [], misreadUnits: [] };
 
 async function fileOfTable({ participant }: Vault, datasetId: Hex): Promise<FileFacts | undefined> {
   const tables = await participant.tables;
   if (!existsSync(tables.ownFolder(datasetId))) return undefined;
   const { columns, rows, original } = await tables.document(datasetId);
   const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
-  return { fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView) };
+  const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
+  return { fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
 }
 
 function fileOf(document: DatasetDocument | undefined): FileFacts | undefined {
   if (document === undefined) return undefined;
   const { file, rows, schema } = document;
-  return { fileName: file.name, fileBytes: file.size, fileSha256: file.sha256, rows, columns: schema.columns.map(columnView) };
+  return {
+    fileName: file.name,
+    fileBytes: file.size,
+    fileSha256: file.sha256,
+    rows,
+    columns: schema.columns.map(columnView),
+    misreadUnits: [],
+  };
 }
 
 const filesMissing: DatasetView['obstacle'] = {

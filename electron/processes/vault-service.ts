@@ -29,7 +29,16 @@ import { tradeAnswers } from './vault-answers.ts';
 import { authorityAnswers, warnOfAuthority } from './vault-authorities.ts';
 import { catalogueAnswers } from './vault-catalogue.ts';
 import type { Topic, Vault } from './vault-context.ts';
-import { datasetCopy, datasetGet, datasetImport, datasetList, datasetPause, datasetPublish, datasetRemove } from './vault-datasets.ts';
+import {
+  datasetConfirmUnits,
+  datasetCopy,
+  datasetGet,
+  datasetImport,
+  datasetList,
+  datasetPause,
+  datasetPublish,
+  datasetRemove,
+} from './vault-datasets.ts';
 import { remoteWorkplace } from './vault-files.ts';
 import { ChainMemory } from './vault-memory.ts';
 import { VaultNotices } from './vault-notices.ts';
@@ -276,6 +285,7 @@ function answersOf(vault: Vault, watched: WatchedFiles): Omit<Answers, `watch.${
     'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(vault, datasetId as Hex, requestId as Hex),
     'dataset.publish': ({ datasetId }, context) => datasetPublish(vault, datasetId as Hex, context),
     'dataset.pause': ({ datasetId }) => datasetPause(vault, datasetId as Hex),
+    'dataset.confirm-units': ({ datasetId }) => datasetConfirmUnits(vault, datasetId as Hex),
     'dataset.remove': ({ datasetId }) => datasetRemove(vault, datasetId as Hex),
     'dataset.activity': ({ datasetId }) => datasetActivity(vault, datasetId as Hex),
     'preset.list': async () => [...(await importPresets(documents))],

@@ -297,6 +297,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'watch.end': {},
   'dataset.publish': { datasetId: id },
   'dataset.pause': { datasetId: id },
+  'dataset.confirm-units': { datasetId: id },
   'dataset.remove': { datasetId: id },
   'dataset.activity': { datasetId: id },
   'table.rows': { place: { kind: 'own', datasetId: id }, offset: 0, count: 10 },

@@ -162,8 +162,8 @@ describe('two profiles of the app', () => {
     expect(await consumer.ask('requirement.mine', {})).toHaveLength(1);
 
     // Import a dataset.
-    const columns = [0, 1].map((place) => ({ place, unit: place === 1 ? '°F' : '' }));
-    const imported = await owner.ask('dataset.import', { path: at('data.csv'), name: 'Machine', columns, ...choice });
+    const chosen = { columns: [0, 1], answers: { units: { value: { unit: '°F' } } } };
+    const imported = await owner.ask('dataset.import', { path: at('data.csv'), name: 'Machine', ...choice, ...chosen });
     expect(imported).toMatchObject({ state: 'imported', name: 'Machine', rows: ROWS, publishing: false });
     expect(imported.columns.map(({ name, unit }) => [name, unit])).toEqual([
       ['timestamp', ''],

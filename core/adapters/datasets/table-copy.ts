@@ -6,6 +6,7 @@ import { copyFile, mkdir, open, rm } from 'node:fs/promises';
 import type { Column } from '../../dataset/table/table.ts';
 import { writing } from '../system/atomic-file.ts';
 import { describeFolder, readTableDocument, tablePaths } from './table-folder.ts';
+import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** `columns` may differ from the stored columns only in their units. If the copy fails, this function deletes the folder `target`. */
 export async function copyTable(source: string, target: string, columns: readonly Column[]): Promise<void> {
@@ -17,6 +18,7 @@ export async function copyTable(source: string, target: string, columns: readonl
       if (document.original !== null) await copyDurably(tablePaths.original(source), tablePaths.original(target));
     });
     await describeFolder(target, { ...document, columns: [...columns], seed: null });
+    if ((await misreadUnitsIn(source)).length === 0) await confirmUnitsIn(target);
   } catch (error) {
     await rm(target, { recursive: true, force: true });
     throw error;

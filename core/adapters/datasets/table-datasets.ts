@@ -8,14 +8,15 @@ import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
-import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
 import { fillTable, tableOf } from '../../dataset/import/filled-table.ts';
-import type { ColumnRecipe, Reading } from '../../dataset/import/reading.ts';
+import type { Reading } from '../../dataset/import/reading.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
+import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
@@ -41,6 +42,7 @@ import {
   withTable,
   writeTableFolder,
 } from './table-folder.ts';
+import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
 export interface TableFacts {
@@ -55,15 +57,13 @@ const proofsFolder = 'readings';
 const integerText = /^-?\d+n$/;
 
 export interface ImportChoices {
-  /** The unit of each column, by column name. These units override the units found in the file. */
+  /** Units from a request or a preset, by column name. They apply where the file gives no unit. The owner's own choices are `answers`. */
   readonly units: ReadonlyMap<string, string>;
-  /** Names of number columns that the file must have. */
-  readonly numeric?: readonly string[];
   /**
-   * The columns or series to import. By default, all are imported. In a file with one row per sensor and time, each sensor is a series.
-   * In each pair, `index` is the position of a column or series in the result of `inspectTable`, and `unit` is the unit to give it.
+   * The columns or series to import, by their positions in the result of `inspectTable`. By default, all are imported.
+   * In a file with one row per sensor and time, each sensor is a series.
    */
-  readonly picked?: readonly (readonly [index: number, unit: string])[];
+  readonly picked?: readonly number[];
   /** The names of the columns or series to import. Ignored if `picked` is set. */
   readonly columns?: readonly string[];
   /** The file name that the buyer sees. The default is the name of the imported file. */
@@ -103,7 +103,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, numeric, fileName, picked, columns: names, answers, onReading }: ImportChoices,
+    { units, fileName, picked, columns: names, answers, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -112,28 +112,29 @@ export class TableDatasets {
     const reading = await inspectTable(
       source,
       { ...(signal ? { signal } : {}), onProgress: tellHalf },
-      { defaultsToUtc: true, ...answers },
+      withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
     );
     isInspected = true;
     onReading?.(reading);
-    const { recipe } = reading;
     const found = reading.series.length > 0 ? reading.series : reading.columns;
-    const chosen = picked === undefined ? indexesOfColumns(found, names) : new Map(picked);
-    if (chosen !== undefined && [...chosen.keys()].some((index) => found[index] === undefined)) throw fileChanged();
-    const lacking = numeric?.find((name) => !found.some((column) => column.name === name && column.kind === 'number'));
-    if (lacking !== undefined) throw noNumberColumn(lacking);
-    const withUnit = (column: ColumnRecipe, index: number) => ({
-      ...column,
-      unit: chosen?.get(index) ?? units.get(column.name) ?? column.unit,
-    });
-    const hasSeries = reading.series.length > 0;
-    const columns = hasSeries ? recipe.columns : recipe.columns.map(withUnit);
-    const series = new Map([...recipe.series].map(([name, column], index) => [name, withUnit(column, index)]));
-    const kept = chosen === undefined ? {} : { columns: new Set(chosen.keys()) };
+    const chosen = picked ?? indexesOfColumns(found, names);
+    if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();
+    const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
     const original = originalOf(await inputFiles(source));
-    const changed = { ...reading, recipe: { ...recipe, columns, series } };
     const named = { ...original, name: fileName ?? original.name };
-    return writeTableFolder(datasetPaths.imported(this.#home, datasetId), (room) => fillTable(changed, kept, room), named, signal);
+    const folder = datasetPaths.imported(this.#home, datasetId);
+    const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), named, signal);
+    await confirmUnitsIn(folder);
+    return document;
+  }
+
+  /** Returns the columns whose recorded unit disagrees with the original file. */
+  misreadUnits(datasetId: Hex): Promise<readonly MisreadUnit[]> {
+    return misreadUnitsIn(this.ownFolder(datasetId));
+  }
+
+  confirmUnits(datasetId: Hex): Promise<void> {
+    return confirmUnitsIn(this.ownFolder(datasetId));
   }
 
   /**
@@ -367,17 +368,14 @@ export class TableDatasets {
   }
 }
 
-/**
- * Returns a map whose keys are the indexes of the columns in `names`. Every value is undefined, which means "keep the column's unit".
- * @throws AppError `DATASET_NO_COLUMN`
- */
+/** @throws AppError `DATASET_NO_COLUMN` */
 function indexesOfColumns(
   found: readonly { readonly name: string }[],
   names: readonly string[] | undefined,
-): ReadonlyMap<number, undefined> | undefined {
+): readonly number[] | undefined {
   const missing = names?.find((name) => found.every((column) => column.name !== name));
   if (missing !== undefined) throw noColumn(missing);
-  return names && new Map(found.flatMap(({ name }, index) => (names.includes(name) ? [[index, undefined]] : [])));
+  return names && found.flatMap(({ name }, index) => (names.includes(name) ? [index] : []));
 }
 
 function withIntegers(_: string, value: unknown): unknown {
@@ -386,14 +384,6 @@ function withIntegers(_: string, value: unknown): unknown {
 
 function revived(_: string, value: unknown): unknown {
   return typeof value === 'string' && integerText.test(value) ? BigInt(value.slice(0, -1)) : value;
-}
-
-function noNumberColumn(name: string): AppError {
-  return new AppError('ARGUMENT_INVALID', {
-    what: say`The file has no number column "${name}".`,
-    consequence: 'Nothing was imported.',
-    remedy: 'See its columns with `vouchsafe dataset inspect`.',
-  });
 }
 
 /** Reads a cached result. Returns undefined if the file is missing or is not JSON. The caller then computes the result again. */

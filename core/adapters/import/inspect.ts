@@ -5,7 +5,7 @@ import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.
 import { withPoints } from '../../dataset/import/decimal-marks.ts';
 import type { NamedSource } from '../../dataset/import/joined-rows.ts';
 import { readFiles } from '../../dataset/import/read-files.ts';
-import type { Reading } from '../../dataset/import/reading.ts';
+import { type Reading, readTable } from '../../dataset/import/reading.ts';
 import { notForFormat, unreadable } from '../../dataset/import/refusals.ts';
 import { planOf, type RowSource } from '../../dataset/import/rows.ts';
 import { inRange } from '../../dataset/import/tables.ts';
@@ -43,6 +43,19 @@ export async function readHeader(inputs: Inputs, answers?: ReadingAnswers): Prom
     if (answers === undefined || !isAppError(error)) throw error;
     return read(answers);
   }
+}
+
+/** Returns the spellings of each column's or sensor's unit, by name. Reads only the first rows. Throws like {@link inspectTable}. */
+export async function statedUnits(inputs: Inputs): Promise<ReadonlyMap<string, readonly string[]>> {
+  const { recipe } = await withSources(inputs, {}, {}, ([{ source }]) => {
+    const rows: RowSource['rows'] = async (sink) => {
+      for (const { cells, line } of source.first) sink(cells, line);
+    };
+    return readTable({ ...source, last: [], rows });
+  });
+  const byName = Map.groupBy([...recipe.columns, ...recipe.series.values()], ({ name }) => name);
+  // If two columns have one name, nobody can tell which of them was recorded.
+  return new Map([...byName].map(([name, [first, ...others]]) => [name, others.length === 0 ? (first?.stated ?? []) : []]));
 }
 
 async function withSources<Result>(

@@ -20,6 +20,13 @@ export const dateOrders = ['day-first', 'month-first', 'year-first'] as const;
 const text = z.string().max(1000);
 const texts = z.array(text).max(1000).readonly();
 
+const unitAnswer = z.strictObject({
+  unit: text,
+  /** If set, the answer applies only to a file that gives this unit. An empty text stands for a file that gives no unit. */
+  insteadOf: text.exactOptional(),
+});
+export type UnitAnswer = z.infer<typeof unitAnswer>;
+
 /** If an answer is omitted, the importer detects or guesses the setting. An answer identifies a column by its name or its number. */
 export const readingAnswers = z.strictObject({
   encoding: z.enum(encodings).exactOptional(),
@@ -45,6 +52,10 @@ export const readingAnswers = z.strictObject({
   value: text.exactOptional(),
   /** Overrides the detected kind (number or text) of a column or sensor. Each key identifies one column or one sensor. */
   kinds: z.record(text, z.enum(['number', 'text'])).exactOptional(),
+  /** The unit of a number column or sensor. */
+  units: z.record(text, unitAnswer).exactOptional(),
+  /** Whether the values of a column or sensor that lie far from all others are real. */
+  outliers: z.record(text, z.enum(['missing', 'reading'])).exactOptional(),
   dateOrder: z.enum(dateOrders).exactOptional(),
   decimalMark: z.enum(['.', ',']).exactOptional(),
   /** Words and numbers that are real readings, and must not count as missing values. */
@@ -72,13 +83,24 @@ export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
  */
 export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
 
+/** Adds units from a request or a preset. They apply only to columns for which neither the file nor `answers` gives a unit. */
+export function withExpectedUnits(answers: ReadingAnswers, expected: Iterable<readonly [column: string, unit: string]>): ReadingAnswers {
+  const units = Object.fromEntries([...expected].map(([column, unit]) => [column, { unit, insteadOf: '' }]));
+  return Object.keys(units).length === 0 ? answers : { ...answers, units: { ...units, ...answers.units } };
+}
+
 /** Merges two sets of answers. If they conflict, the second set wins. */
-export function withAnswer(known: ReadingAnswers, { readings = [], missing = [], kinds, ...others }: ReadingAnswers): ReadingAnswers {
+export function withAnswer(
+  known: ReadingAnswers,
+  { readings = [], missing = [], kinds, units, outliers, ...others }: ReadingAnswers,
+): ReadingAnswers {
   const notOverridden = (words: readonly string[] = []) => words.filter((word) => !readings.includes(word) && !missing.includes(word));
   return {
     ...known,
     ...others,
     ...(kinds === undefined ? {} : { kinds: { ...known.kinds, ...kinds } }),
+    ...(units === undefined ? {} : { units: { ...known.units, ...units } }),
+    ...(outliers === undefined ? {} : { outliers: { ...known.outliers, ...outliers } }),
     readings: [...notOverridden(known.readings), ...readings],
     missing: [...notOverridden(known.missing), ...missing],
   };

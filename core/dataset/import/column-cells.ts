@@ -2,14 +2,14 @@
 
 import { utf8 } from '../../base/bytes.ts';
 import { type Decimal, toFixedPoint } from '../decimal.ts';
-import { SPREAD_MAX } from '../table/constants.ts';
 import { recordedUnit } from '../table/conversion.ts';
-import { powerOfTen } from '../table/integers.ts';
-import { type Column, EMPTY, INTEGER_END } from '../table/table.ts';
+import { type Column, EMPTY } from '../table/table.ts';
 import { readUnit } from '../units/spelling.ts';
+import { withoutFraction } from '../units/titles.ts';
 import { isMissingMark } from './cell-class.ts';
 import { toNumber } from './column-summary.ts';
 import { NumberReader, parseNumber } from './numbers.ts';
+import { decimalOf, keptDecimals, timeStorage, valueRangeOf } from './precision.ts';
 import type { ColumnRecipe } from './reading.ts';
 import { ownText } from './records.ts';
 import { markOf, type Plan } from './rows.ts';
@@ -17,12 +17,7 @@ import { TimeReader } from './time-reader.ts';
 import type { TimeSummary } from './time-summary.ts';
 import type { Moment } from './times.ts';
 
-const DECIMALS_LEAST = -11;
-const DECIMALS_MOST = 27;
-const NANO_DECIMALS = 9;
 const TEXTS_MAX = 1000;
-/** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
-const NUMBER_END = powerOfTen(20);
 const TITLE_BYTES_MAX = 300;
 const UNIT_BYTES_MAX = 100;
 const OTHER_TIMES = 's{since1970}';
@@ -39,16 +34,18 @@ export class ColumnCells {
   readonly #range: readonly [Decimal, Decimal] | null;
   /** Maps raw cell texts to their trimmed and normalized form. Most columns repeat a few values, so `TEXTS_MAX` entries are enough. */
   readonly #texts = new Map<string, string>();
+  readonly #hasMissingNumbers: boolean;
   #isRounded = false;
 
   constructor(recipe: ColumnRecipe, plan: Plan) {
     this.recipe = recipe;
     this.#plan = plan;
+    this.#hasMissingNumbers = recipe.sentinels.size > 0 || Number.isFinite(recipe.limit);
     this.#reader = new NumberReader(markOf(plan, recipe.position));
     const dates = recipe.kind === 'time' ? plan.dates.find(({ parts }) => parts[0]?.column === recipe.position) : undefined;
     this.#dates = dates === undefined ? null : new TimeReader(dates, plan.mark);
     this.#range = valueRangeOf(recipe);
-    const decimals = this.#range === null ? null : fittingDecimals(...this.#range, (recipe.times ?? recipe.numbers).decimals);
+    const decimals = keptDecimals(recipe);
     this.kind = decimals === null ? 'text' : 'number';
     this.#decimals = decimals ?? 0;
   }
@@ -60,15 +57,18 @@ export class ColumnCells {
     if (text === '') return EMPTY;
     if (this.#reader.read(text)) {
       const reader = this.#reader;
-      if (this.recipe.sentinels.size > 0 && this.recipe.sentinels.has(reader.digits / 10 ** reader.decimals)) return EMPTY;
+      if (this.#hasMissingNumbers && this.#isMissing(reader.digits / 10 ** reader.decimals)) return EMPTY;
       const integer = reader.digits * 10 ** (this.#decimals - reader.decimals);
       return this.#decimals >= reader.decimals && Math.abs(integer) <= Number.MAX_SAFE_INTEGER
         ? BigInt(integer)
         : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
     }
     const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, markOf(this.#plan, this.recipe.position));
-    const { sentinels } = this.recipe;
-    return number === null || (sentinels.size > 0 && sentinels.has(toNumber(number.value))) ? EMPTY : this.#store(number.value);
+    return number === null || (this.#hasMissingNumbers && this.#isMissing(toNumber(number.value))) ? EMPTY : this.#store(number.value);
+  }
+
+  #isMissing(value: number): boolean {
+    return this.recipe.sentinels.has(value) || Math.abs(value) > this.recipe.limit;
   }
 
   /** Returns this text column's value in `row`. */
@@ -77,7 +77,8 @@ export class ColumnCells {
     const known = this.#texts.get(cell);
     if (known !== undefined) return known;
     const text = cell.trim();
-    const kept = text === '' || isMissingMark(text) || this.recipe.words.has(text) ? '' : text.normalize('NFC').trim();
+    const { words, marksKept } = this.recipe;
+    const kept = text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text) ? '' : text.normalize('NFC').trim();
     if (this.#texts.size < TEXTS_MAX) this.#texts.set(ownText(cell), ownText(kept));
     return kept;
   }
@@ -89,8 +90,8 @@ export class ColumnCells {
     const title = titleOf(name);
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
-    const [, zeros, symbol = unit ?? ''] = /^0\.(0*)1 (.+)$/.exec(unit ?? '') ?? [];
-    const decimals = this.#decimals + (zeros === undefined ? 0 : zeros.length + 1);
+    const { places, unit: symbol } = withoutFraction(unit ?? '');
+    const decimals = this.#decimals + places;
     const column = { unit: cutTo(readUnit(symbol, name).recorded, UNIT_BYTES_MAX - 2), decimals };
     const [least, greatest] = this.#range.map((value) => toFixedPoint(value, this.#decimals)?.integer ?? 0n);
     return { kind: 'number', title, ...column, unit: recordedUnit(column, least as bigint, greatest as bigint), rounded: this.#isRounded };
@@ -123,22 +124,10 @@ export class TimeCells {
   constructor(title: string, times: TimeSummary, zone: string | null) {
     this.#zone = zone;
     this.#title = title;
-    const needed = times.decimals;
-    // `times.gap` is the longest gap between consecutive times, in whole seconds.
-    // If the times have fractions of a second, the real gap can be up to one second longer.
-    const gap = times.gap + (needed > 0 ? 1 : 0);
-    let decimals = needed;
-    while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
-    const { earliest, latest } = times;
-    if (earliest === null || latest === null) this.#kind = 'text';
-    else if (gap <= SPREAD_MAX) this.#kind = 'time';
-    else {
-      this.#kind = 'number';
-      const [first, last] = [earliest, latest].map(({ seconds }) => decimalOf({ seconds, nanos: 0 }));
-      decimals = fittingDecimals(first as Decimal, last as Decimal, 0) ?? DECIMALS_LEAST;
-    }
+    const { kind, decimals } = timeStorage(times);
+    this.#kind = kind;
     this.#decimals = decimals;
-    this.#isRounded = needed > Math.max(0, decimals);
+    this.#isRounded = times.decimals > Math.max(0, decimals);
   }
 
   get kind(): 'number' | 'text' {
@@ -161,30 +150,6 @@ export class TimeCells {
     if (this.#kind === 'text') return { ...column, unit: '', decimals: 0, rounded: false };
     return { ...column, unit: this.#kind === 'time' ? 's' : OTHER_TIMES, decimals: this.#decimals, rounded: this.#isRounded };
   }
-}
-
-/** Returns the minimum and maximum of a column, or null for a text column. */
-function valueRangeOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
-  if (times?.earliest && times.latest) return [decimalOf(times.earliest), decimalOf(times.latest)];
-  return kind === 'number' && numbers.least !== null && numbers.greatest !== null ? [numbers.least, numbers.greatest] : null;
-}
-
-function decimalOf({ seconds, nanos }: Moment): Decimal {
-  return { digits: BigInt(seconds) * powerOfTen(NANO_DECIMALS) + BigInt(nanos), exponent: -NANO_DECIMALS };
-}
-
-/**
- * Returns the highest number of decimal places with which a column can store all values from `least` to `greatest`.
- * The result is at most `needed`. Returns null if the values are too large for a number column.
- */
-function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
-  for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {
-    const [low, high] = [toFixedPoint(least, decimals)?.integer, toFixedPoint(greatest, decimals)?.integer];
-    if (low === undefined || high === undefined || low <= -INTEGER_END || high >= INTEGER_END || high - low > SPREAD_MAX) continue;
-    const end = decimals >= 0 ? NUMBER_END * powerOfTen(decimals) : NUMBER_END / powerOfTen(-decimals);
-    return low > -end && high < end ? decimals : null;
-  }
-  return null;
 }
 
 function titleOf(name: string): string {

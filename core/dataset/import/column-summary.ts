@@ -43,6 +43,8 @@ export class ColumnSummary {
   code: Word | null = null;
   /** The units that follow numbers in the cells. */
   readonly units = new Set<string>();
+  /** The number of cells that have a unit. */
+  withUnit = 0;
   /** Whether some cell would be a number with the other decimal mark, but is not a number with this column's decimal mark. */
   hasOtherMark = false;
   #row = -1;
@@ -51,9 +53,12 @@ export class ColumnSummary {
   readonly #cache = new Map<string, MeasuredNumber | null>();
 
   readonly #declaredMissing: ReadonlySet<number>;
+  /** Numbers above this size count as missing (outliers.ts). */
+  readonly limit: number;
 
   /** @param declaredMissing numbers that the user or the file declares as missing */
-  constructor(mark: DecimalMark, declaredMissing: ReadonlySet<number>) {
+  constructor(mark: DecimalMark, declaredMissing: ReadonlySet<number>, limit = Number.POSITIVE_INFINITY) {
+    this.limit = limit;
     this.#declaredMissing = declaredMissing;
     this.#mark = mark;
     this.#reader = new NumberReader(mark);
@@ -76,6 +81,7 @@ export class ColumnSummary {
     if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
     const value = decimals === 0 ? digits : digits / 10 ** decimals;
     if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
+    else if (Math.abs(value) > this.limit) this.missing++;
     else {
       this.numbers.add(digits, decimals);
       this.sketch.add(this.#row, value);
@@ -102,7 +108,11 @@ export class ColumnSummary {
       ([value, { count }]) => this.#declaredMissing.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
     );
     const found = new Set(missing.map(([value]) => value).filter((value) => !readings.has(String(value))));
-    for (const [value, { value: decimal, count }] of this.sentinels) if (!found.has(value)) this.numbers.addDecimal(decimal, count);
+    for (const [value, { value: decimal, count }] of this.sentinels) {
+      if (found.has(value)) continue;
+      if (Math.abs(value) > this.limit) this.missing += count;
+      else this.numbers.addDecimal(decimal, count);
+    }
     return found;
   }
 
@@ -146,9 +156,13 @@ export class ColumnSummary {
       this.#addWord(text, line);
       return;
     }
-    if (number.unit !== '') this.units.add(number.unit);
+    if (number.unit !== '') {
+      this.units.add(number.unit);
+      this.withUnit++;
+    }
     const value = toNumber(number.value);
     if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
+    else if (Math.abs(value) > this.limit) this.missing++;
     else {
       this.numbers.addDecimal(number.value);
       this.sketch.add(this.#row, value);

@@ -42,6 +42,11 @@ export function wordQuestion(word: string, isMissing: boolean): Question {
   };
 }
 
+export function markQuestion(word: string): Question {
+  const about = say`Does "${word}" stand for a missing value in a column of texts?`;
+  return { about, choices: [missing, say`text`], suggested: missing, answers: [{ missing: [word] }, { readings: [word] }] };
+}
+
 export function sentinelQuestion(value: number): Question {
   return {
     about: say`Is ${String(value)} a reading? It is far from all other values in its column.`,

@@ -1,5 +1,5 @@
 /** Parses and sums numbers in their common notations. All results are exact. */
-import { compareDecimals, type Decimal, type DecimalMark, decimalPlaces, formatDecimal, parseDecimal } from '../decimal.ts';
+import { compareDecimals, type Decimal, type DecimalMark, formatDecimal, parseDecimal } from '../decimal.ts';
 import { powerOfTen } from '../table/integers.ts';
 import { isUnit } from '../units/spelling.ts';
 
@@ -60,6 +60,8 @@ const currency = /^([$€£¥]) ?(.*)$/u;
 export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | null {
   const direct = parseDecimal(text, mark);
   if (direct !== null) return { value: direct, unit: '' };
+  // Normalizing would turn `10²` into `102`.
+  if (/\d[⁰¹²³⁴-⁹⁻₀-₉]/u.test(text)) return null;
   const plain = text
     .normalize('NFKC')
     .replaceAll(/[−–]/g, '-')
@@ -81,11 +83,33 @@ export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | n
 
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power);
 
+/** The exponent of a 32-bit float is the binary logarithm plus this bias. Reading it is much quicker than `Math.log2`. */
+const EXPONENT_BIAS = 127;
+const float = new Float32Array(1);
+const floatBits = new Uint32Array(float.buffer);
+
+/** A range of absolute values that is empty, with the number of values on each side. Zeros are not counted. */
+export interface SizeGap {
+  readonly middle: number;
+  readonly below: number;
+  readonly above: number;
+  /** Whether the values above the range are within a factor of 2. */
+  readonly isOneSize: boolean;
+}
+
 /** Tracks the count, the minimum, the maximum and the exact sum of a column's numbers. */
 export class NumberSummary {
   count = 0;
   /** The largest number of decimal places in any value, ignoring trailing zeros. */
   decimals = 0;
+  /** The value nearest to 0, and the value whose last digit has the lowest place. Both ignore zeros, and are null until there is one. */
+  smallest: Decimal | null = null;
+  finest: Decimal | null = null;
+  #smallestSize = Number.POSITIVE_INFINITY;
+  /** The power of ten of the last digit of `finest`. */
+  #finestPlace = Number.POSITIVE_INFINITY;
+  /** How many values have each binary exponent. Zeros are not counted. */
+  readonly #sizes = new Uint32Array(256);
   #least = Number.POSITIVE_INFINITY;
   #greatest = Number.NEGATIVE_INFINITY;
   /** The minimum and the maximum of the values passed to {@link add}. Each is stored as its digits and its number of decimal places. */
@@ -123,17 +147,51 @@ export class NumberSummary {
       this.#ends[2] = digits;
       this.#ends[3] = decimals;
     }
-    if (decimals > this.decimals) {
-      let needed = decimals;
-      for (let rest = digits; needed > this.decimals && rest % 10 === 0; rest /= 10) needed--;
-      this.decimals = needed;
-    }
+    if (digits === 0) return;
+    const size = Math.abs(value);
+    this.#countSize(size, 1);
+    // The second test is true only if the value has a digit below the last digit of `finest`.
+    const finerPlaces = this.#finestPlace + decimals;
+    if (size < this.#smallestSize || (finerPlaces > 0 && digits % 10 ** finerPlaces !== 0))
+      this.#noteExample({ digits: BigInt(digits), exponent: -decimals }, size);
+  }
+
+  #countSize(size: number, times: number): void {
+    float[0] = size;
+    const exponent = (floatBits[0] as number) >>> 23;
+    this.#sizes[exponent] = (this.#sizes[exponent] as number) + times;
+  }
+
+  #noteExample(value: Decimal, size: number): void {
+    if (size < this.#smallestSize || this.smallest === null) [this.smallest, this.#smallestSize] = [value, size];
+    if (value.exponent >= this.#finestPlace) return;
+    let place = value.exponent;
+    for (let rest = value.digits; rest % 10n === 0n; rest /= 10n) place++;
+    if (place >= this.#finestPlace) return;
+    [this.finest, this.#finestPlace] = [value, place];
+    this.decimals = Math.max(0, -place);
+  }
+
+  /** Lists the ranges of sizes that have no value and span a ratio of at least 2^bits, from small sizes to large ones. */
+  gaps(bits: number): readonly SizeGap[] {
+    const used = [...this.#sizes.entries()].filter(([, count]) => count > 0);
+    const total = (part: typeof used) => part.reduce((sum, [, count]) => sum + count, 0);
+    return used.flatMap(([exponent], place) => {
+      const [last = exponent] = used[place - 1] ?? [];
+      if (exponent - last <= bits) return [];
+      const middle = 2 ** ((exponent + last) / 2 - EXPONENT_BIAS);
+      return [{ middle, below: total(used.slice(0, place)), above: total(used.slice(place)), isOneSize: place === used.length - 1 }];
+    });
   }
 
   /** Adds `value` to the summary. `times` is the number of cells that hold this value. */
   addDecimal(value: Decimal, times = 1): void {
     this.count += times;
-    this.decimals = Math.max(this.decimals, decimalPlaces(value));
+    if (value.digits !== 0n) {
+      const size = Math.abs(Number(value.digits) * 10 ** value.exponent);
+      this.#countSize(size, times);
+      this.#noteExample(value, size);
+    }
     if (this.#leastLong === null || compareDecimals(value, this.#leastLong) < 0) this.#leastLong = value;
     if (this.#greatestLong === null || compareDecimals(value, this.#greatestLong) > 0) this.#greatestLong = value;
     this.#sumLong = sumOf(this.#sumLong, { ...value, digits: value.digits * BigInt(times) });

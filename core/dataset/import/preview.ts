@@ -1,8 +1,9 @@
 /** Builds the import preview. It shows the first rows and the rows that have a problem, with the kind of each cell. */
 
 import { isMissingMark } from './cell-class.ts';
+import { toNumber } from './column-summary.ts';
 import type { Row } from './layout.ts';
-import { parseNumber, plainDecimal } from './numbers.ts';
+import { parseNumber } from './numbers.ts';
 import type { ColumnRecipe, Reading } from './reading.ts';
 import { markOf } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
@@ -65,11 +66,17 @@ export async function previewOf({ recipe, troubles }: Reading): Promise<Preview>
   };
 }
 
-function kindOf(text: string, { kind, words, sentinels, odd }: ColumnRecipe, mark: '.' | ',', hasTime: boolean): CellKind {
-  if (text === '' || isMissingMark(text) || words.has(text)) return 'missing';
+function kindOf(
+  text: string,
+  { kind, words, sentinels, limit, odd, marksKept }: ColumnRecipe,
+  mark: '.' | ',',
+  hasTime: boolean,
+): CellKind {
+  if (text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text)) return 'missing';
   if (kind === 'time') return hasTime ? 'time' : 'odd';
   if (odd.some((word) => word.text === text)) return 'odd';
   if (kind !== 'number') return 'text';
   const number = parseNumber(text, mark);
-  return number === null || sentinels.has(Number(plainDecimal(number.value))) ? 'missing' : 'number';
+  const value = number && toNumber(number.value);
+  return value === null || sentinels.has(value) || Math.abs(value) > limit ? 'missing' : 'number';
 }

@@ -7,6 +7,7 @@ import { type Said, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './column-kinds.ts';
 import { ColumnSummary, toNumber, type Word } from './column-summary.ts';
+import { settleUnits } from './column-units.ts';
 import {
   columnDecisions,
   describeClock,
@@ -21,6 +22,8 @@ import {
   wordQuestion,
 } from './decisions.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './numbers.ts';
+import { outliersOf } from './outliers.ts';
+import { lossOf, timeLoss, timeStorage } from './precision.ts';
 import { ownText } from './records.ts';
 import { RowSorter } from './row-sorter.ts';
 import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
@@ -70,6 +73,8 @@ export interface Reading {
   readonly series: readonly SeriesReading[];
   readonly decisions: readonly Said[];
   readonly questions: readonly Question[];
+  /** What an import would round, with an example for each column. The first value of each sentence is the column's name. */
+  readonly losses: readonly Said[];
   /** The line numbers of the first few problem rows. Such a row has an invalid time, or a text in a mostly numeric column. */
   readonly troubles: readonly number[];
   readonly recipe: Recipe;
@@ -88,13 +93,24 @@ export interface Recipe {
 }
 
 export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {
+  /** Identifies the column in the answers. This is its name, unless another column has the same name. */
+  readonly id: string;
   readonly position: number;
+  /** The spellings of the column's unit in the header, in the cells and in a column of units. */
+  readonly stated: readonly string[];
   readonly numbers: NumberSummary;
   /** Set only for time columns. */
   readonly times: TimeSummary | null;
   /** The words that stand for a missing value. `sentinels` has the numbers that stand for a missing value. */
   readonly words: ReadonlySet<string>;
   readonly sentinels: ReadonlySet<number>;
+  /** Numbers above this size count as missing. */
+  readonly limit: number;
+  /** In a text column, a mark such as `none` may be a real value. The owner has said so for `marksKept`, and is asked about the others. */
+  readonly marksKept: ReadonlySet<string>;
+  readonly doubtfulMarks: readonly string[];
+  /** The unit that only some of the cells have, such as the `%` in a column of `0.45` and `50 %`. */
+  readonly unitOfSome: string | null;
   readonly odd: readonly Word[];
   readonly sketch: Sketch;
 }
@@ -125,8 +141,20 @@ export async function readTable(
     plan = { ...plan, singleHours: new Map([...single].map((hour) => [hour, repeatedHour])) };
     pass = await readRows(source, plan, answers);
   }
-  if (pass.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, plan, pass, scratch));
-  return readingOf(source, plan, pass, answers);
+  const described = async (used: Plan, made: Pass): Promise<Reading> => {
+    if (made.times.order === 'unsorted') await withScratch((scratch) => compareUnsorted(source, used, made, scratch));
+    return readingOf(source, used, made, answers);
+  };
+  let reading = await described(plan, pass);
+  const { limits, realTimes, decisions, questions } = outliersOf(reading, answers);
+  if (limits.size > 0 || realTimes !== null) {
+    const { series, columns } = reading.recipe;
+    const keyed = series.size > 0 ? [...series] : columns.map((column) => [column.position, column] as const);
+    const limitsByKey = new Map<string | number, number | undefined>(keyed.map(([key, { id }]) => [key, limits.get(id)]));
+    if (realTimes !== null) plan = { ...plan, realTimes };
+    reading = await described(plan, await readRows(source, plan, answers, limitsByKey));
+  }
+  return { ...reading, decisions: [...reading.decisions, ...decisions], questions: [...reading.questions, ...questions] };
 }
 
 /**
@@ -171,14 +199,22 @@ interface SeriesSummary {
   rows: number;
 }
 
-async function readRows(source: RowSource, plan: Plan, { missing = [] }: ReadingAnswers): Promise<Pass> {
+/** `limits` has the size above which numbers count as missing, by the position of a column or the key of a sensor. */
+async function readRows(
+  source: RowSource,
+  plan: Plan,
+  { missing = [] }: ReadingAnswers,
+  limits?: ReadonlyMap<string | number, number | undefined>,
+): Promise<Pass> {
   const declaredMissing = new Set(
     [...missing, ...missingInTitles(plan.layout)]
       .flatMap((text) => (parseNumber(text, '.') ?? parseNumber(text, ','))?.value ?? [])
       .map(toNumber),
   );
   const { layout, mark, series: seriesColumns } = plan;
-  const columns = Array.from({ length: layout.width }, (_, column) => new ColumnSummary(markOf(plan, column), declaredMissing));
+  const summaryOf = (column: number, key: string | number) => new ColumnSummary(markOf(plan, column), declaredMissing, limits?.get(key));
+  const sensorSummary = (key: string) => summaryOf(seriesColumns?.value ?? 0, key);
+  const columns = Array.from({ length: layout.width }, (_, column) => summaryOf(column, column));
   // A time column needs only a count of its missing cells. So its summary receives only the rows that have no time.
   const timeColumns = new Set(plan.time?.parts.map(({ column }) => column));
   const times = new TimeSummary();
@@ -204,7 +240,7 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
       else if (found === 'other') dates.set(position, null);
     }
     if (seriesColumns === null) return;
-    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), markOf(plan, seriesColumns.value), declaredMissing);
+    const sensor = seriesNamed(series, sensorOf(cells, seriesColumns), sensorSummary);
     if (sensor === null) return;
     sensor.rows++;
     const unit = seriesColumns.unit < 0 ? '' : (cells[seriesColumns.unit] ?? '').trim();
@@ -225,15 +261,10 @@ async function readRows(source: RowSource, plan: Plan, { missing = [] }: Reading
   };
 }
 
-function seriesNamed(
-  series: Map<string, SeriesSummary>,
-  name: string,
-  mark: Plan['mark'],
-  declaredMissing: ReadonlySet<number>,
-): SeriesSummary | null {
+function seriesNamed(series: Map<string, SeriesSummary>, name: string, summaryOf: (name: string) => ColumnSummary): SeriesSummary | null {
   const known = series.get(name);
   if (known !== undefined || series.size >= SERIES_MAX) return known ?? null;
-  const begun = { times: new TimeSummary(), values: new ColumnSummary(mark, declaredMissing), units: new Set<string>(), rows: 0 };
+  const begun = { times: new TimeSummary(), values: summaryOf(name), units: new Set<string>(), rows: 0 };
   series.set(ownText(name), begun);
   return begun;
 }
@@ -277,12 +308,15 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   const filled = recipes.filter(({ position }) => !isEmptyAndUnnamed(plan, pass, position));
   if (filled.length < layout.width)
     decisions.push(say`Number of empty, unnamed columns that are left out: ${layout.width - filled.length}.`);
-  const kept = filled.filter(({ position }) => !countsRows(plan, pass, position));
-  if (kept.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
-  const series = settleSeries(pass, recipes[plan.series?.value ?? -1], known, decisions);
+  const numbered = filled.filter(({ position }) => !countsRows(plan, pass, position));
+  if (numbered.length < filled.length) decisions.push(say`An unnamed column holds only row numbers and is left out.`);
+  const sensors = settleSeries(pass, recipes[plan.series?.value ?? -1], known, decisions);
   if (pass.series.size >= SERIES_MAX)
     decisions.push(say`Only the first ${SERIES_MAX} sensors are read. Split the file to import any others.`);
-  const recorded = series.length > 0 ? series.map(({ recipe }) => recipe) : kept;
+  const recorded = settleUnits(sensors.length > 0 ? sensors.map(({ recipe }) => recipe) : numbered, answers, decisions, questions);
+  const series = sensors.map((sensor, place) => ({ ...sensor, recipe: recorded[place] as ColumnRecipe }));
+  // The file's own columns are not recorded if its sensors are, so their units need no report.
+  const kept = series.length > 0 ? settleUnits(numbered, {}, [], []) : recorded;
   describeMissing(recorded, answers, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
@@ -291,13 +325,16 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   else decisions.push(say`No column holds the times of the rows.`);
   if (hasTime && plan.zone !== null && pass.notes.clock?.isUsed) describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
   if (hasTime) decisions.push(...timeWarnings(pass));
+  const timeNames = time?.parts.map(({ column }) => nameOf(layout, column)) ?? [];
+  const losses = [
+    hasTime ? timeLoss(timeNames.join(' '), times, timeStorage(times).decimals) : null,
+    ...recorded.map((column) => (column.times === times ? null : lossOf(column))),
+  ];
   return {
     rows: pass.rows,
     header: layout.names,
     columns: kept.map((recipe) => columnReading(recipe, pass.columns[recipe.position] as ColumnSummary)),
-    time: hasTime
-      ? { columns: time.parts.map(({ column }) => nameOf(layout, column)), ...spanOf(times, offset), order: times.order }
-      : null,
+    time: hasTime ? { columns: timeNames, ...spanOf(times, offset), order: times.order } : null,
     series: series.map(({ sensor, recipe }) => ({
       ...columnReading(recipe, sensor.values),
       rows: sensor.rows,
@@ -305,6 +342,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
     })),
     decisions,
     questions,
+    losses: losses.filter((loss) => loss !== null),
     troubles: troublesOf(pass, kept),
     recipe: {
       source,

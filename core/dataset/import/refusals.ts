@@ -138,6 +138,14 @@ export function otherUnit(column: string, file: GivenUnit, model: GivenUnit): Ap
   );
 }
 
+export function noNumberColumn(name: string): AppError {
+  return new AppError('ARGUMENT_INVALID', {
+    what: say`The file has no number column "${name}".`,
+    consequence: 'Nothing was imported.',
+    remedy: 'See its columns with `vouchsafe dataset inspect`.',
+  });
+}
+
 export function noColumn(name: string): AppError {
   return new AppError(
     'DATASET_NO_COLUMN',

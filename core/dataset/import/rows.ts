@@ -65,6 +65,8 @@ export interface Plan {
    * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
    */
   readonly singleHours: ReadonlyMap<string, RepeatedHour>;
+  /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
+  readonly realTimes?: readonly [from: number, to: number];
 }
 
 /** Notes about skipped and incomplete rows. */
@@ -132,7 +134,7 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
 
 /** Visits each data row. @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file */
 export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
-  const { layout, mark, time, zone, series } = plan;
+  const { layout, mark, time, zone, series, realTimes } = plan;
   const clock = zone && new ZoneClock(zone, plan.singleHours);
   const notes: RowNotes = { ...noNotes, misdatedLines: [], clock };
   const reader = time === null ? null : new TimeReader(time, mark);
@@ -148,7 +150,8 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
     }
     if (hasTime && reader !== null && reader.offset === null && clock !== null)
       reader.settle(clock.offsetOf(reader.seconds, series === null ? '' : sensorOf(cells, series)));
-    visit(cells, line, hasTime ? reader : null);
+    const isReal = realTimes === undefined || (reader !== null && reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
+    visit(cells, line, hasTime && isReal ? reader : null);
   };
   const release = (): void => {
     const released = held.splice(0);

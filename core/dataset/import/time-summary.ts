@@ -19,6 +19,10 @@ export class TimeSummary {
   hoursBack = 0;
   /** The longest gap between consecutive rows, in seconds. */
   gap = 0;
+  /** The last time before the longest gap, and the number of times up to there. */
+  beforeGap = { seconds: 0, count: 0 };
+  /** A time whose last digit has the lowest place. */
+  finest: Moment | null = null;
   /** True if the times never decrease and all rows without a time come last. */
   isInOrder = true;
   #hasSkipped = false;
@@ -26,6 +30,7 @@ export class TimeSummary {
   #lastSeconds = 0;
   #lastNanos = 0;
   #lastSorted: Moment | null = null;
+  #sorted = 0;
 
   /** Records a row without a time. */
   skip(): void {
@@ -34,7 +39,12 @@ export class TimeSummary {
 
   add(seconds: number, nanos: number): void {
     if (this.#hasSkipped) this.isInOrder = false;
-    while (nanos !== 0 && nanos % 10 ** (9 - this.decimals) !== 0) this.decimals++;
+    while (nanos !== 0 && nanos % 10 ** (9 - this.decimals) !== 0) {
+      this.decimals++;
+      this.finest = { seconds, nanos };
+    }
+    if (this.finest === null || (this.decimals === 0 && this.finest.seconds % 10 === 0 && seconds % 10 !== 0))
+      this.finest = { seconds, nanos };
     if (this.count++ === 0) {
       this.earliest = { seconds, nanos };
       this.latest = this.earliest;
@@ -47,7 +57,11 @@ export class TimeSummary {
         this.stepsBack++;
         if (this.#lastSeconds - seconds <= 3600) this.hoursBack++;
       }
-      this.gap = Math.max(this.gap, Math.abs(seconds - this.#lastSeconds));
+      if (this.stepsBack > 0 && !this.#rises) this.beforeGap.count++;
+      if (Math.abs(seconds - this.#lastSeconds) > this.gap) {
+        this.gap = Math.abs(seconds - this.#lastSeconds);
+        this.beforeGap = step > 0 ? { seconds: this.#lastSeconds, count: this.count - 1 } : { seconds, count: 1 };
+      }
       if (step > 0 && isLater(seconds, nanos, this.latest as Moment)) this.latest = { seconds, nanos };
       else if (step < 0 && !isLater(seconds, nanos, this.earliest as Moment)) this.earliest = { seconds, nanos };
     }
@@ -64,8 +78,12 @@ export class TimeSummary {
     if (last === null) {
       this.repeated = 0;
       this.gap = 0;
-    } else if (isLater(time.seconds, time.nanos, last)) this.gap = Math.max(this.gap, time.seconds - last.seconds);
-    else this.repeated++;
+    } else if (!isLater(time.seconds, time.nanos, last)) this.repeated++;
+    else if (time.seconds - last.seconds > this.gap) {
+      this.gap = time.seconds - last.seconds;
+      this.beforeGap = { seconds: last.seconds, count: this.#sorted };
+    }
+    this.#sorted++;
   }
 
   get order(): TimeOrder {

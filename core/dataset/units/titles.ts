@@ -13,8 +13,11 @@ export function unitInCell(cell: string): string | null {
   return noUnit.has(unit.toLowerCase()) ? null : unit;
 }
 
-/** Matches a unit with a power of ten before it, such as `0.1 °C`. The groups are the zeros after the point, and the unit. */
-export const inFractions = /^0[.,](0{0,8})1 ?(\D.*)$/su;
+/** Splits a spelling such as `0.1 °C` into its fraction, the decimal places of that fraction, and the unit. */
+export function withoutFraction(spelling: string): { readonly fraction: string; readonly places: number; readonly unit: string } {
+  const [, zeros, unit = spelling] = /^0[.,](0{0,8})1 ?([^\d\s].*)$/su.exec(spelling) ?? [];
+  return zeros === undefined ? { fraction: '', places: 0, unit } : { fraction: `0.${zeros}1 `, places: zeros.length + 1, unit };
+}
 
 /** Units at the end of a column name, as in `power_kw`. */
 const endings =
@@ -74,7 +77,7 @@ function find(name: string): Found | null {
 
 /** @param before the text of the previous pair of brackets in the name */
 function isUnitInBrackets(name: string, { 0: whole, 1: inner = '', index }: RegExpExecArray, before: string): boolean {
-  const unit = inFractions.exec(inner)?.[2] ?? inner.trim();
+  const { unit } = withoutFraction(inner.trim());
   if (!isUnit(unit)) return false;
   // The brackets in `Sensor(s)` and `Temperature (min)` do not hold units.
   if (unit === 'min') return /time|dur|interval|period|zeit|dauer/i.test(name);

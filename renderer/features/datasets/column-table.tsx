@@ -1,5 +1,8 @@
 /** The table in the import form where the user selects columns and sets their types and units. */
 import { memo, startTransition, useEffect, useState } from 'react';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { isSameUnit, readUnit, sureSpelling } from '../../../core/dataset/units/spelling.ts';
+import { withoutFraction } from '../../../core/dataset/units/titles.ts';
 import { type InspectionView, unitLengthMax } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDecimal } from '../../model/figures.ts';
@@ -77,7 +80,7 @@ export const ColumnTable = memo(function ColumnTable({
 });
 
 const ColumnRow = memo(function ColumnRow({
-  column: { id, name, unit: found, type, missing, least, mean, greatest, sketch },
+  column: { id, name, unit: found, fileUnit, type, missing, least, mean, greatest, sketch },
   choice,
   place,
   onChange,
@@ -92,6 +95,9 @@ const ColumnRow = memo(function ColumnRow({
   const t = useTexts('datasets');
   const language = useLanguage();
   const { isRecorded, unit } = choice;
+  // Braces mark a unit that the user chose not to convert.
+  const shown = unit ?? found.replace(/\{(.*)\}$/su, '$1');
+  const help = type === 'number' && isRecorded ? unitHelp(t, name, (unit ?? found).trim(), fileUnit) : '';
   return (
     <tr data-recorded={isRecorded}>
       <th scope="row">
@@ -111,7 +117,8 @@ const ColumnRow = memo(function ColumnRow({
           <TextField
             label={t('columns.unit-of', { column: name })}
             hideLabel
-            value={unit ?? found}
+            value={shown}
+            {...(help === '' ? {} : { help })}
             maxLength={unitLengthMax}
             isDisabled={!isRecorded}
             onChange={(typed) => onChange(place, { ...choice, unit: typed })}
@@ -130,6 +137,22 @@ const ColumnRow = memo(function ColumnRow({
     </tr>
   );
 });
+
+/** Says how a unit will be recorded, unless that is obvious. */
+function unitHelp(t: ReturnType<typeof useTexts>, title: string, spelling: string, inFile: string): string {
+  const { unit } = withoutFraction(spelling);
+  const { recorded, meanings } = readUnit(unit, title);
+  const own = readUnit(withoutFraction(inFile).unit, title);
+  const isFromFile = inFile === '' || spelling.includes(inFile) || own.meanings.some((code) => isSameUnit(code, recorded));
+  const choices = meanings.map((code) => sureSpelling(code, title)).join(', ');
+  const notes = [
+    meanings.length > 1 && t('unit.several', { choices }),
+    (meanings.length === 0 || unit.startsWith('{')) && t('unit.unconverted'),
+    meanings.length === 1 && unitForPeople(recorded) !== unitForPeople(unit) && t('unit.read-as', { unit: unitForPeople(recorded) }),
+    !isFromFile && t('unit.replaced', { unit: inFile }),
+  ];
+  return notes.filter(Boolean).join(' ');
+}
 
 function Kind({ name, type, onChange }: Pick<FoundColumn, 'name' | 'type'> & { readonly onChange: (kind: 'number' | 'text') => void }) {
   const t = useTexts('datasets');

@@ -27,6 +27,7 @@ import { DatasetFacts } from './dataset-facts.tsx';
 import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
+import { MisreadUnits } from './misread-units.tsx';
 
 export function DatasetDetail({ datasetId }: { readonly datasetId: string }) {
   const t = useTexts('datasets');
@@ -92,6 +93,7 @@ function Dataset({ dataset, onClose }: { readonly dataset: DatasetView; readonly
       <Stack gap={5}>
         {state === 'ready' ? <ErrorPanel error={dataset.obstacle} compact /> : <Progress dataset={dataset} publish={publish} />}
         <ErrorPanel error={pause.error} />
+        <MisreadUnits dataset={dataset} />
         <Tabs
           label={t('detail')}
           selected={tab}

@@ -1,12 +1,12 @@
 /** The import form: a preview of the file, the choice of columns, the dataset's name and the import button. */
 import { Eye, EyeOff } from 'lucide-react';
 import { useCallback, useState } from 'react';
-import type { ReadingAnswers } from '../../../core/dataset/import/answers.ts';
+import { type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import type { DatasetView, InspectionView } from '../../../electron/views.ts';
+import { type DatasetView, type InspectionView, unitLengthMax } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { Button, formatCount, Notice, Row, Section, Select, Stack, shortHex, TaskProgress, Text, TextField } from '../../ui/index.ts';
 import { type ColumnChoice, ColumnTable, type OnKind } from './column-table.tsx';
 import { FilePreview } from './file-preview.tsx';
@@ -52,7 +52,7 @@ export interface KnownOfFile {
 
 export function ImportForm({
   inspection,
-  known: { answers, preset, presets },
+  known: { answers: known, preset, presets },
   more,
   isStale,
   onKind,
@@ -69,17 +69,26 @@ export function ImportForm({
 }) {
   const t = useTexts('datasets');
   const language = useLanguage();
+  const inWords = useSaid();
   const { columns, file, header, rows } = inspection;
   const [choices, setChoices] = useState<readonly ColumnChoice[]>(() => choicesFor(columns, preset));
   const change = useCallback((place: number, choice: ColumnChoice) => setChoices((before) => before.with(place, choice)), []);
+  // An answer to a question can change a column's unit. That answer is newer than a unit that the user typed before.
+  const [read, setRead] = useState(columns);
+  if (read !== columns) {
+    setRead(columns);
+    setChoices(choices.map((choice, place) => (columns[place]?.unit === read[place]?.unit ? choice : { ...choice, unit: null })));
+  }
   const [name, setName] = useState(() => file.name.replace(/\.[^.]+$/, ''));
   const [keptAs, setKeptAs] = useState<string | null>(() => preset?.name ?? newPresetName(file.name, header, presets));
   const [pseudonym, setPseudonym] = useState('0');
   const identity = useCall('identity.get', {});
   const importing = useTask('dataset.import');
   const pseudonyms = identity.data?.pseudonyms ?? [];
-  const recorded = choices.flatMap(({ isRecorded, unit }, place) =>
-    isRecorded ? [{ place, unit: (unit ?? columns[place]?.unit ?? '').trim() }] : [],
+  const recorded = choices.flatMap(({ isRecorded }, place) => (isRecorded ? [place] : []));
+  const answers = withTypedUnits(known, columns, choices);
+  const losses = inspection.losses.filter(
+    ({ column }) => columns.every(({ name }) => name !== column) || recorded.some((place) => columns[place]?.name === column),
   );
   const problem = recorded.length === 0 ? 'none' : recorded.length >= COLUMNS_MAX ? 'many' : null;
   const isBlocked = problem !== null || name.trim() === '' || keptAs?.trim() === '';
@@ -123,6 +132,18 @@ export function ImportForm({
         </div>
       </Section>
       <KeepAsPreset name={keptAs} onChange={setKeptAs} />
+      {losses.length === 0 ? null : (
+        <Notice kind="warning" title={t('losses.title')}>
+          <ul className={styles.losses}>
+            {losses
+              .map(({ words }) => inWords(words))
+              .map((loss) => (
+                <li key={loss}>{loss}</li>
+              ))}
+          </ul>
+          {t('losses.help')}
+        </Notice>
+      )}
       <div className={styles.end}>
         {importing.running || importing.error !== null ? (
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
@@ -142,9 +163,18 @@ export function ImportForm({
 
 function choicesFor(columns: InspectionView['columns'], preset: Preset | undefined): readonly ColumnChoice[] {
   return columns.map(({ name }, place) => ({
-    unit: preset?.units[name] ?? null,
+    unit: null,
     isRecorded: preset?.columns?.includes(name) ?? place < COLUMNS_MAX - 1,
   }));
+}
+
+/** Adds the units that the user typed. Like every answer about a unit, they apply to later files only if those say the same. */
+function withTypedUnits(answers: ReadingAnswers, columns: InspectionView['columns'], choices: readonly ColumnChoice[]): ReadingAnswers {
+  const typed = columns.flatMap(({ id, type, unit, fileUnit }, place) => {
+    const chosen = choices[place]?.unit?.trim() ?? unit;
+    return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
+  });
+  return typed.length === 0 ? answers : withAnswer(answers, { units: Object.fromEntries(typed) });
 }
 
 /**
@@ -154,10 +184,7 @@ function choicesFor(columns: InspectionView['columns'], preset: Preset | undefin
  * A list has a drawback: a later import skips every column that is not on it, including new columns.
  */
 function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
-  const units = columns.flatMap(({ name: column, unit }, place) => {
-    const chosen = choices[place]?.unit?.trim() ?? unit;
-    return chosen === unit ? [] : [[column, chosen]];
-  });
+  const units = Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit.slice(0, unitLengthMax)]);
   const recorded = columns.flatMap(({ name: column }, place) => (choices[place]?.isRecorded ? [column] : []));
   return { name, header, answers, units: Object.fromEntries(units), columns: recorded.length === columns.length ? null : recorded };
 }

@@ -1,7 +1,7 @@
 /** Reads the files for one dataset and shows the import form. If the files can be read in several ways, the user chooses how. */
 
 import { startTransition, useEffect, useRef, useState } from 'react';
-import { placeAnswers, type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
+import { placeAnswers, type ReadingAnswers, withAnswer, withExpectedUnits } from '../../../core/dataset/import/answers.ts';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
 import type { DatasetView, FileView, InspectionView } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
@@ -40,7 +40,8 @@ const nothingSaid: Said = { questions: [] };
 
 /** Returns the preset's options, overridden by the user's changes. */
 function chosenIn({ preset, changed }: Said): ReadingAnswers {
-  return Object.fromEntries(Object.entries({ ...preset?.answers, ...changed }).filter(([, value]) => value !== undefined));
+  const saved = withExpectedUnits(preset?.answers ?? {}, Object.entries(preset?.units ?? {}));
+  return Object.fromEntries(Object.entries({ ...saved, ...changed }).filter(([, value]) => value !== undefined));
 }
 
 function answersOf(said: Said): ReadingAnswers {
@@ -53,8 +54,8 @@ function answersOf(said: Said): ReadingAnswers {
  */
 function withChange(said: Said, change: Changed): Said {
   const moved = placeAnswers.findIndex((name) => name in change);
-  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds'];
-  const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : 'sensor' in change ? ['kinds'] : [];
+  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds', 'units', 'outliers'];
+  const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : 'sensor' in change ? ['kinds', 'units', 'outliers'] : [];
   const forgotten = Object.fromEntries(stale.map((name) => [name, undefined]));
   return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
 }

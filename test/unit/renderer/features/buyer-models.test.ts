@@ -61,7 +61,9 @@ describe('a draft', () => {
       mean: null,
     } as const;
     const file = { token: 'token001', name: 'flow.csv', path: '/flow.csv', bytes: 1 };
-    expect(startFromFile({ file, rows: 2005, columns: [{ ...column, id: 'Flow', sketch: [] }] }, ',').draft).toMatchObject({
+    expect(
+      startFromFile({ file, rows: 2005, columns: [{ ...column, id: 'Flow', fileUnit: 'm3/h', sketch: [] }] }, ',').draft,
+    ).toMatchObject({
       title: 'flow',
       minRows: '1900',
       columns: [{ low: '-0,013', high: '1300', gapsAllowed: true }],

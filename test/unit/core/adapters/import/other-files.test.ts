@@ -17,7 +17,7 @@ afterAll(() => rm(folder, { recursive: true }));
 async function read(content: Uint8Array): Promise<Awaited<ReturnType<typeof inspectTable>>> {
   const file = join(folder, 'file');
   await writeFile(file, content);
-  return inspectTable(file);
+  return inspectTable(file, {}, { outliers: { count: 'reading' } });
 }
 
 describe('a workbook', () => {

@@ -1,0 +1,28 @@
+/** Warns the owner about columns whose recorded unit disagrees with the imported file. */
+import type { DatasetView } from '../../../electron/views.ts';
+import { useAction } from '../../api/client.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
+import { Button, ErrorPanel, Notice, Stack, Text } from '../../ui/index.ts';
+
+export function MisreadUnits({ dataset: { datasetId, name, misreadUnits } }: { readonly dataset: DatasetView }) {
+  const t = useTexts('datasets');
+  const inWords = useSaid();
+  const confirm = useAction('dataset.confirm-units');
+  if (misreadUnits.length === 0) return null;
+  return (
+    <Notice kind="warning" title={t('misread.title', { name })}>
+      <Stack gap={2}>
+        {misreadUnits.map(inWords).map((line) => (
+          <Text key={line}>{line}</Text>
+        ))}
+        <Text>{t('misread.help')}</Text>
+        <div>
+          <Button size="small" busy={confirm.running} onPress={() => confirm.start({ datasetId })}>
+            {t('misread.confirm')}
+          </Button>
+        </div>
+        <ErrorPanel error={confirm.error} compact />
+      </Stack>
+    </Notice>
+  );
+}
