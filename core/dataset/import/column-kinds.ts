@@ -154,10 +154,10 @@ function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
   return needsRounding(numbers) && (hasFixedLength || identifierName.test(name));
 }
 
-/** Returns the unit in a name, to compare it with the file's other statements. A capital letter is more likely the name of a phase. */
-function rivalIn(name: string): string | null {
-  const unit = unitInName(name);
-  return unit !== null && /^[ACFHLNS]$/.test(unit) ? null : unit;
+/** Adds the unit in a column's name to the file's other statements. A capital letter there is more likely the name of a phase. */
+function withRival(stated: readonly string[], name: string): readonly string[] {
+  const unit = stated.length === 0 ? null : unitInName(name);
+  return unit === null || /^[ACFHLNS]$/.test(unit) ? stated : [...stated, unit];
 }
 
 /** Decides the kind of each sensor, in a table with one row per sensor and time. `column` is the column of the readings. */
@@ -169,8 +169,7 @@ export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined,
     const { values, units } = sensor;
     if (units.size > 1) for (const unit of units) values.units.add(unit);
     const own = [...units, ...values.units];
-    const given = own.length > 0 ? own : (column?.stated ?? []);
-    const stated = given.length > 0 ? [...given, rivalIn(name) ?? []].flat() : [];
+    const stated = withRival(own.length > 0 ? own : (column?.stated ?? []), name);
     const settled = settleNumbers(name, values, stated[0] ?? null, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
     return { key, sensor, recipe: { ...settled, id: name, name, position, unit: null, stated } };
   });
@@ -189,7 +188,7 @@ export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: 
   if (dates !== null && dates.count > 0 && chosenKind === undefined) return { ...base, unit: null, kind: 'time', times: dates };
   const inHeader = layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '');
   const inCells = column.units.size === 1 && plan.series === null ? [...column.units] : [];
-  const stated = [inHeader ?? [], inCells, rivalIn(layout.names[position] ?? '') ?? []].flat();
+  const stated = withRival([inHeader ?? [], inCells].flat(), name);
   const unit = stated[0] ?? null;
   // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
   // The file's own columns are then not part of the dataset, so do not report decisions about them.

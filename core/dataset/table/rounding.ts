@@ -10,10 +10,12 @@ export function stepOf({ decimals, unit }: Pick<Column, 'decimals' | 'unit'>): s
 }
 
 /** Returns null if the import rounded nothing. */
-export function roundingNote(column: Pick<Column, 'kind' | 'title' | 'unit' | 'decimals' | 'rounded'>): Sentence | null {
-  const { kind, title, unit, decimals, rounded } = column;
+export function roundingNote({ kind, title, unit, decimals, rounded }: Omit<Column, 'zone'>): Sentence | null {
   if (!rounded) return null;
+  const size = { decimal: decimalText(1n, decimals) };
   if (kind === 'time' || unit === 's{since1970}')
-    return say`The times in "${title}" were rounded to steps of ${stepOf(column)}. Two times that were closer than that can be equal now.`;
-  return say`The values in "${title}" were rounded to steps of ${stepOf(column)}. For example, a value of ${decimalText(4n, decimals + 1)} would have become 0.`;
+    return say`The times in "${title}" were rounded to steps of ${say`${size} ${'s'}`}. Two times that were closer than that can be equal now.`;
+  const step = unit === '' ? size : say`${size} ${unitForPeople(unit)}`;
+  const example = { decimal: decimalText(4n, decimals + 1) };
+  return say`The values in "${title}" were rounded to steps of ${step}. For example, a value of ${example} would have become 0.`;
 }

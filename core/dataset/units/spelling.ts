@@ -55,8 +55,8 @@ export function isSameUnit(left: string, right: string): boolean {
 /** Returns a spelling for people that {@link readUnit} reads as `code`, such as `gram` for `g`. */
 export function sureSpelling(code: string, title = ''): string {
   const usual = unitForPeople(code);
-  const inWords = code.replaceAll(/[^./]+/g, (part) => (readUnit(part).recorded === part ? part : (nameOfCode(part) ?? part)));
-  const spellings = [usual, nameOfCode(code) ?? usual, inWords, usual + NO_DIFFERENCE];
+  const inWords = code.replaceAll(/[^./]+/g, (part) => (readUnit(part, title).recorded === part ? part : (nameOfCode(part) ?? part)));
+  const spellings = [usual, nameOfCode(code) ?? usual, inWords, inWords.replace(/\/m$/, '/metre'), usual + NO_DIFFERENCE];
   return spellings.find((spelling) => isSameUnit(readUnit(spelling, title).recorded, code)) ?? code;
 }
 
@@ -94,12 +94,13 @@ function normalized(spelling: string): string {
   return spelling
     .replaceAll(/\s+/g, ' ')
     .replaceAll(/[µμ]/g, 'u')
-    .replaceAll(/ohms?|[ΩΩ]/giu, 'Ohm')
+    .replaceAll(/ohms?|[ΩΩ]/giu, (ohm, at: number, whole: string) => (/^(mohm|MOHM)/.test(whole.slice(at - 1)) ? ohm.slice(0, 3) : 'Ohm'))
     .replaceAll(/[⁻−¹²³^]|\*\*/g, (sign) => superscripts[sign] as string)
     .replaceAll(/[\u3380-\u33df\uff01-\uff5e]/g, (sign) => sign.normalize('NFKC').replace('μ', 'u').replace('∕', '/'))
     .replaceAll(/[⋅∙•]/g, '·')
     .replaceAll(/ ?([/·]) ?/g, '$1')
     .replace(/^(∆|delta ?)/i, 'Δ')
+    .replace(/^(?:o([CF])|([CF])°)$/, '°$1$2')
     .replace(/(?:(?:[°º˚]|^\*|(?<![a-z[])(?:deg(?:rees?)?|grad)[._]?) ?(?:c|celsius|centigrade)|℃|celsius|centigrade)(?![a-z])/i, 'Cel')
     .replace(/(?:(?:[°º˚]|^\*|(?<![a-z[])(?:deg(?:rees?)?|grad)[._]?) ?(?:f|fahrenheit)|℉|fahrenheit)(?![a-z])/i, '[degF]')
     .replace(/(?:[°º˚]|(?<![a-z[])deg(?:rees?)?[._]?) ?(?:k|kelvin)(?![a-z])/i, 'K');
@@ -176,6 +177,7 @@ function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: b
   // `Nm3` means normal cubic metres, and `Mm3` often means a million cubic metres. Neither is a symbol with an exponent.
   if (/^[NS]m3$/i.test(text)) return text === 'nm3' || text === 'sm3' ? [] : [`${text[0]}m3`];
   const [name, exponent] = doubtfulFactors.has(text) || text === 'million_m3' ? [text, ''] : withoutExponent(text);
+  if (divides && text === 'm' && /flow|speed|veloc|rate/i.test(title)) return ['min', 'm'];
   const meanings = nameMeanings(name, title, divides || exponent.startsWith('-'), ignoresCase);
   if (exponent === '') return meanings;
   // Only lengths and times have positive exponents. `H2` and `A1` are names.

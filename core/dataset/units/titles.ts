@@ -1,5 +1,5 @@
 /** Finds units in the titles of columns, in rows of units and in legends. */
-import { isUnit } from './spelling.ts';
+import { isUnit, readUnit, sureSpelling } from './spelling.ts';
 
 /** These texts mean "no unit". Campbell loggers write `TS` for the timestamp and `RN` for the record number. */
 const noUnit = new Set(['', '-', '--', 'none', 'n/a', 'ts', 'rn', 'unitless', '1']);
@@ -26,7 +26,7 @@ const endings =
 const letters: readonly (readonly [measured: RegExp, ending: RegExp, unit: string])[] = [
   [/temp\w*$/i, /([_ ]c|\(c\))$/i, '°C'],
   [/temp\w*$/i, /([_ ]f|\(f\))$/i, '°F'],
-  [/rain|precip|snow/i, /[[(]in[\])]$/i, 'inch'],
+  [/rain|precip|snow|depth|length|height|width|level/i, /[[(]in[\])]$/i, 'inch'],
   [/volt\w*$/i, /[_ ]v$/i, 'V'],
   [/current\w*$/i, /([_ ]a|\(a\))$/i, 'A'],
   [/power\w*$/i, /[_ ]w$/i, 'W'],
@@ -34,6 +34,10 @@ const letters: readonly (readonly [measured: RegExp, ending: RegExp, unit: strin
   [/press\w*$/i, /[_ ]psi$/i, 'psi'],
   [/acc|vib/i, /[[(]G[\])]$/, 'G'],
 ];
+
+/** A factor beside the unit, as in `Energy x1000 (kWh)`. Nobody can tell whether it is already applied to the numbers. */
+const factor =
+  /(?:(?<![\p{L}\d])x|[×*/÷]|\bin) ?(?:10+[²³⁶]?(?:\^-?\d)?|0[.,]0*1|1e-?\d)(?![\d\p{L}]| ?(?:min|s|h|m|km)\b)|\b(?:thousands?|millions?|tausend|mio)\b/iu;
 
 interface Found {
   readonly unit: string;
@@ -43,7 +47,9 @@ interface Found {
 
 /** Finds the unit in a name such as `Energy (Wh)`, `Flow [m³/h]`, `Temp, °F (LGR S/N: 1)` or `power_kw`. */
 export function unitInName(name: string): string | null {
-  return find(name)?.unit ?? null;
+  const found = find(name);
+  // With its factor, the unit is unknown and therefore not converted.
+  return found && [found.unit, factor.exec(found.rest)?.[0].trim() ?? []].flat().join(' ');
 }
 
 /** Returns a title without the unit that {@link unitInName} finds in it. */
@@ -62,6 +68,10 @@ function find(name: string): Found | null {
   const brackets = [...name.matchAll(/[[(（]((?:[^[\]()（）]|\([^()]{1,12}\)|\[[^[\]]{1,12}\]){1,24})[\])）]/gu)];
   const bracketed = brackets.findLast((match, place) => isUnitInBrackets(name, match, brackets[place - 1]?.[1] ?? ''));
   if (bracketed !== undefined) return cut(bracketed);
+  // `Usage (Real energy in kilowatt-hours)`
+  const described = /\((?:[^()]{1,40} )?in ([^()]{1,20})\)$/u.exec(name);
+  const [meaning, other] = described !== null && isUnit(described[1] as string) ? readUnit(described[1] as string).meanings : [];
+  if (described !== null && meaning !== undefined) return cut(described, other === undefined ? sureSpelling(meaning) : described[1]);
   const afterComma = /(?<=^[^,]+), ?([^\s,]{1,12})(?= \(|$)/u.exec(name);
   if (afterComma !== null && isUnit(afterComma[1] as string)) return cut(afterComma);
   // `Pressure in bar`, `T / K`, `Temp °C`, `Wind m/s`

@@ -34,7 +34,7 @@ const prefixed: Readonly<Record<string, string>> = {
   F: '- p n u m',
   H: '- u m',
   T: '- n u m',
-  G: '- m',
+  G: '-',
   rad: '- u m',
   lx: '- k',
   Bq: '- m k M G',
@@ -105,6 +105,8 @@ const named: Readonly<Record<string, string>> = {
   Gg: 'kilotonne',
   '[lb_av]': 'pound lb lbs',
   '[lbf_av]': 'lbf',
+  '[ft_i].[lbf_av]': 'ft·lbf ft·lb lb·ft ft.lb lb.ft ft-lb lb-ft ft-lbf lbf-ft',
+  '[in_i].[lbf_av]': 'in·lbf in·lb lb·in in.lb lb.in in-lb lb-in',
   '[ston_av]': 'short_ton',
   '[lton_av]': 'long_ton',
   L: 'litre litres liter liters',
@@ -124,7 +126,7 @@ const named: Readonly<Record<string, string>> = {
   kPa: 'kpa(a) kpa_(a) kpa_a kpaa',
   kPag: 'kpa_g kpa(g) kpa_(g)',
   MPag: 'mpa_g mpa(g) mpa_(g)',
-  '[psi]': 'psi psia psi_a psi(a) psi_(a)',
+  '[psi]': 'psi psia lb/in2 lbs/in2 psi_a psi(a) psi_(a)',
   psig: 'psi_g psi(g) psi_(g)',
   'mm[Hg]': 'mmhg mm_hg',
   // This is how UCUM defines inches of mercury and of water. The table format converts these products, but not UCUM's short codes.
@@ -139,6 +141,11 @@ const named: Readonly<Record<string, string>> = {
   A: 'ampere amperes amp amps',
   MA: 'megaampere',
   W: 'watt watts',
+  kW: 'kilowatt kilowatts',
+  MW: 'megawatt megawatts',
+  'W.h': 'watt-hours watt-hour watt_hours',
+  'kW.h': 'kilowatt-hours kilowatt-hour kilowatt_hours',
+  'MW.h': 'megawatt-hours megawatt-hour megawatt_hours',
   'W/m2': 'wm-2',
   'W/m/K': 'w/mk',
   'W/m2/K': 'w/m2k',
@@ -192,7 +199,7 @@ const duration = /time|dur|interval|period|elapsed|zeit|dauer/i;
 const length = /length|dist|depth|height|level|rain|precip|snow|width|displac|länge|höhe|tiefe/i;
 const temperature = /temp|dew.?p|taupunkt/i;
 const angle: Doubt = { usual: ['deg'], hints: [[temperature, 'Cel', '[degF]']] };
-const gallons: Doubt = { usual: ['[gal_us]', '[gal_br]'] };
+const gallons: Doubt = { usual: ['[gal_us]', '[gal_br]'], hints: [[acceleration, 'cm/s2']] };
 const tons: Doubt = { usual: ['t', '[ston_av]', '[lton_av]'] };
 const sure = (code: string): Doubt => ({ usual: [code] });
 
@@ -242,7 +249,7 @@ export const doubtfulUnits: ReadonlyMap<string, Doubt> = new Map<string, Doubt>(
   ['MG', { usual: ['mg', 'Mg'] }],
   ['mb', { usual: ['mbar', 'MBy', 'Mbit'], hints: [[pressure, 'mbar']] }],
   ['MB', { usual: ['MBy'], hints: [[pressure, 'mbar']] }],
-  ['c', { usual: ['Cel'], hints: [[/charge$|charge [[(]|ladung/i, 'C', 'Cel']] }],
+  ['c', { usual: ['Cel'], hints: [[temperature, 'Cel'], [/rate/i], [/charge|ladung/i, 'C', 'Cel']] }],
   ['f', { usual: ['[degF]'], hints: [[/capac|kapaz|^c[ps]?\b/i, 'F']] }],
   [
     'm',
@@ -357,6 +364,12 @@ export const doubtfulFactors: ReadonlyMap<string, Doubt> = new Map<string, Doubt
   ['MT', { usual: ['t', 'mT'] }],
   ['mt', { usual: ['t', 'mT'] }],
   ['T', { usual: ['t', 'T'], hints: [[/magn|field/i, 'T']] }],
+  // `Nl` is a normal litre of gas, and a dose in `rad` is no angle.
+  ['Nl', sure('NL')],
+  ['NL', sure('NL')],
+  ['nl', { usual: ['nL', 'NL'] }],
+  ['rad', { usual: ['rad'], hints: [[/dos[ei]/i]] }],
+  ['mrad', { usual: ['mrad'], hints: [[/dos[ei]/i]] }],
   ['Cal', { usual: ['kcal', 'cal'] }],
   ['mM', sure('mmol/L')],
   ['uM', sure('umol/L')],

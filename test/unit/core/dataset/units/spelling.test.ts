@@ -16,20 +16,20 @@ KM/H = km/h | km/hr = km/h | M/S = m/s | L/H = L/h | M3/H = m3/h | m³/h = m3/h 
 inHg = [in_i].m[Hg]/m | mm Hg = mm[Hg] | dB(A) = dBA | bar g = barg | bar(a) = bar | psi = [psi] | psig = psig | pH = [pH] | kVA = kVA
 µM = umol/L | mM = mmol/L | nM = nmol/L | nm = nm | Nm = N.m | N m = N.m | Nm³/h = Nm3/h | µS/cm = uS/cm | us/cm = uS/cm | µg/m³ = ug/m3
 g/kWh = g/kW/h | W/(m²·K) = W/m2/K | W/m²K = W/m2/K | J/kg·K = J/kg/K | mPa·s = mPa.s | kWh/a = kW.h/a | rpm = /min | °C/min = Cel/min
-% RH = % | ‰ = [ppth] | mph = [mi_i]/h | US gal/min = [gal_us]/min | Δ°C = K | Δ°F = [degR] | MBAR = mbar | KPA = kPa | cP = cP`),
+% RH = % | ‰ = [ppth] | mph = [mi_i]/h | US gal/min = [gal_us]/min | Δ°C = K | Δ°F = [degR] | MBAR = mbar | KPA = kPa | cP = cP
+Nl/min = NL/min | oC = Cel | lb-ft = [ft_i].[lbf_av] | mOhm = mOhm | Mohm = MOhm`),
   )('reads %s as %s', (spelling, code) => {
     expect(readUnit(spelling)).toEqual({ recorded: code, meanings: [code] });
   });
 
-  test.each('g G mg mb Mm3 Mm ML ML/min MG/L mwh MWH mw mhz MA MV T H gal gpm ton kt hp ppt l/m kW/h J/kg.K MT Mbar'.split(' '))(
-    'finds several meanings of %s, and leaves it unconverted',
-    (spelling) => {
-      const { recorded, meanings } = readUnit(spelling);
-      expect(meanings.length).toBeGreaterThan(1);
-      expect(isConverted(recorded)).toBe(false);
-      expect(unitForPeople(recorded).normalize('NFKC').replace('·', '.')).toBe(spelling);
-    },
-  );
+  test.each(
+    'g G mg mb Mm3 Mm ML ML/min MG/L mwh MWH mw mhz MA MV T H gal gpm ton kt hp ppt l/m kW/h J/kg.K MT Mbar mohm MOHM nl'.split(' '),
+  )('finds several meanings of %s, and leaves it unconverted', (spelling) => {
+    const { recorded, meanings } = readUnit(spelling);
+    expect(meanings.length).toBeGreaterThan(1);
+    expect(isConverted(recorded)).toBe(false);
+    expect(unitForPeople(recorded).normalize('NFKC').replace('·', '.')).toBe(spelling);
+  });
 
   test.each(['m a s l', 'm.a.s.l', 'kg N', 'V DC max', 'ft lb', 'P', 'a', 'dam', 'H2', 'N2', 'MMBtu', 'sq m', 'x10 kW', '1000 m3', 'nH'])(
     'does not know %s, and leaves it unconverted',
@@ -60,6 +60,7 @@ g/kWh = g/kW/h | W/(m²·K) = W/m2/K | W/m²K = W/m2/K | J/kg·K = J/kg/K | mPa�
   test.each([
     ['°C', 'Delta pump', ['Cel', 'K']],
     ['°C', 'Superheat', ['Cel', 'K']],
+    ['m3/m', 'Flow', ['m3/min', 'm3/m']],
     ['deg', 'Temp', ['Cel', '[degF]']],
   ])('is not sure of %s under the title "%s"', (spelling, title, meanings) => {
     expect(readUnit(spelling, title).meanings).toEqual(meanings);
@@ -111,6 +112,11 @@ describe('titles', () => {
     ['Flow (l/s) (A)', 'l/s', 'Flow (A)'],
     ['Temp, °F (LGR S/N: 1)', '°F', 'Temp (LGR S/N: 1)'],
     ['Pressure in bar', 'bar', 'Pressure'],
+    ['Energy x1000 (kWh)', 'kWh x1000', 'Energy x1000'],
+    ['Temp*10 (°C)', '°C *10', 'Temp*10'],
+    ['Box 10 (°C)', '°C', 'Box 10'],
+    ['Rain in 10 min (mm)', 'mm', 'Rain in 10 min'],
+    ['Usage (Real energy in kilowatt-hours)', 'kWh', 'Usage'],
     ['temp_c', '°C', 'temp'],
   ])('finds the unit of "%s"', (title, unit, rest) => {
     expect([unitInName(title), titleWithoutUnit(title)]).toEqual([unit, rest]);
