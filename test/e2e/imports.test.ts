@@ -75,6 +75,35 @@ test('the preview shows the first rows, the rows with problems, and statistics f
   await window.getByRole('row', { name: /^temperature .*Number/ }).waitFor();
 });
 
+test('the import asks about a doubtful unit and an outlier, and states what it rounds', async () => {
+  const { window } = running;
+  const path = join(folder, 'doubts.csv');
+  const rows = Array.from({ length: 40 }, (_, row) => `2026-01-01 00:${10 + row},${row === 20 ? '-1.8e17' : 859 + row / 100},${row},2.5`);
+  writeFileSync(path, `time,Energy (kWh),Volume (Mm3),Pressure (psi)\n${rows.join('\n')}\n`);
+  const choose = async (question: RegExp, option: string) => {
+    await window.getByRole('button', { name: question }).click();
+    await window.getByRole('option', { name: option, exact: true }).click();
+  };
+  await openImport();
+  await drop(window, dropData, path);
+  await window.getByText('Not converted. Type one of: hm³, mm³.').waitFor();
+  await choose(/"Mm3" of "Volume \(Mm3\)" has several meanings/, 'million m³');
+  await choose(/in "Energy \(kWh\)" a reading/, 'a reading');
+  const loss = window.getByText(/rounded to steps of 100000000: 859 becomes 0/);
+  await loss.waitFor();
+  await window.getByRole('textbox', { name: 'Unit of Pressure (psi)' }).fill('bar');
+  await window.getByText('The file says psi. The numbers stay as they are.').waitFor();
+  expect(await lookAt(running, 'import-doubts')).toEqual([]);
+  await loss.scrollIntoViewIfNeeded();
+  await picture(running.app, 'import-losses');
+  await choose(/in "Energy \(kWh\)" a reading/, 'missing');
+  await loss.waitFor({ state: 'detached' });
+  await window.getByRole('button', { name: 'Import 40 rows' }).click();
+  await window.getByText(/is imported: 40 rows/).waitFor();
+  const [dataset] = await ask(window, 'dataset.list', {});
+  expect(dataset).toMatchObject({ misreadUnits: [], columns: [{}, { unit: 'kW.h', scale: 2 }, { unit: 'hm3' }, { unit: 'bar' }] });
+});
+
 test('the import uses the sheet, cell range, time column, sensor column and column type that the user chose', async () => {
   const { window } = running;
   const sheet = (...lines: string[]) =>

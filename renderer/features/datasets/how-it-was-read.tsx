@@ -79,8 +79,8 @@ export function HowItWasRead({
         )}
         <div className={styles.changes}>
           {sheets.length > 1 && <Chosen name="sheet" options={sheets} {...answering} />}
-          {tables.length > 1 && <Chosen name="table" options={tables} {...answering} />}
-          {isLocal ? (
+          {tables.length > 1 && !asked.includes('table') && <Chosen name="table" options={tables} {...answering} />}
+          {isLocal && !asked.includes('zone') ? (
             <Select
               label={t('reading.zone')}
               value={zone ?? 'UTC'}

@@ -48,16 +48,43 @@ function answersOf(said: Said): ReadingAnswers {
   return said.questions.reduce((answers, { choices, chosen }) => withAnswer(answers, choices[chosen]?.answer ?? {}), chosenIn(said));
 }
 
+/** Returns the options that the choices of a question set. The kind of each column counts as an option of its own. */
+function optionsOf(...answers: readonly Changed[]): readonly string[] {
+  return answers.flatMap(({ kinds, ...others }) => [...Object.keys(others), ...Object.keys(kinds ?? {}).map((column) => `kind ${column}`)]);
+}
+
+function optionsAsked({ choices }: OpenQuestion): readonly string[] {
+  return optionsOf(...choices.map(({ answer }) => answer));
+}
+
 /**
- * Applies a change to the import options. Some changes, such as selecting another sheet, can give the table different columns.
- * Such a change resets the user's earlier choices about columns.
+ * Some options, such as the sheet, can give the table different columns.
+ * If one of them changes, this function resets the user's choices and answers about the columns.
  */
+function withoutStale(said: Said, changed: readonly string[]): Said {
+  const moved = placeAnswers.findIndex((name) => changed.includes(name));
+  const ofSensors = ['kinds', 'units', 'outliers'];
+  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', ...ofSensors];
+  const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : changed.includes('sensor') ? ofSensors : [];
+  const stillHolds = (question: OpenQuestion) => placeAnswers.slice(0, moved + 1).some((name) => optionsAsked(question).includes(name));
+  return {
+    ...said,
+    questions: moved < 0 ? said.questions : said.questions.filter(stillHolds),
+    changed: { ...said.changed, ...Object.fromEntries(stale.map((name) => [name, undefined])) },
+  };
+}
+
+/** Applies a change of a field. The field replaces any question about the same option. */
 function withChange(said: Said, change: Changed): Said {
-  const moved = placeAnswers.findIndex((name) => name in change);
-  const ofColumns = ['unitsLine', 'time', 'start', 'sensor', 'value', 'kinds', 'units', 'outliers'];
-  const stale = moved >= 0 ? [...placeAnswers.slice(moved + 1), ...ofColumns] : 'sensor' in change ? ['kinds', 'units', 'outliers'] : [];
-  const forgotten = Object.fromEntries(stale.map((name) => [name, undefined]));
-  return { ...said, questions: moved < 0 ? said.questions : [], changed: { ...said.changed, ...forgotten, ...change } };
+  const options = optionsOf(change);
+  const { questions, changed } = withoutStale(said, options);
+  const others = questions.filter((question) => !optionsAsked(question).some((option) => options.includes(option)));
+  return { ...said, questions: others, changed: { ...changed, ...change } };
+}
+
+function withChoice(said: Said, id: string, chosen: number): Said {
+  const questions = said.questions.map((question) => (question.id === id ? { ...question, chosen } : question));
+  return withoutStale({ ...said, questions }, questions.filter((question) => question.id === id).flatMap(optionsAsked));
 }
 
 /**
@@ -116,8 +143,7 @@ export function InspectedFile({ batch, onDone }: { readonly batch: Batch; readon
   const { inspect, inspection, said, read } = useReading(file, more, hasBegun);
   const presets = useCall('preset.list', {});
   const change = (changed: Changed) => void read(withChange(said, changed));
-  const answer = (question: string, chosen: number) =>
-    void read({ ...said, questions: said.questions.map((each) => (each.id === question ? { ...each, chosen } : each)) });
+  const answer = (question: string, chosen: number) => void read(withChoice(said, question, chosen));
   const suggested = said.preset ?? presetFor(presets.data ?? [], inspection?.header ?? []);
   return (
     <Stack gap={6}>
