@@ -3,11 +3,12 @@ import { textFile } from '../adapters/system/text-file.ts';
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { verbatim } from '../base/sentence.ts';
-import { typedHex, typedValue } from '../base/typed-text.ts';
+import { typedHex } from '../base/typed-text.ts';
+import type { ReadingAnswers } from '../dataset/import/answers.ts';
 import type { Zone } from '../dataset/import/zones.ts';
 import { readCoins, readNumber, readWhole } from '../dataset/typed/numbers.ts';
-import { readTime, type TypedTime } from '../dataset/typed/times.ts';
-import type { Typed, TypedProblem } from '../dataset/typed/typed.ts';
+import { readStart, readTime, type TypedTime } from '../dataset/typed/times.ts';
+import { type Typed, type TypedProblem, tidied } from '../dataset/typed/typed.ts';
 import { readZone } from '../dataset/typed/zones.ts';
 
 export { formatCoins } from '../base/coins.ts';
@@ -52,8 +53,13 @@ export function parseCoins(text: string, option = 'this command'): bigint {
 }
 
 /** Parses a date or a time. A date alone means the start or the end of that day. The default zone is UTC. */
-export function timeArgument(text: string, option: string, edge: 'start' | 'end', zone?: Zone): TypedTime {
-  return accepted(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+export function timeArgument(text: string, option: string, edge: 'start' | 'end'): TypedTime {
+  return accepted(readTime(text, edge), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+}
+
+/** Parses `--start`. `answers` gives the zone. */
+export function startArgument(text: string, answers: ReadingAnswers): string {
+  return accepted(readStart(text, answers), text, '--start', 'a time such as 2026-01-30T08:00:00');
 }
 
 export function zoneArgument(text: string, option: string): Zone {
@@ -84,7 +90,7 @@ export function addressArgument(text: string): Hex {
 
 /** Parses an offer id, which is a decimal number. */
 export function offerIdArgument(text: string): bigint {
-  const digits = typedValue(text);
+  const digits = tidied(text).replace(/^["'<]+|["'>]+$|\p{Cf}/gu, '');
   if (!/^(0|[1-9]\d{0,77})$/.test(digits)) throw argumentInvalid(`"${text}" is not the id of an offer`);
   return BigInt(digits);
 }

@@ -36,6 +36,12 @@ export class Zone {
     return this.#format === null;
   }
 
+  /** The name to show to people. For an abbreviation, it is the zone that the system takes, such as `Asia/Dhaka` for `BST`. */
+  get place(): string {
+    if (/^Etc\/GMT[+-][1-9]/i.test(this.name)) return offsetText(this.offsetAt(0));
+    return /^[a-z]{3}$/i.test(this.name) ? (this.#format?.resolvedOptions().timeZone ?? this.name) : this.name;
+  }
+
   /**
    * Returns the possible offsets of a local time.
    * When summer time ends, one hour repeats. That hour has two offsets, and the summer offset comes first.
@@ -73,4 +79,9 @@ export class Zone {
   offsetOf(clock: number): number {
     return this.offsetsOf(clock)[0] ?? this.offsetAt(clock - DAY);
   }
+}
+
+/** Formats an offset in seconds as `+01:00`. */
+export function offsetText(seconds: number): string {
+  return `${seconds < 0 ? '-' : '+'}${new Date(Math.abs(seconds) * 1000).toISOString().slice(11, 16)}`;
 }

@@ -1,12 +1,16 @@
 /** Reads typed dates and times. */
-import { Zone } from '../import/zones.ts';
+import type { ReadingAnswers } from '../import/answers.ts';
+import { isoTime, TimeScanner } from '../import/times.ts';
+import { offsetText, Zone } from '../import/zones.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
-import { offsetText, readZone } from './zones.ts';
+import { readZone } from './zones.ts';
 
 export interface TypedTime {
   readonly atMs: number;
   /** The time in UTC, in the form that requests use: `2024-03-31T00:00:00Z` or `2024-03-31T23:59:59.999Z`. */
   readonly text: string;
+  /** The typed time in ISO 8601. It has an offset only if the person typed a zone. */
+  readonly written: string;
   /** Whether the person typed a date without a time of day. */
   readonly isDay: boolean;
 }
@@ -32,7 +36,7 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   const midnight = Date.parse(day.value) / 1000;
   if (hour === undefined) {
     const clock = edge === 'start' ? midnight : midnight + DAY;
-    return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), true);
+    return timeAt((clock - zone.offsetOf(clock)) * 1000 - (edge === 'start' ? 0 : 1), day.value);
   }
 
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
@@ -44,14 +48,31 @@ export function readTime(typed: string, edge: 'start' | 'end' = 'start', zone: Z
   if (!named.ok) return refusal(named.problem, inZones(named.suggestions));
   const clock = Math.floor(localMs / 1000);
   const [offset, ...others] = named.value.offsetsOf(clock);
-  if (offset !== undefined && others.length === 0) return timeAt(localMs - offset * 1000, false);
+  if (offset !== undefined && others.length === 0)
+    return timeAt(localMs - offset * 1000, `${day.value}T${time}${zoneText && offsetText(offset)}`);
   const around = [clock - DAY, clock + DAY].map((at) => offsetText(named.value.offsetAt(at)));
   return refusal(offset === undefined ? 'nonexistent' : 'ambiguous', inZones(around));
 }
 
-function timeAt(atMs: number, isDay: boolean): Typed<TypedTime> {
+/**
+ * Reads the time at which a measurement started, and returns it in the form of the import's answer `start`.
+ * Also accepts the rarer year-first spellings of data files, such as `2026-01-30_08-00-00`.
+ */
+export function readStart(typed: string, { zone: name = 'UTC', repeatedHour }: ReadingAnswers): Typed<string> {
+  const zone = Zone.named(name) ?? UTC;
+  const scanner = new TimeScanner();
+  let read = readTime(typed, 'start', zone);
+  if (!read.ok && read.problem === 'invalid' && /^\d{4}-/.test(typed) && scanner.date(typed, 'year-first'))
+    read = readTime(isoTime({ seconds: scanner.days * DAY + scanner.clock, nanos: scanner.nanos }, scanner.offset), 'start', zone);
+  if (read.ok) return { ok: true, value: read.value.written };
+  // If only the zone makes the time ambiguous, its hour occurs twice. The suggestions are then summer time and standard time.
+  const isRepeated = repeatedHour !== undefined && read.problem === 'ambiguous' && readTime(typed).ok;
+  return isRepeated ? { ok: true, value: read.suggestions[repeatedHour === 'summer' ? 0 : 1] as string } : read;
+}
+
+function timeAt(atMs: number, written: string): Typed<TypedTime> {
   const text = new Date(atMs).toISOString().replace('.000', '');
-  return /^\d/.test(text) ? { ok: true, value: { atMs, text, isDay } } : refusal('range');
+  return /^\d/.test(text) ? { ok: true, value: { atMs, text, written, isDay: !written.includes('T') } } : refusal('range');
 }
 
 /** Reads a date without a time. The value has the form `2024-03-31`. */

@@ -1,5 +1,5 @@
 /** Reads typed time zones. */
-import { Zone } from '../import/zones.ts';
+import { offsetText, Zone } from '../import/zones.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
 
 /** Names of three letters with one meaning. The system knows more, but it takes BST for Dhaka, AST for Alaska and ART for Cairo. */
@@ -59,9 +59,4 @@ export function readZone(typed: string): Typed<Zone> {
 function zonesOfCity(text: string): string[] {
   const city = (name: string) => name.replace(/^.*\//, '').replaceAll(' ', '_').toLowerCase();
   return Intl.supportedValuesOf('timeZone').filter((name) => city(name) === city(text));
-}
-
-/** Formats an offset in seconds as `+01:00`. */
-export function offsetText(seconds: number): string {
-  return `${seconds < 0 ? '-' : '+'}${new Date(Math.abs(seconds) * 1000).toISOString().slice(11, 16)}`;
 }

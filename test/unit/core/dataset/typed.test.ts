@@ -1,9 +1,11 @@
 /** Tests the readers of typed numbers, times and zones. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { english } from '../../../../core/base/sentence.ts';
+import { zoneNote, zoneQuestions } from '../../../../core/dataset/import/doubtful-zone.ts';
 import { Zone } from '../../../../core/dataset/import/zones.ts';
 import { readCoins, readNumber, readWhole } from '../../../../core/dataset/typed/numbers.ts';
-import { readTime } from '../../../../core/dataset/typed/times.ts';
+import { readStart, readTime } from '../../../../core/dataset/typed/times.ts';
 import { readZone } from '../../../../core/dataset/typed/zones.ts';
 
 const refused = (problem: string, suggestions: readonly string[] = []) => ({ ok: false, problem, suggestions });
@@ -82,6 +84,38 @@ describe('zones', () => {
     ['+23:00', refused('invalid')],
   ])('refuses %s', (typed, refusal) => {
     expect(readZone(typed)).toEqual(refusal);
+  });
+});
+
+test('a stored zone with several meanings keeps its meaning, and causes a question and a note', () => {
+  const stored = Zone.named('BST') as Zone;
+  expect(stored.offsetAt(1_800_000_000)).toBe(6 * 3600);
+  expect(zoneQuestions(stored).map(({ suggested, answers }) => [english(suggested), answers])).toEqual([
+    ['Asia/Dhaka', [{ zone: 'Asia/Dhaka' }, { zone: 'Europe/London' }, { zone: '+01:00' }]],
+  ]);
+  expect(english(zoneNote('Etc/GMT+1') ?? '')).toContain('"Etc/GMT+1" was read as -01:00');
+  expect([zoneQuestions(Zone.named('Asia/Dhaka') as Zone), zoneNote('+01:00'), zoneNote(undefined)]).toEqual([[], null, null]);
+});
+
+describe('the start of a measurement', () => {
+  const berlin = { zone: 'Europe/Berlin' };
+
+  test.each([
+    ['30.01.2026 8:00', '2026-01-30T08:00:00'],
+    ['2026-01-30_08-00-00', '2026-01-30T08:00:00'],
+    ['2026-01-30T08:00:00.123456', '2026-01-30T08:00:00.123456'],
+    ['2026-01-30 08:00 America/New_York', '2026-01-30T08:00:00-05:00'],
+  ])('reads %s as %s', (typed, value) => {
+    expect(readStart(typed, berlin)).toEqual({ ok: true, value });
+  });
+
+  test('must be one moment in the zone of the import', () => {
+    expect(readStart('2026-03-29T02:30', berlin)).toMatchObject({ problem: 'nonexistent' });
+    expect(readStart('2026-10-25T02:30', berlin)).toMatchObject({ problem: 'ambiguous' });
+    expect(readStart('2026-10-25T02:30', { ...berlin, repeatedHour: 'standard' })).toEqual({
+      ok: true,
+      value: '2026-10-25T02:30:00+01:00',
+    });
   });
 });
 
