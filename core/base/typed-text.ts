@@ -16,7 +16,7 @@ export function decodeText(bytes: Uint8Array): string {
 }
 
 /** Removes all invisible characters from a value that the user typed. Also trims spaces, quotes and angle brackets from its ends. */
-export function typedValue(text: string): string {
+function typedValue(text: string): string {
   return text
     .normalize('NFKC')
     .replace(/\p{Cf}/gu, '')
@@ -29,13 +29,17 @@ export function typedHex(text: string, byteLength: number): Hex | null {
   return isHex(hex) && hex.length === 2 + 2 * byteLength ? hex : null;
 }
 
-/** Splits a recovery phrase into words. Accepts line breaks, numbering, commas and capitals. */
+/**
+ * Splits a recovery phrase into words. Accepts tabs, line breaks, numbering, commas and capitals.
+ * If every word has its own number, the numbers give the order, because a phrase that is written in columns gets copied row by row.
+ */
 export function wordsOf(text: string): string[] {
-  return (
-    text
-      .normalize('NFKD')
-      .replace(/\p{Cf}/gu, '')
-      .toLowerCase()
-      .match(/\p{L}[\p{L}\p{M}]*/gu) ?? []
-  );
+  const plain = text
+    .normalize('NFKD')
+    .replace(/\p{Cf}/gu, '')
+    .toLowerCase();
+  const found = [...plain.matchAll(/(?:(?<!\d)(\d\d?)[.):]?[^\S\r\n]*)?(\p{L}[\p{L}\p{M}]*)/gu)];
+  const words = found.map(([, number, word = '']) => ({ place: Number(number), word }));
+  const isNumbered = words.every((_, index) => words.some(({ place }) => place === index + 1));
+  return (isNumbered ? words.toSorted((left, right) => left.place - right.place) : words).map(({ word }) => word);
 }

@@ -24,8 +24,9 @@ export function EnterPhrase({ area }: { readonly area: 'enter' | 'rehearse' }) {
     const given = wordsOf(event.clipboardData.getData('text'));
     if (given.length < 2) return;
     event.preventDefault();
-    put(place, given.slice(0, count - place));
-    focus(Math.min(count - 1, place + given.length));
+    const first = given.length === count ? 0 : place;
+    put(first, given.slice(0, count - first));
+    focus(Math.min(count - 1, first + given.length));
   };
   const onKeyDown = (place: number, event: KeyboardEvent<HTMLInputElement>) => {
     if (event.key === ' ') {

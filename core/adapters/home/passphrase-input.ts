@@ -34,8 +34,7 @@ interface Terminal {
  */
 export async function readPassphrase(request: PassphraseRequest = {}): Promise<string> {
   const passphrase = await readSecretLine(request);
-  if (passphrase === '')
-    throw refused('PASSPHRASE_EMPTY', say`The passphrase is empty.`, say`Give a passphrase of at least eight characters.`);
+  if (!passphrase) throw empty();
   return passphrase;
 }
 
@@ -54,26 +53,35 @@ export async function readNewPassphrase(request: PassphraseRequest = {}): Promis
 
 /** Reads a recovery phrase, which may span several lines. Throws the same errors as {@link readPassphrase}. */
 export async function readPhrase(request: PassphraseRequest = {}): Promise<string> {
-  let text = await readPassphrase(request);
-  while (wordsOf(text).length < phraseWordCount) {
-    const more = await readSecretLine({ ...request, prompt: `${wordsOf(text).length} words so far. Enter the remaining words: ` });
-    if (more === '') break;
-    text += `\n${more}`;
+  let text = '';
+  for (let count = 0; count < phraseWordCount && text.length <= lineBytesMax; count = wordsOf(text).length) {
+    const prompt = `${count} words so far. Enter the remaining words: `;
+    const line = await readSecretLine(count === 0 ? request : { ...request, prompt }, 'separate');
+    // An empty line ends the phrase only if a person typed it. A file or a pasted text may have empty lines between the words.
+    if (line === null || (line === '' && request.fd === undefined && typedAhead.length === 0)) break;
+    text += `${line}\n`;
   }
+  if (text.trim() === '') throw empty();
   return text;
 }
 
-async function readSecretLine({
-  fd,
-  prompt = 'Passphrase: ',
-  terminal = { input: stdin, output: stderr },
-}: PassphraseRequest): Promise<string> {
+/**
+ * What a tab does at the prompt. It separates the words of a recovery phrase.
+ * It is left out of a passphrase, because existing homes are encrypted with passphrases that were entered in that way.
+ */
+type Tabs = 'separate' | 'leave out';
+
+/** Returns null if the file descriptor has no more lines. */
+async function readSecretLine(
+  { fd, prompt = 'Passphrase: ', terminal = { input: stdin, output: stderr } }: PassphraseRequest,
+  tabs: Tabs = 'leave out',
+): Promise<string | null> {
   if (fd !== undefined) return readLine(fd);
   if (!terminal.input.isTTY) throw unavailable(say`the command cannot ask for it without a terminal`);
-  return ask(prompt, terminal);
+  return ask(prompt, terminal, tabs);
 }
 
-function readLine(fd: number): string {
+function readLine(fd: number): string | null {
   const buffer = new Uint8Array(lineBytesMax);
   let length = 0;
   try {
@@ -81,6 +89,7 @@ function readLine(fd: number): string {
     while (readSync(fd, buffer, length, 1, null) === 1 && buffer[length] !== 0x0a) {
       if (++length === buffer.length) throw tooLong();
     }
+    if (length === 0 && buffer[0] !== 0x0a) return null;
     return new TextDecoder('utf-8', { fatal: true }).decode(buffer.subarray(0, length)).replace(/\r$/, '');
   } catch (cause) {
     if (cause instanceof AppError) throw cause;
@@ -94,17 +103,23 @@ function readLine(fd: number): string {
 
 /** Keystrokes that arrived after the end of a line, for example in pasted text. They become the first input of the next prompt. */
 const typedAhead: [text: string | undefined, key: Key][] = [];
+/** Whether the last key was a carriage return. A line feed that follows it belongs to the same line break. */
+let isAfterReturn = false;
 
-function ask(prompt: string, { input, output }: Terminal): Promise<string> {
+function ask(prompt: string, { input, output }: Terminal, tabs: Tabs): Promise<string> {
   return new Promise((resolve, reject) => {
     const line = new EditedLine();
     const wasRaw = input.isRaw;
     let isDone = false;
+    let hadTab = false;
     const onKey = (text: string | undefined, key: Key): void => {
       if (isDone) {
         typedAhead.push([text, key]);
         return;
       }
+      const isSameBreak = isAfterReturn && key.name === 'enter';
+      isAfterReturn = key.name === 'return';
+      if (isSameBreak) return;
       if (key.name === 'return' || key.name === 'enter') end(() => resolve(line.text));
       else if (key.ctrl && (key.name === 'c' || key.name === 'd'))
         end(() =>
@@ -113,7 +128,10 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
           ),
         );
       else {
-        line.press(text, key);
+        const isSeparator = tabs === 'separate' && /^\s$/.test(text ?? '');
+        hadTab ||= text === '\t' && !isSeparator;
+        if (isSeparator) line.press(' ', {});
+        else line.press(text, key);
         if (line.length > passphraseLengthMax) end(() => reject(tooLong()));
       }
     };
@@ -124,7 +142,7 @@ function ask(prompt: string, { input, output }: Terminal): Promise<string> {
         input.off('keypress', onKey);
         input.setRawMode(wasRaw);
         input.pause();
-        output.write('\n');
+        output.write(hadTab ? '\nTabs were left out. A passphrase with tabs must come through a file descriptor.\n' : '\n');
         settle();
       });
     };
@@ -181,6 +199,10 @@ class EditedLine {
     this.#characters.splice(from, to - from);
     this.#cursor = from;
   }
+}
+
+function empty(): AppError {
+  return refused('PASSPHRASE_EMPTY', say`The passphrase is empty.`, say`Give a passphrase of at least eight characters.`);
 }
 
 function tooLong(): AppError {

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { readNewPassphrase, readPassphrase, readPhrase } from '../../../../../core/adapters/home/passphrase-input.ts';
+import { wordsOf } from '../../../../../core/base/typed-text.ts';
 import { parsePhrase } from '../../../../../core/crypto/key-derivation.ts';
 
 const words = [...new Array<string>(23).fill('abandon'), 'art'];
@@ -66,6 +67,19 @@ describe('from a file descriptor', () => {
     }
   });
 
+  test('orders the numbered words of a phrase in columns, and skips empty lines', async () => {
+    const path = join(folder, 'columns');
+    const row = (line: number) => [line, line + 12].map((place) => `${place + 1}.\t${words[(place + 12) % 24]}`).join('\t');
+    await writeFile(path, `\n${Array.from({ length: 12 }, (_, line) => row(line)).join('\r\n\r\n')}`);
+    const fd = openSync(path, 'r');
+    try {
+      expect(wordsOf(await readPhrase({ fd }))).toEqual([...words.slice(12), ...words.slice(0, 12)]);
+      await expect(readPhrase({ fd })).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
+    } finally {
+      closeSync(fd);
+    }
+  });
+
   test('refuses empty, oversized or non-text input, and a missing descriptor', async () => {
     await expect(fromDescriptor('')).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
     await expect(fromDescriptor('\nsecond')).rejects.toMatchObject({ code: 'PASSPHRASE_EMPTY' });
@@ -99,6 +113,24 @@ if (process.platform === 'linux')
 
     test('accepts a recovery phrase that is typed on several lines', async () => {
       expect(await type(`${words.slice(0, 6).join(' ')}\r${words.slice(6).join(' ')}\r`, 'phrase')).toContain(`${words.length} words`);
+    });
+
+    test('keeps the words of a pasted phrase apart at tabs, line breaks and other spaces', async () => {
+      const [first, second, third] = [0, 8, 16].map((from) => words.slice(from, from + 8)) as [string[], string[], string[]];
+      const pasted = `\u001b[200~\r\n${first.join('\t')}\r\n\r\n${second.join('\u00a0')}\n${third.join('\v')}\u001b[201~\r`;
+      const screen = await type(pasted, 'phrase');
+      expect(screen).toContain(`${words.length} words\r`);
+      expect(screen).not.toContain('abandon');
+    });
+
+    test('ends an incomplete phrase at a typed empty line', async () => {
+      expect(await type('abandon art\r\r', 'phrase')).toContain(', 2 words');
+    });
+
+    test('leaves tabs out of a passphrase and says so, and counts CR LF as one line break', async () => {
+      const screen = await type('correct\t hörse\r\ncorrect hörse\r\n', 'new');
+      expect(screen).toContain('Tabs were left out');
+      expect(screen).toContain('secret matches');
     });
 
     test('reports Ctrl-C as a cancellation', async () => {
