@@ -16,6 +16,7 @@ import { loopbackHosts } from '../adapters/http/http-service.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex } from '../base/bytes.ts';
 import { networkNameMax } from '../base/limits.ts';
+import { withoutJoiners } from '../base/names.ts';
 import { say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { cardAddress } from '../sharing/authorities/address.ts';
@@ -121,7 +122,7 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   // Fetch the file again, to get one that is at least as new as `state`.
   const known = await renewedNetwork(home);
   const { members } = authoritiesOf(known.network);
-  const [keys, documents, removed] = [await openOperatorKeys(operator), homeDocuments(operator), [...(change.remove ?? [])]];
+  const [keys, documents, removed] = [await openOperatorKeys(operator), homeDocuments(operator), (change.remove ?? []).map(withoutJoiners)];
   const last = await documents.load(lastDocument, lastSchema);
   for (const name of removed)
     if (!members.some((member) => member.name === name) && !last?.removed.includes(name))
@@ -156,9 +157,10 @@ export async function wantedList(
   members: readonly AuthorityCard[],
   change: AuthoritiesChange,
 ): Promise<AuthorityCard[]> {
-  const { add = [], remove = [], name } = change;
+  const { add = [], remove = [] } = change;
+  const name = change.name && withoutJoiners(change.name);
   const added = await Promise.all(add.map((address) => members.find((card) => cardAddress(card) === address) ?? cardAt(address, signal)));
-  const next = nextList(members, added, remove);
+  const next = nextList(members, added, remove.map(withoutJoiners));
   const isLocal = ({ url }: AuthorityCard) => loopbackHosts.includes(new URL(url).hostname);
   const local = next.find(isLocal);
   if (local && ![...members, ...next].every(isLocal)) throw changeInvalid(say`Other machines cannot reach the authority at ${local.url}.`);

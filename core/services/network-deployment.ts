@@ -1,4 +1,5 @@
 /** Deploys the contracts of a new network, and signs the network's first network file. */
+
 import { Wallet } from 'ethers';
 import { deployContracts } from '../adapters/chain/contract-deployment.ts';
 import { asking } from '../adapters/chain/contract-events.ts';
@@ -8,6 +9,7 @@ import { homeDocuments } from '../adapters/home/home-documents.ts';
 import type { HomeStore } from '../adapters/home/home-store.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
 import { fromHex } from '../base/bytes.ts';
+import { withoutJoiners } from '../base/names.ts';
 import type { Sentence } from '../base/sentence.ts';
 import type { VerifyingKey } from '../proofs/verifying-key.ts';
 import { type AuthorityCard, type Network, type NetworkContent, signNetworkFile, type TradeMarket } from '../sharing/network-file.ts';
@@ -44,7 +46,7 @@ export const finalHeight = asking(async ({ provider, network }: NetworkSite) =>
 export async function deployAlone(site: NetworkSite, url: string): Promise<string> {
   const documents = homeDocuments(site.pkg);
   // The authority is named after the network. Characters that are forbidden in an authority's name are replaced with spaces.
-  const name = site.network.name.replaceAll(/[\p{C}\p{Z}]/gu, ' ');
+  const name = withoutJoiners(site.network.name).replaceAll(/[\p{C}\p{Z}]/gu, ' ');
   const card = { name, url, ...publicKeysOf(await openAuthorityKeys(documents, systemRandom)) };
   const firstBlock = await finalHeight(site);
   const keeper = startKeeper(site.pkg);

@@ -20,6 +20,7 @@ import { systemRandom } from '../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { authoritiesMax } from '../base/limits.ts';
+import { withoutJoiners } from '../base/names.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { createMclEngine } from '../crypto/mcl-engine.ts';
 import { callDigest, orderedSignatures, signerOf } from '../sharing/authorities/calls.ts';
@@ -74,11 +75,12 @@ export async function gatherFounders(plan: FoundingPlan, founding: Founding, por
   const known = await storedAuthority(plan.home);
   const { company = known?.card.name ?? plan.name, founders } = founding;
   if (founders.length < 1 || founders.length >= authoritiesMax) throw planInvalid(say`Specify 1 to ${authoritiesMax - 1} other founders.`);
-  if (!authorityCard.shape.name.safeParse(plan.name).success) throw planInvalid(say`The name of the network must be one line of text.`);
+  if (!authorityCard.shape.name.safeParse(withoutJoiners(plan.name)).success)
+    throw planInvalid(say`The name of the network must be one line of text.`);
   const others = await Promise.all(founders.map((address) => cardAt(address, plan.signal)));
   requireDistinct(others);
   for (const { name, url } of others) {
-    if (name.toLowerCase() === company.toLowerCase()) throw planInvalid(say`Two founders have the name ${name}.`);
+    if (name.toLowerCase() === withoutJoiners(company).toLowerCase()) throw planInvalid(say`Two founders have the name ${name}.`);
     if (url.startsWith('https:') === (plan.reach !== undefined)) continue;
     throw planInvalid(
       plan.reach === undefined

@@ -10,6 +10,7 @@ import { bodyBytes, readJsonBody, takeFromRate } from '../adapters/http/http-ser
 import { networkOf, type RateLimit, RateLimiter } from '../adapters/http/rate-limiter.ts';
 import { AppError } from '../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../base/bytes.ts';
+import { withoutJoiners } from '../base/names.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import {
   contractDomain,
@@ -139,7 +140,9 @@ export class PkgEnrolments {
     return applications.exclusively(async () => {
       const existing = applications.byApplicant(applicantKey);
       if (existing !== undefined) {
-        if (existing.name === name && existing.contact === contact) return statusOf(existing);
+        // If this PKG got the application while it ran an older version, it has the spelling without joiners.
+        const isSame = (kept: string, sent: string) => kept === sent || kept === withoutJoiners(sent);
+        if (isSame(existing.name, name) && isSame(existing.contact, contact)) return statusOf(existing);
         throw new AppError('PKG_APPLICATION_EXISTS', {
           what: 'There is an application with this key already, with another name or contact.',
           consequence: 'The first application is unchanged.',

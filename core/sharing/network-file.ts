@@ -129,7 +129,7 @@ export const marketProxy = z.object({ ...proxy, account: hexOf(20), authority: a
 export type NetworkProxy = Omit<z.infer<typeof marketProxy>, 'account'>;
 
 export const authorityCard = z.object({
-  /** The name of the company that runs the authority. */
+  /** The name of the company that runs the authority. It has no joiners, because older programs would refuse the whole network file. */
   name: z
     .string()
     .min(1)

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { utf8 } from '../base/bytes.ts';
+import { isVisibleName } from '../base/names.ts';
 import { identityLengthMax } from '../crypto/identity.ts';
 import { type BoxLabel, boxOverheadBytes } from '../crypto/message-box.ts';
 import { enrolmentBatchMax, hexOfLength, hexUpTo, pseudonymSchema, rolesSchema, signedEnrolmentSchema } from './enrolment.ts';
@@ -13,13 +14,8 @@ export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
 const identityKeyBytesMax = 256;
 
-/** Returns a schema for one line of user input. The schema refuses invisible characters. */
-const personText = (lengthMax: number) =>
-  z
-    .string()
-    .min(1)
-    .max(lengthMax)
-    .regex(/^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]*$/u, 'must be one line of visible characters');
+/** Returns a schema for one line of user input. The schema refuses invisible characters that no script needs. */
+const personText = (lengthMax: number) => z.string().min(1).max(lengthMax).refine(isVisibleName, 'must be one line of visible characters');
 
 export const pkgInfoSchema = z.strictObject({
   version,

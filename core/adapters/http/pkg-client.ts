@@ -1,9 +1,10 @@
 /** A client of the PKG (docs/formats-http.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';
+import { withoutJoiners } from '../../base/names.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import { checkIdentityKey } from '../../crypto/identity-encryption.ts';
@@ -78,10 +79,18 @@ export class PkgClient {
 
   /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */
   async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
-    return this.#connection.requestJson(
-      { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...application }, signer: applicant, signal },
-      applicationStatusSchema,
-    );
+    const send = (details: Applicant) =>
+      this.#connection.requestJson(
+        { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...details }, signer: applicant, signal },
+        applicationStatusSchema,
+      );
+    const plain = { ...application, name: withoutJoiners(application.name), contact: withoutJoiners(application.contact) };
+    if (plain.name === application.name && plain.contact === application.contact) return send(application);
+    return send(application).catch((error: unknown) => {
+      // An older PKG refuses zero-width joiners.
+      if (!isAppError(error, 'REQUEST_MALFORMED')) throw error;
+      return send(plain);
+    });
   }
 
   async application(applicant: RequestSigner, applicationId: Hex, signal?: AbortSignal): Promise<ApplicationStatus> {

@@ -1,4 +1,5 @@
 /** Creates a company's folder, which holds two homes: one for the operator and one for the authority. The company joins a network later. */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -10,6 +11,7 @@ import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { networkNameMax } from '../../base/limits.ts';
+import { withoutJoiners } from '../../base/names.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
@@ -34,7 +36,8 @@ interface AuthorityPlan extends PlacePlan {
  * @throws AppError `AUTHORITY_PLAN_INVALID`, `HOME_*`, `SERVICE_*`
  */
 export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: AuthorityCard; address: string }> {
-  const { home, name } = plan;
+  const { home } = plan;
+  const name = withoutJoiners(plan.name);
   if (!authorityCard.shape.name.safeParse(name).success || name !== name.trim())
     throw planInvalid(say`The name of a company must be one line of 1 to ${networkNameMax} characters.`);
   if (await HomeStore.exists(home)) throw homeExists(home);
@@ -45,7 +48,7 @@ export async function createAuthorityHome(plan: AuthorityPlan): Promise<{ card: 
   const listen = placeOf({ ...plan, port }, 'AUTHORITY_PLAN_INVALID');
   if (known !== undefined && !(known.card.name === name && isDeepStrictEqual(known.listen, listen)))
     throw planInvalid(say`${home} already holds the authority of ${known.card.name} at ${known.card.url}, with other settings.`);
-  const card = known?.card ?? (await createHomes(plan, listen));
+  const card = known?.card ?? (await createHomes({ ...plan, name }, listen));
   return { card, address: cardAddress(card) };
 }
 

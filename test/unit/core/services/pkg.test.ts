@@ -1,7 +1,11 @@
 /** Tests enrolment and key issuing at the PKG, with real HTTP and real cryptography. */
 
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { json } from 'node:stream/consumers';
 import { verifyTypedData } from 'ethers';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { systemRandom } from '../../../../core/adapters/system/system-random.ts';
 import { AppError } from '../../../../core/base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../../core/base/bytes.ts';
@@ -207,6 +211,30 @@ describe('the PKG', () => {
     await client.decide(world.operator, applicationId, { outcome: 'approve', roles: asked?.roles ?? 0, reason: '' });
     expect(await client.enrol(applicant, applicationId, [{ keys: freshPseudonym(), roles: 3 }])).toHaveLength(1);
   });
+
+  it('keeps the joiners in a name, and an older PKG gets the name without them', async () => {
+    const { client, info } = await begin();
+    const person = { name: 'علی\u200cرضا', contact: 'ali@example.org', roles: 1 };
+    const status = await client.apply(freshKeySigner(), person);
+    expect(await client.applications(world.operator)).toMatchObject([{ name: person.name }]);
+
+    const names: string[] = [];
+    const older = createServer(async (request, response) => {
+      const { name } = (await json(request)) as typeof person;
+      names.push(name);
+      const error = { code: 'REQUEST_MALFORMED', what: 'Invalid name.', consequence: 'Refused.', remedy: 'Correct it.' };
+      const isRefused = /\p{Cf}/u.test(name);
+      response.writeHead(isRefused ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(isRefused ? { error } : status));
+    });
+    onTestFinished(() => void older.close());
+    await once(older.listen(0, '127.0.0.1'), 'listening');
+    const applicant = freshKeySigner();
+    await world.pkgClient(`http://127.0.0.1:${(older.address() as AddressInfo).port}`, info.enrolmentAddress).apply(applicant, person);
+    expect(names).toEqual([person.name, 'علی رضا']);
+    // After its upgrade, that PKG recognises the application.
+    expect(await client.apply(applicant, { ...person, name: 'علی رضا' })).toEqual(await client.apply(applicant, person));
+  });
+
   it('limits the number of pending applications, and the number of pseudonyms per person', async () => {
     world.chain.failure = offline();
     const { url } = await world.startPkg({ limits: { applicationsMax: 2, pseudonymsMax: 2 } });
