@@ -1,5 +1,5 @@
 /**
- * Makes untrusted text, such as column names and keywords, safe to display.
+ * Makes untrusted text, such as column names and keywords, safe to display, to print and to save.
  * Invisible characters could reverse the direction of a sentence, hide its end, or make one name look like another.
  */
 
@@ -22,4 +22,20 @@ export function visibleText(text: string): string {
  */
 export function visibleLine(text: string): string {
   return visibleText(text).replace(/[\t\n\r]/g, ' ');
+}
+
+/** Writes the invisible characters in the output of `JSON.stringify` as escapes such as `\u202e`. A parser still gets the same values. */
+export function visibleJson(json: string): string {
+  return json.replace(invisible, (character) =>
+    character.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`),
+  );
+}
+
+/** Makes one file name of untrusted text. The name is not a path, a hidden file, an option or a device, and it may be empty. */
+export function plainFileName(text: string): string {
+  return visibleLine(text)
+    .replace(/[/\\:*?"<>|\ufffd]/g, '_')
+    .replace(/^[\s.~-]+|[\s.]+$/g, '')
+    .replace(/\s+/g, ' ')
+    .replace(/^(?:con|prn|aux|nul|com\d|lpt\d)(?=\.|$)/i, '_$&');
 }

@@ -1,6 +1,5 @@
 /** Implements `vouchsafe authorities approve`. */
 import { english } from '../base/sentence.ts';
-import { visibleLine } from '../base/visible-text.ts';
 import { openOwnAuthority } from '../services/network-operator.ts';
 import type { Approval } from '../sharing/authorities/approvals.ts';
 import { argumentInvalid, hexArgument } from './arguments.ts';
@@ -28,9 +27,9 @@ export async function approve(text: string | undefined, options: HomeOptions & {
 
 function show({ id, state, words, proposer, signed, needed, untilMs }: Approval): void {
   print(`${id}  ${stateWords[state]}`);
-  print(`  ${visibleLine(english(words))}`);
+  print(`  ${english(words)}`);
   const open = ` It needs ${needed} approvals by ${formatSeconds(secondsOf(untilMs))}. Approved by: ${signed.join(', ') || 'nobody'}.`;
-  print(visibleLine(`  Proposed by ${proposer}.${state === 'done' ? '' : open}`));
+  print(`  Proposed by ${proposer}.${state === 'done' ? '' : open}`);
 }
 
 function viewOf({ id, state, words, proposer, signed, needed, untilMs }: Approval) {

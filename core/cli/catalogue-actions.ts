@@ -3,7 +3,6 @@ import { textFile } from '../adapters/system/text-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type Licence, licences } from '../base/licences.ts';
 import { verbatim } from '../base/sentence.ts';
-import { visibleLine } from '../base/visible-text.ts';
 import type { Extent } from '../dataset/table/extent.ts';
 import { listDataset, readCatalogue, unlistDataset } from '../services/catalogue.ts';
 import { datasets } from '../services/datasets.ts';
@@ -69,7 +68,7 @@ export async function showTerms(typed: string, options: HomeOptions): Promise<vo
     const hash = isOwn ? await termsOfDataset(participant, id) : id;
     const text = hash === null ? null : await termsText(participant, hash);
     addResult({ terms: hash, text });
-    print(text ?? termsWords(null, options.home));
+    print(...(text ?? termsWords(null, options.home)).split('\n'));
   });
 }
 
@@ -91,5 +90,5 @@ function printListing(listing: Listing, home: string): void {
     ...(keywords.length === 0 ? [] : [`Keywords: ${keywords.join(', ')}`]),
     termsWords(terms, home),
   ];
-  for (const line of lines) print(`  ${visibleLine(line)}`);
+  for (const line of lines) print(`  ${line}`);
 }

@@ -46,7 +46,7 @@ export async function check(options: HomeOptions): Promise<void> {
       printContributors({ ...keys, phase: 2 }, mine);
     }
     if (open === null) return;
-    print(`\n${stateLine(open)} Its host is ${open.host}.`);
+    print('', `${stateLine(open)} Its host is ${open.host}.`);
     printContributors(open, mine);
     if (dropped) warn('A contribution of yours is missing. Contribute again, and tell the operators.');
   });
@@ -56,11 +56,11 @@ export async function finish(options: HomeOptions): Promise<void> {
   const outcome = await asHost(options, (ceremony) => ceremony.finish(printedProgress()));
   addResult({ outcome });
   const lines = {
-    'phase-2': `Phase 1 is finished, and phase 2 is open.\n${invitation}`,
-    rehearsed: "The rehearsal is finished. The network's keys are unchanged.",
-    finished: 'The ceremony is finished, and new requests use its keys. Earlier requests keep their old keys.',
+    'phase-2': ['Phase 1 is finished, and phase 2 is open.', invitation],
+    rehearsed: ["The rehearsal is finished. The network's keys are unchanged."],
+    finished: ['The ceremony is finished, and new requests use its keys. Earlier requests keep their old keys.'],
   };
-  print(lines[outcome]);
+  print(...lines[outcome]);
 }
 
 export async function cancel(options: HomeOptions): Promise<void> {

@@ -10,9 +10,10 @@ import { ceremonyCommand } from './ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { consumerCommands } from './consumer-commands.ts';
 import { demoCommand } from './demo-command.ts';
+import { expandHomeFolder } from './home-folder.ts';
 import { errorView } from './json-views.ts';
 import { networkCommand } from './network-commands.ts';
-import { addResult, chooseJson, fail, finishOutput, watchOutput } from './output.ts';
+import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
 import { ownerCommands } from './owner-commands.ts';
 import { personCommands } from './person-commands.ts';
 import { serviceCommands } from './service-commands.ts';
@@ -43,16 +44,19 @@ export function commandLine(): Command {
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
     const { onSlowService } = await import('../adapters/http/slow-services.ts');
-    onSlowService((notice) => void process.stderr.write(`${english(notice)}\n`));
+    onSlowService((notice) => warn(english(notice)));
   });
   return program;
 }
 
-/** Adds `--json` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
+/** Adds `--json` and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
 function addSharedRules(command: Command): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
   command.exitOverride();
+  // A usage error repeats an argument, which may be the name of a received file.
+  command.configureOutput({ outputError: (text) => warn(...text.trimEnd().split(/\n(?=\(Did you mean)/)) });
+  expandHomeFolder(command);
   command.commands.forEach(addSharedRules);
 }
 
@@ -60,6 +64,11 @@ function addSharedRules(command: Command): void {
 export async function runCommandLine(args: readonly string[]): Promise<void> {
   keepMemoryOutOfCoreFiles();
   watchOutput();
+  // Node would print the error's message as it is, and the message may quote another member.
+  process.on('uncaughtException', (error) => {
+    printError(error);
+    process.exit(1);
+  });
   try {
     await commandLine().parseAsync(args, { from: 'user' });
   } catch (error) {

@@ -16,9 +16,9 @@ export async function init(options: HomeOptions & ReachOptions & { readonly name
     reach: reachOf(options),
     lock: await newLockOf(options, 'New passphrase for the folder of the company: '),
   });
-  addResult({ name, address, account: card.account });
-  printFields({ company: name, address });
-  print(`\nRun the authority with: ${command('network start', home)}`);
+  addResult({ name: card.name, address, account: card.account });
+  printFields({ company: card.name, address });
+  print('', `Run the authority with: ${command('network start', home)}`);
   print('Then give the whole address to the company that invites you.');
   print(`List its invitation with: ${command('authorities approve', home)}`);
 }

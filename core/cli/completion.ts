@@ -24,7 +24,7 @@ export function completionCommand(program: Command): Command {
     .action((shell: keyof typeof scripts) => {
       const script = scripts[shell](completionsOf(program, program.name()));
       addResult({ shell, script });
-      print(script);
+      print(...script.split('\n'));
     });
 }
 

@@ -17,7 +17,7 @@ import { english } from '../base/sentence.ts';
 import type { PassphraseCost } from '../crypto/sealed-document.ts';
 import { createNetwork, type NetworkPlan, networkShape } from '../services/network-creation.ts';
 import { networkFolders, smallestGroups } from '../services/network-folders.ts';
-import { argumentInvalid, wholeNumber } from './arguments.ts';
+import { argumentInvalid, numberArgument, wholeNumber } from './arguments.ts';
 import { tellAuthorities } from './authorities-story.ts';
 import { forceRefusals } from './force.ts';
 import { trialView } from './json-views.ts';
@@ -54,7 +54,7 @@ interface DemoOptions {
 }
 
 export async function runDemo(options: DemoOptions): Promise<void> {
-  const [low, high, ...more] = options.between;
+  const [low, high, ...more] = options.between.map((bound) => numberArgument(bound, '--between'));
   if (low === undefined || high === undefined || more.length > 0) throw argumentInvalid('--between takes two numbers');
   const companies = companiesOf(options);
   const folder = options.keep ?? (await mkdtemp(join(tmpdir(), 'vouchsafe-demo-')));
@@ -74,7 +74,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
     // Ignore a repeated signal. The terminal and npm may both forward the same signal.
     if (isInterrupted) return;
     isInterrupted = true;
-    tell(`\nStopped by ${signal}.`);
+    tell('', `Stopped by ${signal}.`);
     void leave().finally(() => process.exit(1));
   };
   for (const signal of stopSignals) process.on(signal, interrupted);
@@ -102,7 +102,7 @@ export async function runDemo(options: DemoOptions): Promise<void> {
       addResult({ holds: false, trial: trialView(error.trial.slots) });
       printTrial(error.trial.slots);
       if (options.force) await forceRefusals(plan, error, report);
-      else tell('\nStopped before anything was offered. Use --force to see how the circuit and the contract refuse the data.');
+      else tell('', 'Stopped before anything was offered. Use --force to see how the circuit and the contract refuse the data.');
       process.exitCode = 1;
       return;
     }
@@ -189,7 +189,7 @@ class Report implements StoryListener {
     this.#close();
     this.#stage = number === 0 ? title : `Stage ${number}: ${title}`;
     this.#stageBegun = performance.now();
-    tell(`\n${this.#stage}`);
+    tell('', this.#stage);
   }
 
   done(what: string): void {
@@ -214,7 +214,7 @@ class Report implements StoryListener {
 
   end(): void {
     this.#close();
-    tell(`\nAll ${this.#checks.length} checks passed. Total time: ${seconds(performance.now() - this.#begun)}.`);
+    tell('', `All ${this.#checks.length} checks passed. Total time: ${seconds(performance.now() - this.#begun)}.`);
   }
 
   #close(): void {

@@ -61,10 +61,10 @@ export async function create(options: CreateOptions): Promise<void> {
       ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
       : {}),
     onStep: (step) => tell(`made: ${english(step)}`),
-    onProvingKeys: tell,
+    onProvingKeys: (text) => tell(text),
   });
   addResult({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
-  print(`\nThe network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
+  print('', `The network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
   print(`Run its services with: ${command('network start', options.home)}`);
 }
 
@@ -133,16 +133,17 @@ export async function upgrade(options: ChangeOptions): Promise<void> {
 
 async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
   tell('Upgrading the network to version 2. Open trades keep the rules of version 1.');
-  await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: tell });
+  await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: (text) => tell(text) });
 }
 
 /** Sends coins from the treasury. */
 export async function fund(account: string, coins: string, options: HomeOptions): Promise<void> {
   const address = addressArgument(account);
-  const wei = parseCoins(coins);
+  const wei = parseCoins(coins, 'network fund');
+  tell(`Sending ${formatCoins(wei)} coins to ${address}.`);
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, (operator) => operator.fund(address, wei));
   addResult({ to: address, coins: formatCoins(wei) });
-  print(`sent ${coins} coins to ${address}`);
+  print(`sent ${formatCoins(wei)} coins to ${address}`);
 }
 
 /** Shows the misbehaviour that the chain has recorded. */

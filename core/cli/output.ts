@@ -1,8 +1,10 @@
 /**
  * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (docs/scripting.md).
  * A command must therefore report its result twice: as text with `print`, and as data with `addResult` or `addEntries`.
+ * All output goes through this file, which makes it plain text. Each argument is one line, so a title cannot forge another line.
  */
 import { AppError } from '../base/app-error.ts';
+import { visibleJson, visibleLine } from '../base/visible-text.ts';
 import { errorView, isoTime } from './json-views.ts';
 
 let isJson = false;
@@ -48,19 +50,23 @@ export function chooseJson(): void {
   isJson = true;
 }
 
-/** Prints one line of the human-readable result. Prints nothing with `--json`. */
-export function print(line: string): void {
-  if (!isJson) process.stdout.write(`${line}\n`);
+function write(stream: NodeJS.WriteStream, lines: readonly string[]): void {
+  stream.write(lines.map((line) => `${visibleLine(line)}\n`).join(''));
 }
 
-/** Prints progress or a hint. With `--json`, the line goes to standard error. Never pass a secret. */
-export function tell(line: string): void {
-  (isJson ? process.stderr : process.stdout).write(`${line}\n`);
+/** Prints lines of the human-readable result. Prints nothing with `--json`. */
+export function print(...lines: readonly string[]): void {
+  if (!isJson) write(process.stdout, lines);
+}
+
+/** Prints progress or a hint. With `--json`, the lines go to standard error. Never pass a secret. */
+export function tell(...lines: readonly string[]): void {
+  write(isJson ? process.stderr : process.stdout, lines);
 }
 
 /** Prints a warning to standard error. */
-export function warn(line: string): void {
-  process.stderr.write(`${line}\n`);
+export function warn(...lines: readonly string[]): void {
+  write(process.stderr, lines);
 }
 
 /** Warns that an option has no effect, if the user gave it a value. */
@@ -88,7 +94,7 @@ export function addEntries(more: readonly object[]): void {
 export function printEvent(event: string, data: unknown, text?: string): void {
   const time = new Date().toISOString();
   if (isJson) printJson({ time, event, data });
-  else print(text ?? `${time} ${event} ${JSON.stringify(data)}`);
+  else print(text ?? `${time} ${event} ${visibleJson(JSON.stringify(data))}`);
 }
 
 /** Reports the error that ends the command. */
@@ -107,7 +113,7 @@ export function finishOutput(): void {
 
 function printJson(value: object): void {
   const text = JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? String(field) : field), isLog || 'error' in value ? 0 : 2);
-  process.stdout.write(`${text}\n`);
+  process.stdout.write(`${visibleJson(text)}\n`);
 }
 
 /** Prints named values, one per line, aligned. */
@@ -120,8 +126,10 @@ export function printFields(fields: Readonly<Record<string, string | number | bi
 export function printError(error: unknown): void {
   if (error instanceof AppError) {
     const { what, consequence, remedy } = error.text;
-    process.stderr.write(`\n${error.code}\n  ${what}\n  ${consequence}\n  ${remedy}\n`);
-  } else process.stderr.write(`\nUNEXPECTED\n${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`);
+    warn('', error.code, `  ${what}`, `  ${consequence}`, `  ${remedy}`);
+  } else if (error instanceof Error && error.stack !== undefined)
+    warn('', 'UNEXPECTED', ...error.stack.replace(error.message, visibleLine).split('\n'));
+  else warn('', 'UNEXPECTED', String(error));
 }
 
 /** Formats a time from the chain, given in Unix seconds, for display. */

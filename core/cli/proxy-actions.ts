@@ -25,7 +25,7 @@ export async function init(options: HomeOptions & ReachOptions & { readonly netw
   const file = join(options.home, 'proxy.json');
   addResult({ url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
   printFields({ address: proxy.url, key: proxy.signingKey, 'network signer': networkSigner });
-  print(`\nRun it with: ${command('proxy', options.home)}`);
+  print('', `Run it with: ${command('proxy', options.home)}`);
   print(`Then give this file to the operator of the network: ${file}`);
 }
 

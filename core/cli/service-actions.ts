@@ -102,7 +102,7 @@ export async function initValidator(options: ValidatorOptions): Promise<void> {
     file: join(options.home, 'validator.json'),
   });
   printFields({ key: made.key, 'transport key': made.transportKey, listens: `${made.host} port ${made.port}` });
-  print(`\nFor the operator of the network: ${join(options.home, 'validator.json')}`);
+  print('', `For the operator of the network: ${join(options.home, 'validator.json')}`);
   print(`Run it with: ${command('validator', options.home)}`);
 }
 

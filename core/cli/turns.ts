@@ -36,7 +36,7 @@ export function turnOf(offer: MarketOffer | null, offerId: string, side: Side, h
       proving: `The owner's turn to prove, ${until}.`,
       verified: mine('purchase accept'),
       accepted: `The price is locked. The owner's turn to grant, ${until}; ${after('purchase refund')}`,
-      granted: `${mine('purchase receive')}\nIf nothing arrives: ${command(`purchase not-delivered ${offerId}`, home)}`,
+      granted: `${mine('purchase receive')}; if nothing arrives: ${command(`purchase not-delivered ${offerId}`, home)}`,
       delivered: `${mine('purchase receive')}; after that the owner may collect the price`,
       paid: 'Paid.',
     },

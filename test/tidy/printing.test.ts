@@ -1,0 +1,22 @@
+/** Checks that all output goes through core/cli/output.ts, which makes it plain text. */
+import { expect, test } from 'vitest';
+import { projectFiles, readProjectFile } from './project.ts';
+
+function linesMatching(pattern: RegExp, folder: string, except: readonly string[]): string[] {
+  const files = projectFiles().filter((file) => file.startsWith(folder) && file.endsWith('.ts') && !except.includes(file));
+  return files.flatMap((file) =>
+    readProjectFile(file)
+      .split('\n')
+      .flatMap((line, index) => (pattern.test(line) ? [`${file}:${index + 1}`] : [])),
+  );
+}
+
+test('only output.ts and the hidden prompt write to the terminal', () => {
+  const writes = /\bprocess\.std(?:out|err)\b|\bconsole\.\w+\(|\bstd(?:out|err)\b.*'node:process'|\bwrite(?:File)?Sync\([12],/;
+  expect(linesMatching(writes, 'core/', ['core/cli/output.ts', 'core/adapters/home/passphrase-input.ts'])).toEqual([]);
+});
+
+test('commands pass each line as an argument of its own, because a line break within an argument is printed as a space', () => {
+  const lineBreak = /^(?!.*(?:\.write\(|\.end\(|\.split\(|\.replace\()).*\\n/;
+  expect(linesMatching(lineBreak, 'core/cli/', ['core/cli/completion.ts'])).toEqual([]);
+});
