@@ -3,10 +3,12 @@
  * A window refers to a file by a token, which this module replaces with the file's path.
  * The module also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
  */
+
 import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { type Sentence, say } from '../../core/base/sentence.ts';
+import { plainFileName } from '../../core/base/visible-text.ts';
 import { isNamedAsData } from '../../core/dataset/import/file-names.ts';
 import { sideOfStep, type TradeStep } from '../../core/version-1/market.ts';
 import { type Answer, type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
@@ -180,10 +182,10 @@ export class CallRouting {
   ): Promise<string> {
     if (!name.startsWith('received.')) return fallback;
     const list = contract['received.list'].response.safeParse(await this.#ports.ask(service, 'received.list', {}, context));
-    const fileName = list.data?.find(({ offerId }) => offerId === request.offerId)?.fileName;
-    if (name === 'received.save') return fileName === undefined ? fallback : savedName(fileName);
+    const fileName = plainFileName(list.data?.find(({ offerId }) => offerId === request.offerId)?.fileName ?? '') || fallback;
+    if (name === 'received.save') return savedName(fileName);
     const ending = String(request.format).replace(/-.*/, '');
-    return `${(fileName ?? fallback).replace(/^\.+/, '').replace(/\.\w{1,8}$/, '') || fallback}.${ending}`;
+    return `${fileName.replace(/\.\w{1,8}$/, '')}.${ending}`;
   }
 
   /** Returns the task's label. The label is the `name` field of the call, the name of the call's file, or an empty string. */
@@ -208,11 +210,10 @@ function answeredWhileLocked(name: ChannelName): boolean {
 
 /**
  * Suggests a safe name for a received file. The owner of the data chose the file's name and content, so the file could be a program.
- * The suggested name therefore has the extension of a data file, and no leading dot.
+ * The suggested name therefore has the extension of a data file.
  */
 function savedName(name: string): string {
-  const shown = name.replace(/^\.+/, '');
-  return isNamedAsData(shown) ? shown : `${shown}.csv`;
+  return isNamedAsData(name) ? name : `${name}.csv`;
 }
 
 function nameOf(channel: unknown): ChannelName {

@@ -3,6 +3,7 @@
  * Invariant: placeholders replace all chain addresses, ids, hashes, recovery phrases and the path of the user's home folder.
  */
 import { homedir, release, totalmem } from 'node:os';
+import { visibleJson } from '../../core/base/visible-text.ts';
 import type { ServiceView, SettingsView } from '../views.ts';
 import type { LogLine } from './service-logs.ts';
 
@@ -26,7 +27,7 @@ export function diagnosticsText(input: DiagnosticsInput, home = homedir()): stri
     ...input,
     logs: input.logs.map(written),
   };
-  return `${redact(JSON.stringify(bundle, null, 2), home)}\n`;
+  return `${visibleJson(redact(JSON.stringify(bundle, null, 2), home))}\n`;
 }
 
 /** Formats log lines that the user can send to others. The lines are redacted in the same way as the diagnostics bundle. */

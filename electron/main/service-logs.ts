@@ -1,5 +1,6 @@
 /** Keeps the services' most recent log lines, in memory only. */
 import { createInterface } from 'node:readline';
+import { visibleLine } from '../../core/base/visible-text.ts';
 
 export interface LogLine {
   readonly atMs: number;
@@ -15,10 +16,10 @@ const lineLengthMax = 2000;
 export class ServiceLogs {
   #lines: LogLine[] = [];
 
-  /** Adds a line. Values other than strings are ignored. */
+  /** Adds one line of plain text. Values other than strings are ignored. */
   add(service: string, text: unknown): void {
     if (typeof text !== 'string' || text === '') return;
-    this.#lines.push({ atMs: Date.now(), service, text: text.slice(0, lineLengthMax) });
+    this.#lines.push({ atMs: Date.now(), service, text: visibleLine(text.slice(0, lineLengthMax)) });
     if (this.#lines.length > 2 * linesMax) this.#lines = this.#lines.slice(-linesMax);
   }
 

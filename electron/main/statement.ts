@@ -1,5 +1,6 @@
 /** Formats an account statement as CSV or as a printable HTML page. Both formats escape text that users have entered. */
 import { formatCoins } from '../../core/base/coins.ts';
+import { visibleLine } from '../../core/base/visible-text.ts';
 import { quoted } from '../../core/dataset/table/csv.ts';
 import type { StatementView } from '../views.ts';
 
@@ -18,7 +19,9 @@ function cellText(value: Cell, language: StatementView['language']): string {
 /** Returns the statement as CSV. The German version uses semicolons and a decimal comma, because German spreadsheets expect them. */
 export function statementCsv({ language, columns, rows }: StatementView): string {
   const lines = [columns, ...rows].map((cells) =>
-    cells.map((value) => (typeof value === 'string' ? quoted(value) : cellText(value, language))).join(language === 'de' ? ';' : ','),
+    cells
+      .map((value) => (typeof value === 'string' ? quoted(visibleLine(value)) : cellText(value, language)))
+      .join(language === 'de' ? ';' : ','),
   );
   return `\uFEFF${lines.join('\r\n')}\r\n`;
 }
@@ -28,7 +31,7 @@ p { margin: 0.2em 0 } table { width: 100%; margin-top: 2em; border-collapse: col
 th, td { padding: 0.4em 0.6em; border-bottom: thin solid silver; text-align: left; vertical-align: top }
 .text { overflow-wrap: anywhere } .day, .amount { white-space: nowrap } .amount { text-align: right } .total { font-weight: bold }`;
 
-const escaped = (text: string) => text.replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
+const escaped = (text: string) => visibleLine(text).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 const kindOf = (value: Cell = '') => (typeof value === 'string' ? 'text' : 'wei' in value ? 'amount' : 'day');
 
 /** Returns a self-contained HTML page without scripts. */

@@ -1,4 +1,5 @@
 /** Formats a profile's history as CSV for a spreadsheet. */
+import { visibleJson, visibleText } from '../../core/base/visible-text.ts';
 import type { ActivityView } from '../views.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
@@ -16,16 +17,16 @@ export function activityCsv(network: { readonly name: string; readonly chainId: 
     offerId ?? '',
     requestId ?? '',
     datasetId ?? '',
-    JSON.stringify(fields),
+    visibleJson(JSON.stringify(fields)),
   ]);
   return [columns, ...rows].map((row) => `${row.map(cellOf).join(',')}\r\n`).join('');
 }
 
 /**
- * Escapes a cell. Text that starts with `=`, `+`, `-` or `@` gets a leading apostrophe.
+ * Escapes a cell, as plain text. Text that starts with `=`, `+`, `-` or `@` gets a leading apostrophe.
  * Otherwise a spreadsheet would run the text as a formula, even if the text is in quotes.
  */
 function cellOf(text: string): string {
-  const inert = /^[=+\-@\t\r\n]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
+  const inert = visibleText(/^(?:[\t\r\n]|\s*[=+\-@])/.test(text) ? `'${text}` : text);
+  return /[",;\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
 }

@@ -130,6 +130,9 @@ test.each([
   ['..csv', 'csv.csv'],
   ['readings.bat', 'readings.bat.csv'],
   ['report', 'report.csv'],
+  ['/home/ada/../a\nb\u202e.csv', '_home_ada_.._a b_.csv'],
+  ['NUL.csv', '_NUL.csv'],
+  [' . ', 'received.csv'],
 ])('a received file named %s gets the suggested name %s', async (fileName, proposed) => {
   const received = {
     offerId: '3',

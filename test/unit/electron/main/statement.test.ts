@@ -26,3 +26,8 @@ test('the HTML page escapes markup in texts, and shows the total', () => {
   expect(page).toContain('&#60;img&#62;');
   expect(page).toContain('>Total<');
 });
+
+test('a name cannot bring control characters or further lines into a statement', () => {
+  const named = { ...statement, rows: [['Ada\u001b[2J\u202e\r\nCarl']] };
+  for (const text of [statementCsv(named), statementPage(named)]) expect(text).toContain('Ada\ufffd[2J\ufffd  Carl');
+});

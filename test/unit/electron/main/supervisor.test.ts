@@ -272,6 +272,12 @@ test('a service that does not exit is killed', async () => {
   expect(services.views()).toEqual([]);
 });
 
+test('the log keeps each entry as one line of plain text', () => {
+  const logs = new ServiceLogs();
+  logs.add('data', 'a\u001b[2J\nforged');
+  expect(logs.lines()).toMatchObject([{ text: 'a\ufffd[2J forged' }]);
+});
+
 test('the log keeps the last 2,000 lines and truncates long ones', () => {
   const logs = new ServiceLogs();
   for (let line = 0; line < 5000; line++) logs.add(line % 2 === 0 ? 'data' : 'prover', `line ${line}`);

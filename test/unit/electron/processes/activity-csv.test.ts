@@ -43,3 +43,9 @@ test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', '\r=1', '=HYPERLINK("http://e
     expect(row?.network).toBe(`'${name}`);
   },
 );
+
+test('control characters and direction overrides do not reach the file', () => {
+  const csv = activityCsv({ ...network, name: 'a\u001b[2J\u202e' }, [{ ...entry, fields: { title: '\u009b' } }]);
+  expect(csv).toContain('a\ufffd[2J\ufffd');
+  expect(csv).toContain(String.raw`\u009b`);
+});
