@@ -74,7 +74,10 @@ describe('an operator', () => {
     await goTo('/pkg');
     await hands.choose(/Ada/);
     await window.getByText('Send more coins').click();
-    await hands.type({ Coins: '25' });
+    await hands.type({ Coins: '25,000' });
+    await says(window, 'This amount is unclear. Write 25000 or 25.');
+    await hands.type({ Coins: '25.000' });
+    await says(window, 'You will send 25 coins.');
     await hands.press('Send coins');
     await says(window, 'You have sent 25 coins to Ada.');
     const balance = async () => (await ask(window, 'identity.get', {})).pseudonyms[0]?.balance;

@@ -5,8 +5,8 @@ import { typedHex } from '../../../core/base/typed-text.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, formatCoins, Row, Stack, TaskProgress, Text, TextField, toast } from '../../ui/index.ts';
+import { useTypedCoins } from '../members/typed-coins.ts';
 import styles from '../network/network.module.css';
-import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
 
 export function Funding({ networkId }: { readonly networkId: string }) {
   const t = useTexts('network');
@@ -15,7 +15,7 @@ export function Funding({ networkId }: { readonly networkId: string }) {
   const [address, setAddress] = useState('');
   const [typed, setTyped] = useState('10');
   const to = typedHex(address, 20);
-  const amount = readCoins(typed, decimalMarkOf(language));
+  const { wei: amount, meaning, advice } = useTypedCoins(typed);
   const isAmount = amount !== null && amount > 0n;
   const pay = async () => {
     if (to === null || !isAmount) return;
@@ -46,13 +46,14 @@ export function Funding({ networkId }: { readonly networkId: string }) {
             value={typed}
             onChange={setTyped}
             suffix={t('coins')}
-            problem={isAmount ? null : t('problem.amount')}
+            problem={isAmount ? null : (advice ?? t('problem.amount'))}
           />
         </div>
         <Row gap={2} wrap>
           <Button kind="primary" type="submit" isDisabled={to === null || !isAmount} busy={funding.running}>
             {t('fundSend')}
           </Button>
+          {isAmount && <Text tone="quiet">{meaning}</Text>}
         </Row>
         <TaskProgress task={funding} />
       </Stack>

@@ -18,13 +18,14 @@ import {
   Row,
   Stack,
   TaskProgress,
+  Text,
   TextField,
   Time,
   toast,
 } from '../../ui/index.ts';
-import { decimalMarkOf, readCoins } from '../requirements/decimal-input.ts';
 import { Disclosure } from '../requirements/disclosure.tsx';
 import { MemberState, Roles } from './roles.tsx';
+import { useTypedCoins } from './typed-coins.ts';
 
 /** Amounts are limited to a million coins, so that a typo cannot empty the treasury. */
 const weiMax = 10n ** 24n;
@@ -116,7 +117,7 @@ function CoinsForm({
 }) {
   const t = useTexts('members');
   const [typed, setTyped] = useState('100');
-  const wei = readCoins(typed, decimalMarkOf(useLanguage()));
+  const { wei, meaning, advice } = useTypedCoins(typed);
   const isValid = wei !== null && wei <= weiMax && (wei > 0n || step === 'approve');
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
@@ -130,12 +131,13 @@ function CoinsForm({
           value={typed}
           onChange={setTyped}
           help={t(`${step}.help`)}
-          problem={isValid ? null : t('noAmount')}
+          problem={isValid ? null : (advice ?? t('noAmount'))}
         />
         <Row>
           <Button kind="primary" type="submit" isDisabled={!isValid} busy={busy}>
             {t(step)}
           </Button>
+          {isValid && <Text tone="quiet">{meaning}</Text>}
         </Row>
       </Stack>
     </form>
