@@ -4,6 +4,7 @@ import type { Hex } from '../base/bytes.ts';
 import { type Licence, licences } from '../base/licences.ts';
 import { verbatim } from '../base/sentence.ts';
 import type { Extent } from '../dataset/table/extent.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
 import { listDataset, readCatalogue, unlistDataset } from '../services/catalogue.ts';
 import { datasets } from '../services/datasets.ts';
 import { attachTerms, termsOfDataset, termsText } from '../services/terms-of-use.ts';
@@ -18,7 +19,9 @@ import type { HomeOptions } from './unlock.ts';
 export async function list(words: readonly string[], options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => {
     const found = (await readCatalogue(participant)).filter(({ title, keywords, columns }) => {
-      const text = [title, ...keywords, ...columns.map((column) => `${column.title} ${column.unit}`)].join(' ').toLowerCase();
+      const text = [title, ...keywords, ...columns.map((column) => `${column.title} ${column.unit} ${unitForPeople(column.unit)}`)]
+        .join(' ')
+        .toLowerCase();
       return words.every((word) => text.includes(word.toLowerCase()));
     });
     addEntries(found);
@@ -83,7 +86,7 @@ export function extentWords({ rows, period }: Extent): string {
 
 function printListing(listing: Listing, home: string): void {
   const { title, columns, moreColumns, keywords, terms } = listing;
-  const names = columns.map((column) => (column.unit === '' ? column.title : `${column.title} (${column.unit})`));
+  const names = columns.map((column) => (column.unit === '' ? column.title : `${column.title} (${unitForPeople(column.unit)})`));
   const lines = [
     `${title}: ${extentWords(listing)}`,
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,
