@@ -10,6 +10,8 @@ type Single =
   | 'sheet'
   | 'range'
   | 'table'
+  | 'sideBySide'
+  | 'cellValues'
   | 'headerLine'
   | 'unitsLine'
   | 'start'
@@ -27,7 +29,9 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',
   range: '--range takes cells such as B3:F200 or B3:F, or lines such as 3:200',
-  table: '--table takes a number of at least 1',
+  table: '--table takes a number of at least 1, all or none',
+  sideBySide: '--side-by-side takes a number of at least 1, all or none',
+  cellValues: '--cell-values takes shown or stored',
   headerLine: '--header-line takes the number of a line, or none',
   unitsLine: '--units-line takes the number of a line, or none',
   time: '--time takes columns, or none',
@@ -45,12 +49,14 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
 
 export function answersIn(options: AnswerOptions): ReadingAnswers {
   const number = (text?: string) => (text === 'none' ? 0 : text && Number(text));
+  const table = (text?: string) => (text === 'all' || text === 'none' ? text : number(text));
   const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);
   const given = {
     ...options,
     encoding: options.encoding?.toLowerCase(),
     delimiter: options.delimiter?.replace(/^(tab|\\t)$/, '\t').replace(/^space$/, ' '),
-    table: number(options.table),
+    table: table(options.table),
+    sideBySide: table(options.sideBySide),
     headerLine: number(options.headerLine),
     unitsLine: number(options.unitsLine),
     time: columns(options.time),

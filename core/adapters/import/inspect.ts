@@ -90,7 +90,9 @@ async function openRows(file: SourceFile, answers: ReadingAnswers): Promise<RowS
   if (begin === 'PAR1') return withPoints(await parquetRows(file));
   if (begin === 'PK\x03\x04') return workbookRows(file, answers);
   const text = await openTextFile(file, answers.encoding);
-  return isJson(text.beginning) && answers.delimiter === undefined ? withPoints(await jsonRows(text)) : delimitedRows(text, answers);
+  const source =
+    isJson(text.beginning) && answers.delimiter === undefined ? withPoints(await jsonRows(text)) : delimitedRows(text, answers);
+  return { ...source, questions: [...text.questions, ...(source.questions ?? [])] };
 }
 
 async function firstBytes(file: KeyedPath): Promise<Uint8Array> {

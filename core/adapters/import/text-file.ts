@@ -5,6 +5,7 @@ import { TextDecoder } from 'node:util';
 import { fromHex } from '../../base/bytes.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import type { Question } from '../../dataset/import/decisions.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/interval-file.ts';
 import { labviewDelimiter, labviewRows } from '../../dataset/import/labview-file.ts';
 import { delimiterOf, rowsOf, SAMPLE_ROWS } from '../../dataset/import/layout.ts';
@@ -14,6 +15,7 @@ import { noRows, notATable, otherEncoding, rowTooLong } from '../../dataset/impo
 import type { RowSource } from '../../dataset/import/rows.ts';
 import { isSeabirdFile, seabirdRows } from '../../dataset/import/seabird-file.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
+import { codePageOf, type Encoding, encodingName } from './code-pages.ts';
 import type { SourceFile } from './input-file.ts';
 
 /** The number of bytes that we read from the start of the file as a sample. We detect the table's format from this sample. */
@@ -21,13 +23,6 @@ const BEGINNING_BYTES = 1024 * 1024;
 const END_BYTES = 64 * 1024;
 const CHUNK_BYTES = 32 * 1024;
 
-const encodingNames: Partial<Record<Encoding, string>> = {
-  'utf-8': 'UTF-8',
-  'utf-16le': 'UTF-16',
-  'utf-16be': 'UTF-16',
-  'windows-1252': 'Windows-1252',
-};
-type Encoding = NonNullable<ReadingAnswers['encoding']>;
 /** This delimiter never occurs in text, so each line becomes one cell. */
 const WHOLE_LINES = '\0';
 
@@ -45,8 +40,9 @@ const signatures: readonly (readonly [string, Sentence])[] = [
 export interface TextFile {
   readonly file: SourceFile;
   readonly encoding: Encoding;
-  /** Whether we only guessed that the encoding is UTF-8. The guess is based on the first part of the file. */
+  /** Whether the encoding is a guess that fits the first part of the file. The rest of the file must then fit too. */
   readonly isGuessed: boolean;
+  readonly questions: readonly Question[];
   readonly size: number;
   readonly beginning: string;
   /** The last lines of the file. Empty if `beginning` holds the whole file. */
@@ -58,14 +54,20 @@ export async function openTextFile(file: SourceFile, chosen?: Encoding): Promise
   const { beginning, end, size } = await readEnds(file);
   if (size === 0) throw noRows();
   const isWhole = size <= beginning.length;
-  const encoding = chosen ?? encodingOf(withoutPadding(beginning), end, !isWhole);
-  const text = new TextDecoder(encoding).decode(beginning);
+  // The samples are cut in the middle of a line, and perhaps of a character.
+  const lines = isWhole
+    ? [beginning]
+    : [beginning.subarray(0, beginning.lastIndexOf(0x0a) + 1), end.subarray(end.indexOf(0x0a) + 1 || end.length)];
+  const known = chosen ?? utf16Of(withoutPadding(beginning), end) ?? (lines.every((bytes) => isUtf8(bytes)) ? 'utf-8' : null);
+  const { encoding, questions } = known === null ? await codePageOf(Buffer.concat(lines)) : { encoding: known, questions: [] };
+  const text = new TextDecoder(encoding).decode(beginning, { stream: !isWhole });
   // The sample in `end` starts in the middle of a line, so drop that incomplete line.
   const last = isWhole ? '' : new TextDecoder(encoding).decode(end).replace(/^[^\n]*\n/, '');
   return {
     file,
     encoding,
-    isGuessed: chosen === undefined && encoding === 'utf-8',
+    isGuessed: chosen === undefined && !encoding.startsWith('utf-16') && (known === 'utf-8' || encoding !== 'utf-8'),
+    questions,
     size,
     beginning: isWhole ? `${text}\n` : text,
     end: last,
@@ -79,7 +81,7 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
     try {
       return decoder.decode(chunk, { stream: chunk !== undefined });
     } catch (error) {
-      throw otherEncoding(error);
+      throw otherEncoding(encodingName(encoding), error);
     }
   };
   let done = 0;
@@ -91,9 +93,11 @@ export async function* textOf({ file, size, encoding, isGuessed }: TextFile): As
   yield decode();
 }
 
-/** Returns a note that tells the user which encoding was used to read the file. Returns no note for UTF-8. */
-export function encodingDecisions({ encoding }: TextFile): readonly Said[] {
-  return encoding === 'utf-8' ? [] : [say`The text is read as ${encodingNames[encoding] ?? encoding}.`];
+/** Tells the user which encoding was used to read the file, unless it is UTF-8, and whether characters were lost. */
+export function encodingDecisions({ encoding, beginning, end }: TextFile): readonly Said[] {
+  const name = encodingName(encoding);
+  if ((beginning + end).includes('\ufffd')) return [say`The text is read as ${name}. Some characters are invalid and appear as "�".`];
+  return encoding === 'utf-8' ? [] : [say`The text is read as ${name}.`];
 }
 
 /**
@@ -152,8 +156,8 @@ async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Arr
   }
 }
 
-/** @throws AppError `DATASET_NOT_TEXT` */
-function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encoding {
+/** Returns the byte order of a text in UTF-16, or null for any other text. @throws AppError `DATASET_NOT_TEXT` */
+function utf16Of(bytes: Uint8Array, end: Uint8Array): Encoding | null {
   const head = String.fromCharCode(...bytes.subarray(0, 16));
   if (head.startsWith(OFFICE_DOCUMENT)) throw officeDocument(Buffer.concat([bytes, end]));
   const signature = signatures.find(([begin]) => head.startsWith(begin));
@@ -178,16 +182,14 @@ function encodingOf(bytes: Uint8Array, end: Uint8Array, isCut: boolean): Encodin
       'The file is a web page or another XML document, not a table in text form.',
       'Save the data as CSV and import that file.',
     );
-  // The sample may end in the middle of a character, so check complete lines only.
-  const whole = isCut ? bytes.subarray(0, bytes.lastIndexOf(0x0a) + 1) : bytes;
-  if (isUtf8(whole)) return 'utf-8';
+  if (isUtf8(bytes)) return null;
   const controls = bytes.reduce((count, byte) => count + (byte < 0x20 && (byte < 0x07 || byte > 0x0d) ? 1 : 0), 0);
   if (controls * 100 > bytes.length)
     throw notATable(
       'The file is binary: many of its bytes are not characters.',
       'Export the data as CSV with the program that wrote the file.',
     );
-  return 'windows-1252';
+  return null;
 }
 
 /** Returns the error for an old `.xls` file or for an encrypted workbook. Both kinds of file begin with the same magic bytes. */

@@ -12,13 +12,29 @@ export const encodings = [
   'latin1',
   'windows-1250',
   'windows-1251',
+  'windows-1253',
+  'windows-1254',
+  'windows-1255',
+  'windows-1256',
+  'windows-1257',
+  'windows-874',
+  'iso-8859-2',
+  'koi8-r',
+  'ibm866',
+  'macintosh',
   'shift_jis',
+  'euc-jp',
   'gbk',
+  'gb18030',
+  'big5',
+  'euc-kr',
 ] as const;
 export const dateOrders = ['day-first', 'month-first', 'year-first'] as const;
 
 const text = z.string().max(1000);
 const texts = z.array(text).max(1000).readonly();
+/** The number of a table, counted from 1. `all` joins the tables by their times, and each table gets its own columns. */
+const tableChoice = z.union([z.int().min(1), z.enum(['all', 'none'])]);
 
 /** If an answer is omitted, the importer detects or guesses the setting. An answer identifies a column by its name or its number. */
 export const readingAnswers = z.strictObject({
@@ -30,8 +46,12 @@ export const readingAnswers = z.strictObject({
     .exactOptional(),
   sheet: text.exactOptional(),
   range: text.refine((range) => rangeOf(range) !== null).exactOptional(),
-  /** Which table to read, if the file has several. The first table is 1. */
-  table: z.int().min(1).exactOptional(),
+  /** Which table to read, if the file has several below each other. `none` reads their rows as one table. */
+  table: tableChoice.exactOptional(),
+  /** Which table to read, if several stand side by side with their own times. `none` gives all cells of a line the same time. */
+  sideBySide: tableChoice.exactOptional(),
+  /** A workbook's number format can show 1500 as 1.5 kW. This answer says which of the two numbers is read. The default is `shown`. */
+  cellValues: z.enum(['shown', 'stored']).exactOptional(),
   /** The line number of the header, and the line number of the row of units. 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
   unitsLine: z.int().min(0).exactOptional(),
@@ -70,7 +90,7 @@ export type ReadingAnswers = Readonly<z.infer<typeof readingAnswers>>;
  * The answers that say where the table is in the file and how it is split into cells.
  * If one of these answers changes, the table may get different columns.
  */
-export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine'] as const;
+export const placeAnswers = ['encoding', 'delimiter', 'sheet', 'range', 'table', 'headerLine', 'sideBySide'] as const;
 
 /** Merges two sets of answers. If they conflict, the second set wins. */
 export function withAnswer(known: ReadingAnswers, { readings = [], missing = [], kinds, ...others }: ReadingAnswers): ReadingAnswers {

@@ -5,7 +5,8 @@ import { TimeScanner } from './times.ts';
 export type CellClass = 'empty' | 'number' | 'time' | 'text';
 
 const scanner = new TimeScanner();
-export const timeName = /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
+export const timeName =
+  /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|czas|čas|дата|время|年月日|日[時付期时]|時刻|时间|^時間$|일시|날짜|^시간$|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
 
 /** Texts that commonly stand for a missing value, in lower case. */
 const marks = new Set(
@@ -16,6 +17,11 @@ const marks = new Set(
 
 export function isMissingMark(text: string): boolean {
   return marks.has(text.toLowerCase());
+}
+
+/** Returns whether a cell has the shape of a date, even if that date does not exist. */
+export function looksLikeTime(cell: string): boolean {
+  return /^\s*\d{1,4}([-./])\d\d?\1\d{1,4}(?:[ T][\d:.]+Z?)?\s*$/.test(cell);
 }
 
 export function classOf(cell: string): CellClass {

@@ -29,7 +29,12 @@ const missing = say`missing`;
 
 /** Returns the name of a column, or its number if it has no name. */
 export function nameOf({ names }: Layout, column: number): string {
-  return names[column] || `(column ${column + 1})`;
+  return names[column] || columnId(column);
+}
+
+/** Identifies a column in an answer. Unlike a name, this is unique and does not depend on the encoding. */
+export function columnId(column: number): string {
+  return `(column ${column + 1})`;
 }
 
 export function wordQuestion(word: string, isMissing: boolean): Question {
@@ -51,9 +56,21 @@ export function sentinelQuestion(value: number): Question {
   };
 }
 
-export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipped, dataLine }: Layout): Sentence[] {
+export function layoutDecisions({
+  hasNames,
+  headerLine,
+  unitsLine,
+  titles,
+  skipped,
+  dataLine,
+  properties = [],
+  nameLines = [],
+}: Layout): Sentence[] {
   if (hasNames && headerLine === null) return [];
   const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Number of rows skipped before that line: ${skipped}.`];
+  if (nameLines.length > 1) others.unshift(say`The names of the columns are put together from the lines ${nameLines.join(', ')}.`);
+  if (properties.length > 0)
+    others.push(say`These rows describe the columns: ${properties.join(', ')}. No factor or offset in them is applied to the values.`);
   if (headerLine === null) return [say`The file has no header, so the columns are numbered.`, ...others];
   const header =
     unitsLine === null
@@ -69,8 +86,8 @@ export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout):
   return [{ about, choices: [header, say`a row of data`], suggested: header, answers: [{}, { headerLine: 0 }] }];
 }
 
-export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated }: RowNotes): Sentence[] {
-  const decisions: Sentence[] = [];
+export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated, hasSpans }: RowNotes): Sentence[] {
+  const decisions: Sentence[] = hasSpans ? [say`The file gives spans of time. The time of a row is the start of its span.`] : [];
   if (footers[0] !== undefined)
     decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
@@ -90,15 +107,6 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   if (part === 'days since 1900') decisions.push(say`The numbers in "${nameOf(plan.layout, column)}" are read as Excel dates.`);
   if (part === 'seconds since the start' || time.start.seconds !== 0)
     decisions.push(say`The times are measured from ${isoTime(time.start, null)}.`);
-  const second = plan.dates
-    .map((date) => date.parts[0]?.column ?? 0)
-    .find((other) => plan.series === null && other > column + time.parts.length && other < plan.layout.width - 1);
-  if (plan.layout.names.lastIndexOf(nameOf(plan.layout, column)) > column && time.parts.length === 1)
-    decisions.push(say`Another column is also called "${parts}". If a second table begins there, choose the range of just one table.`);
-  else if (second !== undefined)
-    decisions.push(
-      say`The column "${nameOf(plan.layout, second)}" also has times. If a second table begins there, choose the range of just one table.`,
-    );
   if (time.otherOrder !== null)
     questions.push({
       about: say`Is "${time.example}" written with the ${orders[time.order]} or the ${orders[time.otherOrder]}?`,
@@ -150,6 +158,7 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
  */
 export function columnDecisions({ layout, series }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
+  if (series?.isUnfolded) return [];
   if (series !== null) {
     const [keys, value] = [series.keys.map((column) => nameOf(layout, column)).join(', '), nameOf(layout, series.value)];
     return [

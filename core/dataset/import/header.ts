@@ -4,6 +4,7 @@ import { isUnit } from '../units/spelling.ts';
 import { unitInCell, unitInName } from '../units/titles.ts';
 import { type CellClass, classOf, timeName } from './cell-class.ts';
 import type { Row } from './layout.ts';
+import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
 import { ALIGNED } from './records.ts';
 
 const HEADER_ROWS_MAX = 10;
@@ -28,8 +29,18 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
     (timeName.test(cells[time] ?? '') ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
+  const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
+  const isTitled = ({ cells }: Row) => timeName.test(cells[Math.max(0, time)] ?? '') || namesLabel.test(cells[0] ?? '');
+  // Below a complete row of names, a row with a label such as `Gain` describes the columns. A row with holes continues the names.
+  const whole = candidates.find(
+    (row) =>
+      isTitled(row) && row.cells.length >= width && !hasHole(row) && !propertyLabel.test(row.cells[0] ?? '') && !isUnitRow(row, classes),
+  );
+  const isDetail = (row: Row) =>
+    row.line > (whole?.line ?? row.line) &&
+    (isTitled(row) ? /^sample/i.test(row.cells[0] ?? '') : hasHole(row) || propertyLabel.test(row.cells[0] ?? '') || isNumeric(row));
   const [names] = candidates
-    .filter((row) => !isUnitRow(row, classes))
+    .filter((row) => !isUnitRow(row, classes) && !isDetail(row))
     .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
   const chosen =
     names !== undefined && (distinctCount(names) > 1 || width <= 2)
@@ -40,6 +51,10 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
     : chosen;
 }
 
+function isNumeric({ cells }: Row): boolean {
+  return cells[0] !== '' && cells.filter((cell) => classOf(cell) === 'number').length * 2 >= cells.length;
+}
+
 function distinctCount({ cells }: Row): number {
   return new Set(cells.filter((cell) => cell !== '')).size;
 }
@@ -48,10 +63,20 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   const width = classes.length;
   // A row that is wider than the table is assumed to be a title.
   // The row directly above the data is an exception. It may be a header that is wider because some of its columns have no data.
-  const candidates = above
-    .slice(-HEADER_ROWS_MAX)
-    .filter((row) => row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width)
-    .filter(({ cells }) => Math.abs(cells.length - width) < 2 || cells.every((cell) => classOf(cell) !== 'number'));
+  // Rows of properties may be many. They have about as many cells as the names above them, even if the rows of data get shorter.
+  const blockWidth = above.at(-1)?.cells.length ?? 0;
+  const block = blockWidth < width ? [] : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
+  const named = block.findLastIndex(
+    ({ cells: [label = ''] }) => namesLabel.test(label) || (timeName.test(label) && !propertyLabel.test(label)),
+  );
+  const described = named >= 0 && block.slice(named + 1).every(({ cells }) => cells[0] !== '') ? block.slice(named) : [];
+  const candidates = above.filter(
+    (row, place) =>
+      described.includes(row) ||
+      (place >= above.length - HEADER_ROWS_MAX &&
+        (row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width) &&
+        (Math.abs(row.cells.length - width) < 2 || row.cells.every((cell) => classOf(cell) !== 'number'))),
+  );
   // A line with a logger's settings may have as many cells as a table row by chance. Such a line looks like a header.
   // So also check the rows between a possible header and the data. Each of those rows must have about as many cells as a table row.
   const isNear = (row: Row) => {
@@ -60,11 +85,15 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
       row.cells.includes('=') ||
       (row.cells[0]?.startsWith('#') && (row.cells.length < width - 1 || row.cells.some((cell) => classOf(cell) === 'number')));
     const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
-    return !isSetting && (hasTime || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2));
+    return (
+      !isSetting &&
+      (hasTime || row === described[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
+    );
   };
   const chosen = userChoice === undefined ? namesRow(candidates.filter(isNear), classes) : userChoice;
   if (chosen === null) return { names: null, units: null, groups: null };
-  const units = candidates.find((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes)) ?? null;
+  const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes));
+  const units = unitRows.find(({ cells }) => unitsLabel.test(cells[0] ?? '')) ?? unitRows[0] ?? null;
   const isGroups = (row: Row) =>
     row !== units &&
     row.cells.length <= width &&
@@ -76,10 +105,19 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   return { names: chosen, units, groups };
 }
 
+/** Returns whether a cell starts with a unit, as `V (Voltage)` does, or says that there is none. */
+function isBareUnit(cell: string): boolean {
+  const unit = unitInCell(cell);
+  return unit === null || isUnit(unit.replace(/ \(.*/, ''));
+}
+
 function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   if (cells.length === 1 && classes.length > 1) return false;
   // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
   if (cells[0] === 'TS' && cells[1] === 'RN') return true;
+  // A column with the name `Unit` holds text, so a label above times or numbers marks a row of units.
+  if (unitsLabel.test(cells[0] ?? '') && (classes[0] === 'time' || (classes[0] === 'number' && cells.slice(1).some(isBareUnit))))
+    return true;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
   // In a row of units, a bare `C` or `F` is also accepted as a unit.
   const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
@@ -87,7 +125,8 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
 }
 
 export function unitOf({ units, groups }: Header, name: string, column: number): string | null {
-  const own = unitInCell(units?.cells[column] ?? '') ?? unitInName(name);
+  const cell = units?.cells[column] ?? '';
+  const own = (unitsLabel.test(cell) ? null : unitInCell(cell)) ?? unitInName(name);
   if (own !== null || groups === null) return own;
   // A group title spans several columns, so use the nearest non-empty title to the left.
   return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');

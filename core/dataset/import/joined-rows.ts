@@ -2,11 +2,13 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import { english, type Sentence, say } from '../../base/sentence.ts';
+import type { DecimalMark } from '../decimal.ts';
 import { unitInLegend } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from './decisions.ts';
 import { legendOf } from './layout.ts';
-import { inFile, otherColumn, otherUnit } from './refusals.ts';
+import { parseNumber } from './numbers.ts';
+import { inFile, otherColumn, otherUnit, otherZone } from './refusals.ts';
 import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
 import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
@@ -16,6 +18,8 @@ export interface NamedSource {
   readonly name: string;
   readonly source: RowSource;
 }
+
+type Arranger = (cells: readonly string[]) => readonly string[];
 
 interface Part extends NamedSource {
   readonly plan: Plan;
@@ -33,7 +37,11 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
   for (const file of files) parts.push(partOf(file, parts[0], answers));
   const [model] = parts as [Part, ...Part[]];
   const { layout } = model.plan;
-  const zones = new Set(parts.map(({ plan }) => zoneInTitles(plan.layout)?.name));
+  const zoneOf = ({ plan }: Part) => zoneInTitles(plan.layout)?.name ?? plan.zoneHint?.text;
+  const zoned = parts.filter((part) => zoneOf(part) !== undefined);
+  const stranger = zoned.find((part) => zoneOf(part) !== zoneOf(zoned[0] as Part));
+  if (stranger !== undefined && answers.zone === undefined) throw otherZone(stranger.name, (zoned[0] as Part).name);
+  const mark = parts.map(sureMarkOf).find((each) => each !== null) ?? '.';
   const ordered = parts.map((part) => ({ part, begin: beginOf(part) })).toSorted((left, right) => left.begin - right.begin);
   const decisions = [
     say`The ${files.length} files are combined in the order of their times.`,
@@ -49,19 +57,19 @@ export function joinedRows(files: readonly NamedSource[], answers: ReadingAnswer
     get decisions() {
       return [...decisions, ...[...leftOut.values()].flat()];
     },
-    header: { names: layout.names, units: model.units, titles: isCounted(model.plan) || zones.size > 1 ? [] : layout.titles },
+    header: { names: layout.names, units: model.units, titles: (zoned[0] ?? model).plan.layout.titles },
     first: ordered.flatMap(({ part }) => {
-      const arrange = arrangerOf(part);
+      const arrange = withMark(part, mark, arrangerOf(part));
       return part.plan.layout.sample.map((cells, row) => ({ line: row + 1, cells: arrange(cells) }));
     }),
     last: [],
     rows: async (sink) => {
       for (const { part } of ordered) {
-        const arrange = arrangerOf(part);
+        const arrange = withMark(part, mark, arrangerOf(part));
         const notes = await named(part.name, () => eachRow(part.source, part.plan, (cells, line) => sink(arrange(cells), line)));
         leftOut.set(
           part,
-          rowDecisions({ ...notes, shortRows: 0, firstMisdated: null }).map((decision) => say`${part.name}: ${decision}`),
+          rowDecisions({ ...notes, shortRows: 0, firstMisdated: null, hasSpans: false }).map((decision) => say`${part.name}: ${decision}`),
         );
       }
     },
@@ -99,6 +107,21 @@ function partOf({ name, source }: NamedSource, model: Part | undefined, answers:
   return { ...part, places };
 }
 
+/** Returns a file's decimal mark, or null if its sample does not show the mark. */
+function sureMarkOf({ source, plan: { mark, openNumber, layout } }: Part): DecimalMark | null {
+  const shows = (cell: string) => cell.includes(mark) && parseNumber(cell, mark) !== null;
+  return openNumber === null && (source.decimals !== undefined || layout.sample.some((cells) => cells.some(shows))) ? mark : null;
+}
+
+/** Extends `arrange` to write the numbers with `mark`, if the file has the other decimal mark. */
+function withMark(part: Part, mark: DecimalMark, arrange: Arranger): Arranger {
+  const own = sureMarkOf(part) ?? mark;
+  if (own === mark) return arrange;
+  const isTime = part.places.map((place) => part.plan.time?.parts.some(({ column }) => column === place));
+  const swapped = (cell: string) => cell.replaceAll(/[.,]/g, (sign) => (sign === '.' ? ',' : '.'));
+  return (cells) => arrange(cells).map((cell, column) => (isTime[column] || parseNumber(cell.trim(), own) === null ? cell : swapped(cell)));
+}
+
 /** Returns the earliest time in the sample. */
 function beginOf({ plan: { time, mark, layout } }: Part): number {
   if (time === null) return 0;
@@ -115,7 +138,7 @@ function isCounted({ time }: Plan): boolean {
  * Returns a function that puts a row's cells into the column order of the first file.
  * The returned function also converts elapsed times to absolute times, because each file has its own start time.
  */
-function arrangerOf({ places, plan }: Part): (cells: readonly string[]) => readonly string[] {
+function arrangerOf({ places, plan }: Part): Arranger {
   const isOrdered = places.every((place, column) => place === column);
   if (plan.time === null || !isCounted(plan)) return isOrdered ? (cells) => cells : (cells) => places.map((place) => cells[place] ?? '');
   const reader = new TimeReader(plan.time, plan.mark);

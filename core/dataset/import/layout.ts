@@ -2,12 +2,14 @@
 
 import { unitInName } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { type CellClass, classOf } from './cell-class.ts';
+import { type CellClass, classOf, looksLikeTime } from './cell-class.ts';
 import { headerOf, namesOf, unitOf } from './header.ts';
 import { isNumericHeader } from './numeric-header.ts';
+import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { ALIGNED, RecordSplitter } from './records.ts';
 import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
+import { stackedNames } from './stacked-names.ts';
 
 /** A row, and the number of the line on which it starts. */
 export interface Row {
@@ -33,11 +35,16 @@ export interface Layout {
   readonly titles: readonly Row[];
   /** The number of rows between the header and the data, excluding the row of units. */
   readonly skipped: number;
+  /** The labels of the skipped rows that give each column a number, such as `Gain`. */
+  readonly properties?: readonly string[];
+  /** The lines from which the names are put together. */
+  readonly nameLines?: readonly number[];
   /** Data rows from the start and the end of the file. */
   readonly sample: readonly (readonly string[])[];
 }
 
 export const SAMPLE_ROWS = 1000;
+const PROPERTIES_MAX = 20;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
 export function columnNamed({ names }: Layout, name: string): number {
@@ -161,16 +168,25 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
+  const between = above.filter((row) => row.line > (headerLine ?? 0));
+  const properties = between.filter(({ cells }) => classOf(cells[0] ?? '') === 'text' && cells.some((cell) => classOf(cell) === 'number'));
+  const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
+  const stacked = stackedNames(clean, headerLine ?? 0, others);
+  const timeUnits = clean.map((_, column) => timeUnitBelow(between.map(({ cells }) => cells[column] ?? '')));
   return {
     width,
-    names: clean,
-    units: clean.map((name, column) => unitOf(header, name, column)),
+    names: stacked.names.map((name, column) => (timeUnits[column] ? 'Time' : name)),
+    units: clean.map((name, column) => timeUnits[column] ?? (stacked.flags.has(column) ? null : unitOf(header, name, column))),
     hasNames: headerLine !== null,
     headerLine,
     unitsLine: header.units?.line ?? null,
     dataLine: (rows[start] as Row).line,
-    titles: above.filter((row) => row !== header.groups && row.line < (headerLine ?? Number.POSITIVE_INFINITY)),
-    skipped: above.filter((row) => row !== header.units && row.line > (headerLine ?? 0)).length,
+    titles: above.filter(
+      (row) => row !== header.groups && !stacked.rows.includes(row) && row.line < (headerLine ?? Number.POSITIVE_INFINITY),
+    ),
+    skipped: between.filter((row) => row !== header.units && !stacked.rows.includes(row)).length,
+    properties: headerLine === null ? [] : properties.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
+    nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
     sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
 }
@@ -235,8 +251,12 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
   if (start < 0) return 0;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
-  while (start > 0 && mayBeData(rows[start - 1] as Row) && comparison(rows[start - 1] as Row, classes).same > 0) start--;
-  return start;
+  const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
+  const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
+  while (start > 0 && isData(rows[start - 1] as Row)) start--;
+  const end = afterProperties(rows, start, classes);
+  // A single such row at the top may be a header of numbers, which is a question.
+  return end === 1 && !isHeaderKnown ? start : end;
 }
 
 const totals =

@@ -4,33 +4,62 @@ import { isAppError } from '../../base/app-error.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { joinedRows, type NamedSource, named } from './joined-rows.ts';
 import { type Reading, readTable } from './reading.ts';
-import type { RowSource } from './rows.ts';
+import { planOf, type RowSource } from './rows.ts';
 import type { WithScratch } from './scratch.ts';
-import { oneTable, TableFinder, type TableLines, tablesIn } from './tables.ts';
+import { sideBySideRows, sidesOf, timesDiffer } from './side-by-side.ts';
+import { type FoundTable, TableFinder } from './table-finder.ts';
+import { chosenTables, tablesIn } from './tables.ts';
 
-/** Reads the files as one table. Passes on the errors of `readTable`, `oneTable` and `joinedRows`. */
+/** Reads the files as one table. Passes on the errors of `readTable`, `chosenTables` and `joinedRows`. */
 export async function readFiles(
   files: readonly [NamedSource, ...NamedSource[]],
   answers: ReadingAnswers,
   withScratch: WithScratch,
 ): Promise<Reading> {
-  if (files.length === 1) return readFile(files[0].source, answers, withScratch);
+  if (files.length === 1) return withSides(await readFile(files[0].source, answers, withScratch), answers, withScratch);
   const parts: NamedSource[] = [];
   for (const { name, source } of files)
-    parts.push({ name, source: await named(name, async () => oneTable(source, await tablesIn(source), answers)) });
+    parts.push({ name, source: await named(name, async () => chosenTables(source, await tablesIn(source), answers)) });
   // Drop the start time, because joined rows already have absolute times.
   const { start: _, ...others } = answers;
-  return readTable(joinedRows(parts, answers), others, withScratch);
+  return readTable(joinedRows(await eachWithSides(parts, answers), answers), others, withScratch);
+}
+
+/** Reads the file again if it turns out to have tables side by side. The rows and columns of a joined reading describe the file as it is. */
+async function withSides(reading: Reading, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
+  const { source, plan, columns: recipes } = reading.recipe;
+  const sides = sidesOf(plan);
+  if (sides === null || (answers.sideBySide === undefined && !(await timesDiffer(source, sides)))) return reading;
+  const again = await readTable(sideBySideRows(source, sides, answers), answers, withScratch);
+  if (!again.recipe.source.isUnfolded) return { ...again, header: reading.header };
+  const axes = new Set(sides.pieces.flatMap(({ time }) => time.parts.map(({ column }) => column)));
+  const columns = reading.columns.map((column, place) =>
+    axes.has(recipes[place]?.position ?? -1) ? { ...column, kind: 'time' as const, min: null, max: null, sum: null } : column,
+  );
+  return { ...again, rows: reading.rows, header: reading.header, columns };
+}
+
+/** If the times differ in one file, all files are treated alike. They would otherwise have different columns. */
+async function eachWithSides(parts: readonly NamedSource[], answers: ReadingAnswers): Promise<readonly NamedSource[]> {
+  const arranged: NamedSource[] = [];
+  let isNeeded = answers.sideBySide !== undefined;
+  for (const { name, source } of parts) {
+    const sides = await named(name, async () => sidesOf(planOf(source, answers)));
+    if (sides === null) return parts;
+    isNeeded ||= await timesDiffer(source, sides);
+    arranged.push({ name, source: sideBySideRows(source, sides, answers) });
+  }
+  return isNeeded ? arranged : parts;
 }
 
 /**
  * Reads one file. The function first assumes that the file has a single table, which saves one pass over the file.
- * If the file turns out to have several tables, the function selects one table and reads the file again.
+ * If the file turns out to have several tables, the function selects or joins tables and reads the file again.
  */
 async function readFile(source: RowSource, answers: ReadingAnswers, withScratch: WithScratch): Promise<Reading> {
   if (answers.table !== undefined || source.header !== undefined)
-    return readTable(await oneTable(source, await tablesIn(source), answers), answers, withScratch);
-  let tables: readonly TableLines[] | undefined;
+    return readTable(await chosenTables(source, await tablesIn(source), answers), answers, withScratch);
+  let tables: readonly FoundTable[] | undefined;
   const rows: RowSource['rows'] = async (sink) => {
     if (tables !== undefined) return source.rows(sink);
     const finder = new TableFinder();
@@ -48,5 +77,5 @@ async function readFile(source: RowSource, answers: ReadingAnswers, withScratch:
     tables ??= await tablesIn(source);
     if (tables.length < 2) throw error;
   }
-  return readTable(await oneTable(source, tables, answers), answers, withScratch);
+  return readTable(await chosenTables(source, tables, answers), answers, withScratch);
 }

@@ -27,10 +27,13 @@ import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type R
 import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
 import { sensorOf } from './series.ts';
 import type { Sketch } from './sketch.ts';
+import { textQuestions } from './text-questions.ts';
+import { timeQuestions } from './time-candidates.ts';
 import { TimeReader } from './time-reader.ts';
 import { type TimeOrder, TimeSummary } from './time-summary.ts';
 import { isoOffset, isoTime } from './times.ts';
 import { missingInTitles } from './titles.ts';
+import { describeZones } from './zone-hints.ts';
 
 export interface ColumnReading {
   readonly name: string;
@@ -286,9 +289,11 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   describeMissing(recorded, answers, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
+  questions.push(...textQuestions(plan, recorded, answers), ...timeQuestions(plan, answers));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);
+  if (hasTime) describeZones(plan, pass.notes, answers, decisions, questions);
   if (hasTime && plan.zone !== null && pass.notes.clock?.isUsed) describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
   if (hasTime) decisions.push(...timeWarnings(pass));
   return {

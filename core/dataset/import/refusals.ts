@@ -182,6 +182,14 @@ export function tooManyRows(rows: number, most: number): AppError {
   });
 }
 
+export function tooManyTables(most: number): AppError {
+  return new AppError('DATASET_TOO_LARGE', {
+    what: say`The file holds more than ${most} tables.`,
+    consequence: nothing,
+    remedy: 'Divide the file, and import each part on its own.',
+  });
+}
+
 export function textsTooLong(): AppError {
   return new AppError('DATASET_TOO_LARGE', {
     what: 'A column has too much text for a dataset. Many of its rows have 4,000 characters or more.',
@@ -215,11 +223,11 @@ export function noPoint(line: number): AppError {
   });
 }
 
-export function otherEncoding(cause: unknown): AppError {
+export function otherEncoding(encoding: string, cause: unknown): AppError {
   return new AppError(
     'DATASET_NOT_TEXT',
     {
-      what: 'The file begins as UTF-8, but later it has characters of another encoding.',
+      what: say`The file begins as ${encoding}, but later it has characters of another encoding.`,
       consequence: nothing,
       remedy: 'Choose the encoding. On the command line, use --encoding windows-1252.',
     },
@@ -238,6 +246,18 @@ export function noSheet(name: string, sheets: readonly string[]): AppError {
 
 export function noTable(number: number, tables: number): AppError {
   return unfit(say`The file has no table ${number}. Number of tables in the file: ${tables}.`);
+}
+
+export function notJoinable(): AppError {
+  return unfit(say`The tables cannot be joined. Each table needs times, and none may have a column of sensors.`);
+}
+
+export function otherZone(file: string, model: string): AppError {
+  return new AppError('DATASET_COLUMNS_DIFFER', {
+    what: say`${file} names another time zone than ${model}.`,
+    consequence: nothing,
+    remedy: 'Import the files one by one, or choose one time zone for all of them.',
+  });
 }
 
 export function noLine(line: number): AppError {

@@ -3,19 +3,21 @@
 import type { Said } from '../../base/sentence.ts';
 import type { DecimalMark } from '../decimal.ts';
 import type { ReadingAnswers } from './answers.ts';
+import { looksLikeTime } from './cell-class.ts';
 import { columnMarksOf, decimalMarkOf } from './decimal-marks.ts';
 import type { Question } from './decisions.ts';
 import { isTotal, type Layout, layoutOf, namedLayout, type Row } from './layout.ts';
 import { ALIGNED, type RowSink } from './records.ts';
 import { noRows, otherWidth, secondTable } from './refusals.ts';
-import { type SeriesColumns, sensorOf, seriesOf } from './series.ts';
+import { type SeriesColumns, sensorOf, seriesOf, unfoldedSeries } from './series.ts';
 import { sumTest } from './sum-row.ts';
-import type { TableLines } from './tables.ts';
-import { datesBeside, type TimePlan, timePlanOf } from './time-columns.ts';
+import type { TableLines } from './table-finder.ts';
+import { datesBeside, rivalsOf, type TimePlan, timePlanOf } from './time-columns.ts';
 import { TimeReader } from './time-reader.ts';
 import type { DateOrder } from './times.ts';
 import { zoneInTitles } from './titles.ts';
 import { type RepeatedHour, ZoneClock } from './zone-clock.ts';
+import { meaningsIn, type ZoneHint, zoneHintOf } from './zone-hints.ts';
 import { Zone } from './zones.ts';
 
 /** The rows of a file, which can be read more than once. */
@@ -28,6 +30,8 @@ export interface RowSource {
   readonly sheets?: readonly string[];
   /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];
+  /** Set if the rows come from `unfoldedRows`. */
+  readonly isUnfolded?: true;
   /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
   readonly decimals?: ReturnType<typeof decimalMarkOf>;
   /** Set if the format stores names and units separately from the rows. */
@@ -57,7 +61,10 @@ export interface Plan {
   readonly time: TimePlan | null;
   /** The date columns other than the main time column. */
   readonly dates: readonly TimePlan[];
+  /** The other columns from which the time of a row could come. */
+  readonly rivals: readonly TimePlan[];
   readonly series: SeriesColumns | null;
+  readonly zoneHint: ZoneHint | null;
   /** The time zone to use for times without a zone. Null if unknown. */
   readonly zone: Zone | null;
   /**
@@ -89,6 +96,8 @@ export interface RowNotes {
   misdatedLines: number[];
   /** Converts local times to UTC, and notes the hours that clocks skip or repeat when summer time begins or ends. */
   clock: ZoneClock | null;
+  readonly ambiguousZones: ReadonlySet<string>;
+  readonly hasSpans: boolean;
 }
 
 /** Receives each data row and its time. The time is null if the row has none. */
@@ -97,26 +106,45 @@ export type RowVisitor = (cells: readonly string[], line: number, time: TimeRead
 /** If a row does not look like data, it may belong to a footer, so it waits in a buffer. The buffer holds at most this many rows. */
 const HELD_ROWS_MAX = 20;
 const MISDATED_LINES_MAX = 10;
-const noNotes = { footers: [], shortRows: 0, undated: 0, between: 0, misdated: 0, redated: 0, settledBy: null, firstMisdated: null };
+const noNotes = {
+  footers: [],
+  shortRows: 0,
+  undated: 0,
+  between: 0,
+  misdated: 0,
+  redated: 0,
+  settledBy: null,
+  firstMisdated: null,
+  hasSpans: false,
+};
 
 /** Derives the reading settings from the sample and the user's answers. @throws AppError `DATASET_EMPTY` */
-export function planOf(source: RowSource, answers: ReadingAnswers): Plan {
+export function planOf(source: RowSource, given: ReadingAnswers): Plan {
+  // Unfolding has applied the answers about the time already.
+  const { time: _, start: __, ...others } = given;
+  const answers: ReadingAnswers = source.isUnfolded ? others : given;
   const layout = source.header === undefined ? layoutOf(source, answers) : namedLayout(source.header, [...source.first, ...source.last]);
   const found = source.decimals ?? decimalMarkOf(layout.sample, source.delimiter);
   const { decimalMark: mark = found.mark, dateOrder } = answers;
-  const ordered = <Time extends TimePlan | null>(time: Time): Time =>
-    time === null || dateOrder === undefined ? time : { ...time, order: dateOrder, otherOrder: null };
-  const time = ordered(timePlanOf(layout, mark, source.delimiter, answers));
+  const main = timePlanOf(layout, mark, source.delimiter, answers);
+  const zoneHint = answers.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
+  const named = answers.zone === undefined ? zoneInTitles(layout) : Zone.named(answers.zone);
+  const assumed = zoneHint?.zones[0] ?? (answers.defaultsToUtc ? 'UTC' : null);
+  const meanings = meaningsIn(named);
+  const ordered = (each: TimePlan): TimePlan => ({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) });
+  const time = main && ordered(main);
+  const dates = answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
   return {
     layout,
     mark,
     columnMarks: columnMarksOf(layout, mark),
     openNumber: answers.decimalMark === undefined ? found.open : null,
     time,
-    dates: answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered),
-    series: seriesOf(layout, time, answers),
-    zone:
-      answers.zone === undefined ? (zoneInTitles(layout) ?? (answers.defaultsToUtc ? Zone.named('UTC') : null)) : Zone.named(answers.zone),
+    dates,
+    rivals: time === null || source.isUnfolded ? [] : rivalsOf(layout, [time, ...dates], mark, source.delimiter, answers).map(ordered),
+    series: source.isUnfolded ? unfoldedSeries(layout) : seriesOf(layout, time, answers),
+    zoneHint,
+    zone: named ?? (assumed === null ? null : Zone.named(assumed)),
     singleHours: new Map(),
   };
 }
@@ -134,8 +162,8 @@ export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
 export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
   const { layout, mark, time, zone, series } = plan;
   const clock = zone && new ZoneClock(zone, plan.singleHours);
-  const notes: RowNotes = { ...noNotes, misdatedLines: [], clock };
   const reader = time === null ? null : new TimeReader(time, mark);
+  const notes: RowNotes = { ...noNotes, misdatedLines: [], clock, ambiguousZones: reader?.ambiguousZones ?? new Set() };
   const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
   let rows = 0;
   const held: Row[] = [];
@@ -194,10 +222,10 @@ export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor):
     }
     emit(cells, line, found === 'time');
   });
-  const footers = held.splice(footersStart(held, layout, reader));
+  const footers = held.splice(footersStart(held, plan, reader, notes.shortRows > 0 || plan.rivals.length > 0));
   release();
   if (rows === 0) throw noRows();
-  return { ...notes, footers };
+  return { ...notes, footers, hasSpans: reader?.hasSpans ?? false };
 }
 
 function isBlank(cell: string): boolean {
@@ -208,14 +236,21 @@ function isComment(cells: readonly string[]): boolean {
   return (cells[0] ?? '').startsWith('#');
 }
 
-function isHeader(cells: readonly string[], { names }: Layout): boolean {
+export function isHeader(cells: readonly string[], { names }: { readonly names: readonly (string | null)[] }): boolean {
   return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
 }
 
-/** Returns the index in `held` at which the footer starts. Data rows with a few missing cells still belong to the table. */
-function footersStart(held: readonly Row[], { width }: Layout, reader: TimeReader | null): number {
-  const isData = ({ cells }: Row) =>
-    cells.length * 2 > width && (reader === null ? !isTotal(cells) && !isComment(cells) : reader.read(cells) === 'time');
+/**
+ * Returns the index in `held` at which the footer starts. Data rows with a few missing cells still belong to the table.
+ * So do rows with many missing cells if the table `isRagged`, and whole rows whose date does not exist.
+ */
+function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, reader: TimeReader | null, isRagged: boolean): number {
+  const isData = ({ cells }: Row) => {
+    const isWide = cells.length * 2 > width;
+    if (reader === null) return isWide && !isTotal(cells) && !isComment(cells);
+    if (reader.read(cells) === 'time') return isWide || (isRagged && cells.length > 1);
+    return cells.length === width && looksLikeTime(cells[time?.parts[0]?.column ?? 0] ?? '');
+  };
   return reader === null && !held.every(isData) ? held.findIndex((row) => !isData(row)) : held.findLastIndex(isData) + 1;
 }
 

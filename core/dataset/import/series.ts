@@ -11,6 +11,8 @@ export interface SeriesColumns {
   readonly value: number;
   /** The index of the unit column, or -1 if there is none. */
   readonly unit: number;
+  /** Set if the file does not have these columns, but `unfoldedRows` made them. */
+  readonly isUnfolded?: true;
 }
 
 const WIDTH_MAX = 12;
@@ -52,6 +54,11 @@ export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value:
     return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
   if (sensor !== undefined || chosenValue !== undefined) throw notLong();
   return null;
+}
+
+/** Returns the last three columns, where `unfoldedRows` puts the sensor, the value and the unit. */
+export function unfoldedSeries({ width }: Layout): SeriesColumns {
+  return { keys: [width - 3], value: width - 2, unit: width - 1, isUnfolded: true };
 }
 
 function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readonly number[] {

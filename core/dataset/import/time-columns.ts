@@ -1,16 +1,17 @@
 /** Detects the columns that hold the time of a row. */
 
 import type { DecimalMark } from '../decimal.ts';
-import { readUnit } from '../units/spelling.ts';
 import type { ReadingAnswers } from './answers.ts';
 import { isMissingMark, timeName } from './cell-class.ts';
 import { orderOf } from './date-order.ts';
 import { columnNamed, type Layout, legendOf } from './layout.ts';
 import { parseNumber } from './numbers.ts';
 import { noTimes, nothingCounts } from './refusals.ts';
-import { secondsIn } from './time-reader.ts';
+import { asideRank, likeliestTime } from './time-candidates.ts';
+import { countIn, secondsIn } from './time-reader.ts';
+import { tightSpan } from './time-spellings.ts';
 import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
-import { startOf } from './titles.ts';
+import { startOf, zoneName } from './titles.ts';
 
 /** The part of a time that one column provides. */
 export type TimePart =
@@ -49,17 +50,21 @@ export interface TimePlan {
   readonly start: Moment;
   /** Seconds per unit of elapsed time, such as 60 for minutes. */
   readonly step: number;
+  /** Set if the dates end in a span without spaces, such as `08:00-09:00`. */
+  readonly hasTightSpans?: boolean;
+  /** The offset of each zone abbreviation that has several meanings, if the chosen zone settles it. */
+  readonly meanings?: ReadonlyMap<string, number>;
 }
 
 const scanner = new TimeScanner();
 const noStart: Moment = { seconds: 0, nanos: 0 };
 const partNames: readonly (readonly [TimePart, RegExp, number, number])[] = [
-  ['year', /^(yy|yyyy|yr|year|jahr|jaar|année|annee|año|anno)$/i, 1900, 2200],
-  ['month', /^(mm|mo|mon|month|monat|maand|mois|mes|mese)$/i, 1, 12],
-  ['day', /^(dd|dy|day|tag|dag|jour|día|dia|giorno)$/i, 1, 31],
-  ['hour', /^(hh|hr|hour|hours|(hour|hr).?(end|ending|beginning)|stunde|uur|heure|hora|ora)$/i, 0, 24],
-  ['minute', /^(mm|mn|mi|min|minute|minutes)$/i, 0, 59],
-  ['second', /^(ss|sc|sec|second|seconds|sekunde)$/i, 0, 60],
+  ['year', /^(yy|yyyy|yr|year|jahr|jaar|année|annee|año|anno|rok|год|年|년|연도)$/i, 1900, 2200],
+  ['month', /^(mm|mo|mon|month|monat|maand|mois|mes|mese|месяц|月|월)$/i, 1, 12],
+  ['day', /^(dd|dy|day|tag|dag|jour|día|dia|giorno|день|日|일)$/i, 1, 31],
+  ['hour', /^(hh|hr|hour|hours|(hour|hr).?(end|ending|beginning)|stunde|uur|heure|hora|ora|час|時|时|小时|시)$/i, 0, 24],
+  ['minute', /^(mm|mn|mi|min|minute|minutes|分|분)$/i, 0, 59],
+  ['second', /^(ss|sc|sec|second|seconds|sekunde|秒|초)$/i, 0, 60],
 ];
 const dayOfYearName = /^(doy|jday|jd|julian.*|yday|yearday|day.?of.?(the.?)?year|day)$/i;
 const hourMinuteName = /^(hhmm|time|hour.?minute|hrmn|zeit|[a-z]+_time|[ecmp]st|utc)$/i;
@@ -70,15 +75,6 @@ const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)
  */
 const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
 const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
-/** For each unit of elapsed time, the `decimals` or `step` to set in the `TimePlan`. */
-const counts = new Map([
-  ['s', {}],
-  ['ms', { decimals: 3 }],
-  ['us', { decimals: 6 }],
-  ['min', { step: 60 }],
-  ['h', { step: 3600 }],
-  ['d', { step: 86_400 }],
-]);
 /**
  * Lists of standard names for time columns. The user may choose time columns that have unusual names.
  * `chosenPlan` then retries the detection once for each list, as if the chosen columns had the names in the list.
@@ -111,23 +107,65 @@ export function datesBeside(layout: Layout, main: TimePlan | null, mark: Decimal
   });
 }
 
+/** Finds the other columns that could give the time of a row. `known` has the main time, followed by the other date columns. */
+export function rivalsOf(
+  layout: Layout,
+  known: readonly TimePlan[],
+  mark: DecimalMark,
+  delimiter: string,
+  answers: ReadingAnswers,
+): TimePlan[] {
+  const { time: _, ...others } = answers;
+  const [main] = known as [TimePlan];
+  const isElapsed = ({ parts }: TimePlan) => parts[0]?.part === 'seconds since the start';
+  const taken = new Set(main.parts.map(({ column }) => column));
+  return layout.names.flatMap((name, left) => {
+    const isNamed = timeName.test(name) || (isElapsed(main) && elapsedName.test(name));
+    if (taken.has(left) || !(isNamed || known.some(({ parts }) => parts[0]?.column === left))) return [];
+    // The next column may hold the time of day. It is hidden if it is a date of its own.
+    const isPair = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1);
+    const some = <Item>(items: readonly Item[]) => items.slice(left, left + (isPair ? 2 : 1));
+    const part = {
+      ...layout,
+      width: isPair ? 2 : 1,
+      names: some(layout.names),
+      units: some(layout.units),
+      sample: layout.sample.map(some),
+    };
+    const found = foundPlan(part, mark, delimiter, others);
+    if (found === null || found.parts[0]?.column !== 0 || isElapsed(found) !== isElapsed(main)) return [];
+    const parts = found.parts.map((each) => ({ ...each, column: each.column + left }));
+    for (const { column } of parts) taken.add(column);
+    return [{ ...found, parts }];
+  });
+}
+
 /**
  * Detects how to read the time of each row. Returns null if the table has no times.
  * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
  */
 export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
   if (answers.time?.length === 0) return null;
+  const plan = foundPlan(layout, mark, delimiter, answers);
+  if (plan === null && answers.start !== undefined) throw nothingCounts();
+  return plan;
+}
+
+function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
   const cells = filledCells(layout);
   const start = startOf(layout, answers, mark === ',' || delimiter === ';');
   const find: Finder = (named, columns) => {
-    const own =
-      answers.start === undefined
-        ? (dated(named, columns) ?? inParts(named, columns) ?? belowYear(named, columns) ?? counted(named, columns))
-        : null;
-    return own ?? (start && sinceStart(named, columns, mark, start, answers.start !== undefined || answers.time !== undefined));
+    const isChosen = answers.start !== undefined || answers.time !== undefined;
+    let aside: PartialPlan | null = null;
+    for (const finder of answers.start === undefined ? [dated, inParts, belowYear, counted] : []) {
+      const found = finder(named, columns);
+      // A column such as `Exported at` is the last resort.
+      if (found !== null && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
+      aside ??= found;
+    }
+    return (start && sinceStart(named, columns, mark, start, isChosen)) ?? aside;
   };
   const plan = answers.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, answers.time, find);
-  if (plan === null && answers.start !== undefined) throw nothingCounts();
   if (plan === null) return null;
   const offset = plan.parts
     .map(
@@ -138,8 +176,16 @@ export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string,
     ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'),
     ...(plan.start === start ? start.ambiguity : null),
     ...plan,
+    hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []),
     offset: offset ?? (plan.start === start ? start.offset : null),
   };
+}
+
+/** An offset stays the same from row to row, while the end of a span moves on with its start. */
+function hasTightSpans(dates: readonly string[]): boolean {
+  const spans = dates.map((cell) => tightSpan.exec(cell)).filter((span) => span !== null);
+  const [starts = 0, ends = 0] = [1, 2].map((end) => new Set(spans.map((span) => span[end])).size);
+  return ends > 2 || (ends === starts && (ends > 1 || spans.some(([, , end = '']) => !/^(0\d|1[01]):00$/.test(end))));
 }
 
 type PartialPlan = Pick<TimePlan, 'parts' | 'decimals' | 'start' | 'step'>;
@@ -165,14 +211,18 @@ function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
 
 /** Finds a date column. The time of day may be in the same column or in others. */
 function dated(layout: Layout, cells: Columns): PartialPlan | null {
-  const dates = cells.flatMap((column, position) => (isDates(column, layout.names[position] ?? '') ? [position] : []));
-  // Prefer columns whose dates vary. A column with a constant date, such as `_start`, describes the whole file and not a single row.
-  const candidates = [...dates.filter((position) => new Set(cells[position]).size > 1), ...dates];
-  const [first] = candidates;
-  if (first === undefined) return null;
   const clocks = cells.flatMap((column, position) => (isClock(column, layout.names[position] ?? '') ? [position] : []));
-  const date =
-    candidates.find((position) => hasClock(cells[position] ?? []) || clocks.some((clock) => Math.abs(position - clock) === 1)) ?? first;
+  const candidates = cells.flatMap((dates, column) => {
+    const name = layout.names[column] ?? '';
+    if (!isDates(dates, name)) return [];
+    const clock = clocks.find((position) => Math.abs(position - column) === 1);
+    const isTimed = hasClock(dates);
+    const distinct = new Set(layout.sample.flatMap((row) => (row[column] ? [`${row[column]} ${isTimed ? '' : row[clock ?? -1]}`] : [])))
+      .size;
+    return [{ column, name, isTimed: isTimed || clock !== undefined, rows: dates.length, distinct }];
+  });
+  const date = likeliestTime(candidates);
+  if (date === undefined) return null;
   const parts: Parts = [[date, 'date'], ...(hasClock(cells[date] ?? []) ? [] : clockParts(layout, cells, date))];
   return planOf([...parts, ...additions(layout, cells, parts.at(-1)?.[0] ?? date)]);
 }
@@ -228,8 +278,7 @@ function additions({ names }: Layout, cells: Columns, last: number): Parts {
   const times = cells[last] ?? [];
   if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
     return [[last + 1, 'millisecond']];
-  const isZone =
-    /^(tz|tz_cd|utc.?offset)$/i.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
+  const isZone = zoneName.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
   return isZone ? [[last + 1, 'zone']] : [];
 }
 
@@ -243,7 +292,11 @@ function hasClock(cells: readonly string[]): boolean {
  * If the cells contain only digits, the column must also have no name, or a name that suggests a date.
  */
 function isDates(cells: readonly string[], name: string): boolean {
-  if (cells.every((cell) => /^\d+$/.test(cell)) && !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa/i.test(name)) return false;
+  if (
+    cells.every((cell) => /^\d+$/.test(cell)) &&
+    !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa|дата|日|時|时|일|날짜/i.test(name)
+  )
+    return false;
   return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
 }
 
@@ -339,13 +392,13 @@ function newYear(year: number): Moment {
 function counted(layout: Layout, cells: Columns): PartialPlan | null {
   const within = (position: number, least: number, end: number) =>
     mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
-  for (const [position, name] of layout.names.entries()) {
+  for (const [position, name] of [...layout.names.entries()].toSorted(([, left], [, right]) => asideRank(left) - asideRank(right))) {
     const isUnnamedFirst = (name === '' && position === 0) || name === '(column 1)';
     if ((!timeName.test(name) && !isUnnamedFirst) || durationName.test(name)) continue;
     for (const [year, decimals] of epochs) {
       const start = newYear(year);
-      const countIn = (later: number) => (newYear(later).seconds - start.seconds) * 10 ** decimals;
-      if (within(position, countIn(year === 1970 ? 1990 : 2000), countIn(2060))) return planOf([[position, 'epoch']], { decimals, start });
+      const countAt = (later: number) => (newYear(later).seconds - start.seconds) * 10 ** decimals;
+      if (within(position, countAt(year === 1970 ? 1990 : 2000), countAt(2060))) return planOf([[position, 'epoch']], { decimals, start });
     }
     if (isUnnamedFirst || /[[(_/ ](s|sec|ms|us|min|h)\b/.test(`${name} ${layout.units[position]}`) || !within(position, 25_569, 73_051))
       continue;
@@ -369,7 +422,7 @@ function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark,
       return planOf([[position, 'seconds since the start']], { start });
     const unit =
       units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
-    const count = counts.get(readUnit(unit, 'time').recorded);
+    const count = countIn(unit);
     if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
       return planOf([[position, 'seconds since the start']], { start, ...count });
   }

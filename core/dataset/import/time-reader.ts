@@ -1,8 +1,10 @@
 /** Reads the time of a row from its cells. */
 import type { DecimalMark } from '../decimal.ts';
+import { readUnit } from '../units/spelling.ts';
 import { isMissingMark } from './cell-class.ts';
 import { parseNumber } from './numbers.ts';
 import type { TimePart, TimePlan } from './time-columns.ts';
+import { tightSpan } from './time-spellings.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
 
@@ -22,12 +24,30 @@ const greatest = {
   'hour and minute': 2400,
 } as const;
 
+/** How each unit of elapsed time is converted to seconds. */
+const counts = new Map([
+  ['s', { decimals: 0, step: 1 }],
+  ['ms', { decimals: 3, step: 1 }],
+  ['us', { decimals: 6, step: 1 }],
+  ['min', { decimals: 0, step: 60 }],
+  ['h', { decimals: 0, step: 3600 }],
+  ['d', { decimals: 0, step: 86_400 }],
+]);
+
+export function countIn(unit: string): Pick<TimePlan, 'decimals' | 'step'> | undefined {
+  return counts.get(readUnit(unit, 'time').recorded);
+}
+
 export class TimeReader {
   /** Seconds since 1970. The value is in UTC if `offset` is known, and in local time if `offset` is null. */
   seconds = 0;
   nanos = 0;
   /** Minutes east of UTC, if the cell or the file specifies a zone. */
   offset: number | null = null;
+  /** The zone abbreviations with several meanings that were read. */
+  readonly ambiguousZones = new Set<string>();
+  /** Whether a span of time was read. */
+  hasSpans = false;
   #days = 0;
   #year: number;
   #month = 0;
@@ -75,11 +95,17 @@ export class TimeReader {
   #add(cell: string, part: TimePart): boolean {
     const scan = this.#scanner;
     if (part === 'date' || part === 'clock') {
-      if (!(part === 'date' ? scan.date(cell, this.#plan.order) : scan.time(cell))) return false;
+      if (
+        !(part === 'date'
+          ? scan.date(this.#plan.hasTightSpans ? cell.replace(tightSpan, '$1 - $2') : cell, this.#plan.order)
+          : scan.time(cell))
+      )
+        return false;
       if (part === 'date') this.#days = scan.days;
       this.seconds += scan.clock;
       this.nanos += scan.nanos;
-      if (scan.offset !== null) this.offset = scan.offset;
+      if (scan.offset !== null) this.offset = this.#scannedOffset();
+      this.hasSpans ||= scan.isSpan;
       return true;
     }
     if (part === 'epoch') {
@@ -87,22 +113,35 @@ export class TimeReader {
       // Reject times in 1970. Until its clock is set, a logger writes 0 or its uptime. Either value would look like a time in 1970.
       return this.#count(cell) && this.seconds > UPTIME_MAX;
     }
-    if (part === 'seconds since the start') return this.#count(cell.includes(':') ? secondsIn(cell, this.#mark) : cell);
+    if (part === 'seconds since the start') return this.#count(cell.includes(':') ? `${secondsIn(cell, this.#mark)} s` : cell);
     if (part === 'days since 1900' || part === 'fraction of the day' || part === 'second') return this.#addFractional(cell, part);
     if (part === 'half of the day') {
-      this.seconds = (this.seconds % 43_200) + (/^p/i.test(cell) ? 43_200 : 0);
-      return /^[ap]m$/i.test(cell);
+      const isAfternoon = /^p/i.test(cell);
+      const exists = isAfternoon || this.seconds < 13 * 3600;
+      this.seconds = (this.seconds % 43_200) + (isAfternoon ? 43_200 : 0);
+      return exists && /^[ap]m$/i.test(cell);
     }
     if (part === 'zone') {
-      this.offset = scan.time(`0:00:00 ${cell}`) ? scan.offset : null;
+      this.offset = scan.time(`0:00:00 ${cell}`) ? this.#scannedOffset() : null;
       return this.offset !== null;
     }
     return this.#addWhole(Number(cell), part);
   }
 
+  #scannedOffset(): number | null {
+    const { ambiguousZone, offset } = this.#scanner;
+    if (ambiguousZone === null) return offset;
+    this.ambiguousZones.add(ambiguousZone);
+    return this.#plan.meanings?.get(ambiguousZone) ?? offset;
+  }
+
   #addWhole(value: number, part: keyof typeof greatest): boolean {
     if (!Number.isInteger(value) || value < 0 || value > greatest[part]) return false;
-    if ((part === 'month' || part === 'day') && value === 0) return false;
+    if ((part === 'month' || part === 'day' || part === 'day of the year') && value === 0) return false;
+    if (part === 'day of the year' && value === 366 && daysInMonth(this.#year, 2) === 28) return false;
+    if (part === 'hour and minute' && value % 100 > 59) return false;
+    if (part === 'hour, minute and second' && (value % 100 > 60 || value % 10_000 >= 6000)) return false;
+    if (part === 'minute' && value > 0 && this.seconds >= 86_400) return false;
     if (part === 'day' && value > daysInMonth(this.#year, this.#month)) return false;
     if (part === 'year') this.#year = value;
     else if (part === 'month') {
@@ -132,9 +171,11 @@ export class TimeReader {
 
   /** Reads an epoch time or elapsed time, exact to the nanosecond. */
   #count(cell: string): boolean {
-    const { decimals, start, step } = this.#plan;
     const number = parseNumber(cell, this.#mark);
-    if (number === null) return false;
+    // A unit in the cell overrides the unit of the column.
+    const count = number?.unit ? countIn(number.unit) : this.#plan;
+    if (number === null || count === undefined) return false;
+    const [{ decimals, step }, { start }] = [count, this.#plan];
     const { exponent } = number.value;
     const digits = number.value.digits * BigInt(step);
     const places = exponent - decimals + 9;

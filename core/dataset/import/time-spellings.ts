@@ -5,6 +5,12 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/^\[(.*)\]$|^(?:'|L?DTL?#)(.*)$/, '$1$2'],
   // Removes the name of the zone, which Java, JavaScript and Go write after the offset.
   [/(Z|[+-]\d\d:?\d\d)(?:\[.*\]| \(.*\)| [A-Z]{3,5})$/, '$1'],
+  // `08:00 (CET)`, `08:00 (UTC+1)`
+  [/ ?\(([A-Z]{2,5}(?:[+-][\d:]+)?)\)$/, ' $1'],
+  // Removes the day of the week from `2024年1月30日(火)`, `2024年1月30日 星期二` and `2024년 1월 30일 화요일`.
+  [/\([月火水木金土日월화수목금토일]\)|.曜日|(?:星期|[周週]).|.요일/, ' '],
+  // `2024. 1. 30. 8:00`, as in Korea and Hungary
+  [/^(\d{1,4})\. ?(\d\d?)\. ?(\d{1,4})\.(?= |$)/, '$1.$2.$3'],
   // `January 30th 2024 at 8:00`, `Jan 30, 2024 @ 08:00`
   [/(?<=\d)(?:st|nd|rd|th)\b| (?:at|um|@)(?= )/g, ''],
   // `2024:01:30 08:00`, `2024 01 30 08:00`
@@ -23,9 +29,34 @@ const rewrites: readonly (readonly [RegExp, string])[] = [
   [/(?:下午|午後|오후) ?(.*)/, '$1 PM'],
 ];
 
+/** The year before the first year of each era in Japan and Taiwan. */
+const eras: Readonly<Record<string, number>> = { 令和: 2018, 平成: 1988, 昭和: 1925, 民國: 1911 };
+const eraYear = /^(令和|平成|昭和|民國) ?(\d{1,3}|元)(?=年)/;
+
 export function respelled(text: string): string {
   // .NET writes dates in JSON as `/Date(1706601600000)/`.
   const milliseconds = /^\/Date\((\d{12,13})(?:[+-]\d{4})?\)\/$/.exec(text)?.[1];
   if (milliseconds !== undefined) return new Date(Number(milliseconds)).toISOString();
-  return rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), text);
+  // The normal form has ordinary digits and signs in place of full-width ones.
+  const plain = text.normalize('NFKC').replace(eraYear, (_, era: string, year: string) => String((eras[era] ?? 0) + (Number(year) || 1)));
+  return rewrites.reduce((result, [pattern, replacement]) => result.replace(pattern, replacement), plain);
+}
+
+/** Matches the sign or word between the two ends of a span. A hyphen or slash without spaces counts only after a time of day. */
+const between = /\s(?:-|to|bis|tot|until)\s|\s?[–—~～〜]\s?|(?<=:\S{2,16})\/|(?<=\d:\d\d(?: ?[AP]M)?)-(?=\d\d?[:./-]|\d{4}[/-])/i;
+
+/** Matches the end of `2024-01-30 08:00-09:00`. Only the other rows show whether this is a span, or a time with the offset -09:00. */
+export const tightSpan = /(\s\d\d?:\d\d)-(\d\d?:\d\d)$/;
+
+/** Splits a span such as `30.01.2024 08:00 - 08:15 CET`. The start gets the zone and the half of the day, if only the end names them. */
+export function spanStart(text: string): { readonly start: string; readonly end: string } | null {
+  const found = between.exec(text);
+  if (found === null) return null;
+  const [start, end] = [text.slice(0, found.index).trim(), text.slice(found.index + found[0].length).trim()];
+  const [, startHour] = /(?<![:\d+-])(\d\d?):\d\d(?::\d\d)?$/.exec(start) ?? [];
+  const [, endHour, half, zone = ''] = /(\d\d?):\d\d(?::\d\d)?(?: ?([AP])M)?(.*)$/i.exec(end) ?? [];
+  if (startHour === undefined || half === undefined) return { start: startHour === undefined ? start : start + zone, end };
+  // `11:45 - 12:00 PM` starts in the morning.
+  const isAfternoon = (half.toUpperCase() === 'P') === Number(startHour) % 12 <= Number(endHour) % 12;
+  return { start: `${start} ${isAfternoon ? 'PM' : 'AM'}${zone}`, end };
 }

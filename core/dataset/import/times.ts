@@ -1,5 +1,6 @@
 /** Parses and formats times. Common formats are parsed without regular expressions, because a large file has millions of times. */
-import { respelled } from './time-spellings.ts';
+import { respelled, spanStart } from './time-spellings.ts';
+import { zoneMeanings } from './zone-abbreviations.ts';
 
 /** The order of day, month and year in a date. The parser ignores this order if the date starts with a four-digit year. */
 export type DateOrder = 'day-first' | 'month-first' | 'year-first';
@@ -42,57 +43,12 @@ const weekdays = new Set(
     ' ',
   ),
 );
-/**
- * The offset of each time zone abbreviation, in minutes east of UTC.
- * Abbreviations with several common meanings, such as IST, are left out.
- */
-const zones: Readonly<Record<string, number>> = {
-  z: 0,
-  utc: 0,
-  gmt: 0,
-  ut: 0,
-  wet: 0,
-  west: 60,
-  bst: 60,
-  cet: 60,
-  met: 60,
-  mez: 60,
-  cest: 120,
-  mest: 120,
-  mesz: 120,
-  eet: 120,
-  eest: 180,
-  est: -300,
-  edt: -240,
-  cst: -360,
-  cdt: -300,
-  mst: -420,
-  mdt: -360,
-  pst: -480,
-  pdt: -420,
-  jst: 540,
-  aest: 600,
-  aedt: 660,
-  acst: 570,
-  acdt: 630,
-  awst: 480,
-  nzst: 720,
-  nzdt: 780,
-  akst: -540,
-  akdt: -480,
-  hst: -600,
-  hkt: 480,
-  sgt: 480,
-  kst: 540,
-  sast: 120,
-};
 
-/** Maps the Chinese and Japanese suffixes for year, month, day, hour, minute and second to the usual separators. */
+/** Maps the Chinese, Japanese and Korean suffixes for year, month, day, hour, minute and second to the usual separators. */
 const eastern = new Map(
-  [...'年月日時时点分秒'].map((sign, place) => [
-    sign.charCodeAt(0),
-    [MINUS, MINUS, SPACE, COLON, COLON, COLON, COLON, SPACE][place] as number,
-  ]),
+  Object.entries({ 年月년월: MINUS, 日秒일초: SPACE, 時时点分시분: COLON }).flatMap(([suffixes, sign]) =>
+    [...suffixes].map((suffix) => [suffix.charCodeAt(0), sign] as const),
+  ),
 );
 
 /** Parses dates and times of day. Each call stores its result in the public fields, replacing the previous result. */
@@ -105,6 +61,10 @@ export class TimeScanner {
   nanos = 0;
   /** Minutes east of UTC, or null if the text has no zone. */
   offset: number | null = null;
+  /** The abbreviation from which `offset` comes, if it has several meanings. `offset` then has the first meaning. */
+  ambiguousZone: string | null = null;
+  /** Whether the text is a span of time. The other fields then describe its start. */
+  isSpan = false;
   /** Whether the result depends on the `order` argument. */
   isOrdered = false;
   readonly #numbers = new Float64Array(NUMBERS_MAX);
@@ -121,14 +81,17 @@ export class TimeScanner {
   /** Reads a date with an optional time of day. For an interval such as `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
-    if (text.length < 12 || text.length >= 100) return false;
-    if (this.#date(respelled(text), order)) return true;
-    const between = text.length > 20 ? / - | to |(?<=:\S{2,16})\//.exec(text) : null;
-    if (between === null || between.index < 10) return false;
-    const end = text.slice(between.index + between[0].length);
-    return (
-      (this.#date(end, order) || this.time(end)) && this.#date(text.slice(0, between.index), order) && (this.hasClock || !end.includes(':'))
-    );
+    if (text.length < (text.charCodeAt(0) > 0xff ? 8 : 11) || text.length >= 100) return false;
+    const read = (part: string) => this.#date(part, order) || this.#date(respelled(part), order);
+    return this.#span(text, read) || this.#date(respelled(text), order);
+  }
+
+  #span(text: string, read: (start: string) => boolean): boolean {
+    const span = spanStart(text);
+    const isRead =
+      span !== null && (read(span.end) || this.#time(span.end)) && read(span.start) && (this.hasClock || !span.end.includes(':'));
+    this.isSpan = isRead;
+    return isRead;
   }
 
   #date(text: string, order: DateOrder): boolean {
@@ -139,7 +102,12 @@ export class TimeScanner {
 
   /** Reads a time of day. For an interval such as `08:00 - 08:15`, reads the start. */
   time(cell: string): boolean {
-    const text = (cell.length > 9 && /^(\d\d?:\d\d) ?[-–] ?\d\d?:\d\d$/.exec(cell)?.[1]) || cell;
+    // `08:00-08:15` could also be a time with an offset. But programs that write an offset also write the seconds.
+    if (cell.length > 8 && !(cell.charCodeAt(5) === COLON && this.#time(cell)) && this.#span(cell, (part) => this.#time(part))) return true;
+    return this.#time(cell);
+  }
+
+  #time(text: string): boolean {
     return this.#tokens(text) && this.#month === 0 && this.#count >= (this.#half < 0 ? 2 : 1) && this.#readClock(0);
   }
 
@@ -149,6 +117,8 @@ export class TimeScanner {
     this.#month = 0;
     this.#half = -1;
     this.offset = null;
+    this.ambiguousZone = null;
+    this.isSpan = false;
     const length = text.length;
     if (length < 4 || length > 50) return false;
     let sign = 0;
@@ -168,6 +138,7 @@ export class TimeScanner {
         const offset = readOffset(text.slice(at));
         if (offset === null) return false;
         this.offset = offset;
+        this.ambiguousZone = null;
         return true;
       } else if (isSpace(code)) {
         if (sign === 0) sign = SPACE;
@@ -196,7 +167,8 @@ export class TimeScanner {
         // `a.m.`, `A. M.`, `Jan.`
         for (let next = text.charCodeAt(at); next === POINT || (this.#half >= 0 && isOfHalf(next)); next = text.charCodeAt(at)) at++;
       } else if (eastern.has(code)) {
-        const next = text.charCodeAt(++at);
+        while (isSpace(text.charCodeAt(++at)));
+        const next = text.charCodeAt(at);
         sign = next >= ZERO && next <= ZERO + 9 ? (eastern.get(code) as number) : SPACE;
         hasColon ||= sign === COLON;
       } else return false;
@@ -217,9 +189,10 @@ export class TimeScanner {
     }
     if (this.#count === 0) return weekdays.has(word);
     if (word === 'uhr' || word === 'h') return true;
-    const offset = Object.hasOwn(zones, word) ? zones[word] : undefined;
-    if (offset === undefined) return false;
-    this.offset = offset;
+    const meanings = zoneMeanings.get(word);
+    if (meanings === undefined) return false;
+    this.offset = meanings[0].offset;
+    this.ambiguousZone = meanings.length > 1 ? word : null;
     return true;
   }
 
@@ -252,7 +225,7 @@ export class TimeScanner {
     if (this.#count > 2 && lengthA === 4 && lengthB === 3 && this.#signs[1] === MINUS && b > 0 && b <= 366) {
       const isYear = this.#setDate(a, 1, 1);
       this.days += b - 1;
-      return isYear ? 2 : 0;
+      return isYear && this.days < daysSince1970(a + 1, 1, 1) ? 2 : 0;
     }
     if (this.#count < 3 || this.#signs[1] !== this.#signs[2] || lengthB > 2) return 0;
     const sign = this.#signs[1];

@@ -81,9 +81,10 @@ test('treats -9.999E+03 as a missing value, but treats 99 as a missing value onl
 });
 
 test('refuses a file that starts as valid UTF-8 and has an invalid byte much later', async () => {
-  const content = Buffer.from(`a,b\n${`1,${'x'.repeat(500)}\n`.repeat(2200)}2,Süd\n`, 'latin1');
+  const filler = `1,${'x'.repeat(500)}\n`;
+  const content = Buffer.from(`a,b\n${filler.repeat(2200)}2,Süd\n${filler.repeat(200)}`, 'latin1');
   await expect(read(content)).rejects.toMatchObject({ code: 'DATASET_NOT_TEXT' });
-  expect(await recorded(content, { encoding: 'latin1' })).toMatch(/2,Süd$/);
+  expect(await recorded(content, { encoding: 'latin1' })).toMatch(/2,Süd$/m);
 });
 
 describe('a table with one row per sensor and time', () => {

@@ -1,0 +1,98 @@
+/** Finds the encoding of a text that is neither UTF-8 nor UTF-16. Such a text does not name its encoding, so the result is a guess. */
+
+import { TextDecoder } from 'node:util';
+import { say } from '../../base/sentence.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import type { Question } from '../../dataset/import/decisions.ts';
+
+export type Encoding = NonNullable<ReadingAnswers['encoding']>;
+
+/** The encodings that are detected: the name in jschardet, and a weight that favours those that are common in data files. */
+const codePages: readonly (readonly [Encoding, string, number])[] = [
+  ['windows-1252', 'cp1252', 1.2],
+  ['windows-1250', 'cp1250', 1],
+  ['windows-1251', 'cp1251', 1],
+  ['shift_jis', 'cp932', 1.5],
+  ['gb18030', 'gb18030', 1.5],
+  ['big5', 'big5hkscs', 1.5],
+  ['euc-kr', 'cp949', 1.5],
+  ['euc-jp', 'euc_jis_2004', 1.5],
+  ['windows-1253', 'cp1253', 0.9],
+  ['windows-1254', 'cp1254', 0.9],
+  ['windows-1255', 'cp1255', 0.9],
+  ['windows-1256', 'cp1256', 0.9],
+  ['windows-1257', 'cp1257', 0.8],
+  ['windows-874', 'cp874', 0.9],
+  ['iso-8859-2', 'iso8859-2', 0.9],
+  ['koi8-r', 'koi8-r', 0.7],
+  ['ibm866', 'cp866', 0.7],
+  ['macintosh', 'mac-roman', 0.5],
+];
+const CELLS_MAX = 300;
+const EXAMPLE_LENGTH = 40;
+/** A guess needs no question if it rests on this many bytes beyond ASCII, and if its score is this many times the next best. */
+const SURE = { bytes: 100, lead: 2 };
+/** Signs in units and letters in Latin words that settle Windows-1252. Other code pages have the same letters there, or make no word. */
+const western =
+  /[°º](?=[CFK]|[^\x80-\uffff]|$)|µ(?=[A-Za-z])|(?<=[ms])[²³]|(?<![^\s\d([])[€£]|(?<=[A-Za-z])[äöüßéÄÖÜÉ]{1,2}|[äöüéÄÖÜÉ](?=[A-Za-z])/g;
+/** Control codes, private characters and the replacement character show that the encoding is wrong. */
+const noText = /[\x80-\x9f\p{Co}\ufffd]/u;
+/** Words rarely mix alphabets, and rarely have a capital after a small letter. */
+const oddWord = /[a-z][\p{sc=Cyrl}\p{sc=Grek}\p{sc=Hebr}\p{sc=Arab}\p{sc=Thai}]|(?![\p{ASCII}µ])\p{Ll}(?!\p{ASCII})\p{Lu}/u;
+
+/** Returns `Windows-1252` for `windows-1252`, and `EUC-KR` for `euc-kr`. */
+export function encodingName(encoding: Encoding): string {
+  return /^(win|mac|big)/.test(encoding)
+    ? encoding.replace(/^./, (first) => first.toUpperCase())
+    : encoding.toUpperCase().replace(/[LB]E$/, '').replace('SHIFT_', 'Shift-');
+}
+
+/** Guesses the encoding from whole lines of a file. Unless the guess is sure, a question shows the text in each possible encoding. */
+export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding: Encoding; readonly questions: readonly Question[] }> {
+  const bytes = foreignCells(lines);
+  const decoded = (encoding: Encoding) => new TextDecoder(encoding).decode(bytes);
+  if (foreignCount(decoded('windows-1252').replaceAll(western, '')) === 0) return { encoding: 'windows-1252', questions: [] };
+  const ranked = await rankedTexts(bytes);
+  const possible = ranked.filter(({ text }, place) => !noText.test(text) && ranked.findIndex((other) => other.text === text) === place);
+  // A file in UTF-8 may have a few damaged bytes. Any other encoding would garble all its other characters.
+  const utf8 = decoded('utf-8');
+  const isDamaged = foreignCount(utf8.replaceAll('\ufffd', '')) > foreignCount(utf8) / 2;
+  if (isDamaged || possible.length === 0) possible.unshift({ encoding: 'utf-8', score: 0, text: utf8 });
+  const [best, second] = possible as [(typeof possible)[number], ...typeof possible];
+  const isSure = foreignCount(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);
+  if (isSure) return { encoding: best.encoding, questions: [] };
+  const cells = possible.map(({ text }) => text.split('\n'));
+  const choices = possible.map(({ encoding }, place) => {
+    const differing = cells[place]?.filter((cell, index) => cell !== cells[place === 0 ? 1 : 0]?.[index]) ?? [];
+    return say`${[...differing.join(', ')].slice(0, EXAMPLE_LENGTH).join('')} (${encodingName(encoding)})`;
+  });
+  const about = say`The file does not name its encoding. Which of these texts is right?`;
+  const answers = possible.map(({ encoding }) => ({ encoding }));
+  return { encoding: best.encoding, questions: [{ about, choices, suggested: choices[0] ?? '', answers }] };
+}
+
+/** Returns the distinct cells that have bytes beyond ASCII, one on each line. The numbers of a table would dilute the statistics. */
+function foreignCells(lines: Uint8Array): Buffer {
+  const cells = Buffer.from(lines)
+    .toString('latin1')
+    .split(/[,;"\t\r\n]/);
+  return Buffer.from([...new Set(cells.filter((cell) => /[\x80-\xff]/.test(cell)))].slice(0, CELLS_MAX).join('\n'), 'latin1');
+}
+
+function foreignCount(text: string): number {
+  return text.match(/\P{ASCII}/gu)?.length ?? 0;
+}
+
+/** Decodes the bytes with each code page, the most likely first. The library is loaded only here, because few files need its large tables. */
+async function rankedTexts(bytes: Uint8Array): Promise<{ readonly encoding: Encoding; readonly text: string; readonly score: number }[]> {
+  const { chardet } = await import('jschardet');
+  const includeEncodings = codePages.map(([, name]) => name);
+  const found = chardet.detectAll(bytes, { includeEncodings, ignoreThreshold: true, compatNames: false });
+  return codePages
+    .map(([encoding, name, weight]) => {
+      const text = new TextDecoder(encoding).decode(bytes);
+      const confidence = found.find((each) => each.encoding === name)?.confidence ?? 0;
+      return { encoding, text, score: weight * confidence * (oddWord.test(text) ? 0.3 : 1) };
+    })
+    .toSorted((left, right) => right.score - left.score);
+}
