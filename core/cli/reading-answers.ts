@@ -2,7 +2,7 @@
 import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
 import type { Reading } from '../dataset/import/reading.ts';
-import { argumentInvalid } from './arguments.ts';
+import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from './arguments.ts';
 
 type Single =
   | 'encoding'
@@ -14,6 +14,7 @@ type Single =
   | 'cellValues'
   | 'headerLine'
   | 'unitsLine'
+  | 'dataLine'
   | 'start'
   | 'value'
   | 'dates'
@@ -34,6 +35,7 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   cellValues: '--cell-values takes shown or stored',
   headerLine: '--header-line takes the number of a line, or none',
   unitsLine: '--units-line takes the number of a line, or none',
+  dataLine: '--data-line takes the number of a line',
   time: '--time takes columns, or none',
   start: '--start takes a time such as 2026-01-30T08:00:00',
   sensor: '--sensor takes columns, or none',
@@ -48,17 +50,20 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
 };
 
 export function answersIn(options: AnswerOptions): ReadingAnswers {
-  const number = (text?: string) => (text === 'none' ? 0 : text && Number(text));
-  const table = (text?: string) => (text === 'all' || text === 'none' ? text : number(text));
+  const number = (text: string | undefined, option: string) => (text === 'none' ? 0 : text && wholeNumber(text, option));
+  const table = (text: string | undefined, option: string) => (text === 'all' || text === 'none' ? text : number(text, option));
   const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);
   const given = {
     ...options,
     encoding: options.encoding?.toLowerCase(),
     delimiter: options.delimiter?.replace(/^(tab|\\t)$/, '\t').replace(/^space$/, ' '),
-    table: table(options.table),
-    sideBySide: table(options.sideBySide),
-    headerLine: number(options.headerLine),
-    unitsLine: number(options.unitsLine),
+    table: table(options.table, '--table'),
+    sideBySide: table(options.sideBySide, '--side-by-side'),
+    headerLine: number(options.headerLine, '--header-line'),
+    unitsLine: number(options.unitsLine, '--units-line'),
+    dataLine: number(options.dataLine, '--data-line'),
+    start: undefined,
+    zone: options.zone === undefined ? undefined : zoneArgument(options.zone, '--zone').name,
     time: columns(options.time),
     sensor: columns(options.sensor),
     kinds: options.kind && Object.fromEntries(options.kind.map((pair) => pair.split(/=(?=[^=]*$)/))),
@@ -69,7 +74,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
     Object.fromEntries(Object.entries(given).filter(([name, value]) => name in takes && value !== undefined)),
   );
   if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof typeof takes]);
-  return read.data;
+  return options.start === undefined ? read.data : { ...read.data, start: startArgument(options.start, read.data) };
 }
 
 /** Returns lines that describe how the file was parsed. For each ambiguity in the file, a line states what the parser assumed. */

@@ -44,7 +44,10 @@ const oddWord = /[a-z][\p{sc=Cyrl}\p{sc=Grek}\p{sc=Hebr}\p{sc=Arab}\p{sc=Thai}]|
 export function encodingName(encoding: Encoding): string {
   return /^(win|mac|big)/.test(encoding)
     ? encoding.replace(/^./, (first) => first.toUpperCase())
-    : encoding.toUpperCase().replace(/[LB]E$/, '').replace('SHIFT_', 'Shift-');
+    : encoding
+        .toUpperCase()
+        .replace(/[LB]E$/, '')
+        .replace('SHIFT_', 'Shift-');
 }
 
 /** Guesses the encoding from whole lines of a file. Unless the guess is sure, a question shows the text in each possible encoding. */

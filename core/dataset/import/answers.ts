@@ -55,6 +55,8 @@ export const readingAnswers = z.strictObject({
   /** The line number of the header, and the line number of the row of units. 0 means that the file has no such line. */
   headerLine: z.int().min(0).exactOptional(),
   unitsLine: z.int().min(0).exactOptional(),
+  /** The line of the first row of data. The rows between the header and this line are skipped. */
+  dataLine: z.int().min(1).exactOptional(),
   /** The columns that together give the time of a row, such as a date and a time of day. An empty list means that rows have no time. */
   time: texts.exactOptional(),
   /** The date and time at which the measurement started. It is needed if the file gives only the time elapsed since the start. */

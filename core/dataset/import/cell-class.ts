@@ -6,7 +6,7 @@ export type CellClass = 'empty' | 'number' | 'time' | 'text';
 
 const scanner = new TimeScanner();
 export const timeName =
-  /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|czas|čas|дата|время|年月日|日[時付期时]|時刻|时间|^時間$|일시|날짜|^시간$|(^|_)(ts|at)$|^(ts|t|dt|utc|unix)$|created|updated/i;
+  /time|date|stamp|epoch|datum|zeit|fecha|hora|heure|uhr|tijd|czas|čas|дата|время|年月日|日[時付期时]|時刻|时间|^時間$|일시|날짜|^시간$|(^|_)(ts|at)$|^ts_|^(ts|t|dt|utc|unix)$|created|updated/i;
 
 /** Texts that commonly stand for a missing value, in lower case. */
 const marks = new Set(

@@ -1,6 +1,8 @@
 /** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
+import { classOf, looksLikeTime } from './cell-class.ts';
+import { zoneQuestions } from './doubtful-zone.ts';
 import type { Layout } from './layout.ts';
 import type { Plan, RowNotes } from './rows.ts';
 import type { TimePlan } from './time-columns.ts';
@@ -79,7 +81,12 @@ export function layoutDecisions({
   return titles.length === 0 ? [header, ...others] : [header, say`Number of rows skipped above the header: ${titles.length}.`, ...others];
 }
 
-export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout): Question[] {
+export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine }: Layout): Question[] {
+  if (timedLine !== undefined && !isHeaderGuessed) {
+    const about = say`The rows between the header and line ${timedLine} have no time. Are they readings, or do they describe the columns?`;
+    const choices = [say`readings`, say`descriptions`];
+    return [{ about, choices, suggested: choices[0] as Said, answers: [{}, { dataLine: timedLine }] }];
+  }
   if (!isHeaderGuessed || headerLine === null) return [];
   const header = say`the header`;
   const about = say`Line ${headerLine} ("${names.slice(0, 4).join(' ').trim()}") looks different from the rows below it. Is it the header or a row of data?`;
@@ -126,7 +133,8 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
  */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;
-  decisions.push(say`Times without a zone are read as ${zone.name}.`);
+  decisions.push(say`Times without a zone are read as ${zone.place}.`);
+  questions.push(...zoneQuestions(zone));
   if (skipped > 0)
     decisions.push(
       say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
@@ -156,7 +164,7 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
  * Reports the sensor column and the value column, if the table has one row per sensor and time.
  * For other tables, warns if the last column has numbers but no name.
  */
-export function columnDecisions({ layout, series }: Plan): Sentence[] {
+export function columnDecisions({ layout, series, time }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
   if (series?.isUnfolded) return [];
   if (series !== null) {
@@ -166,7 +174,25 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
     ];
   }
   const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
-  return isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
+  const split = isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
+  return time === null ? [...split, ...timelessDecisions(layout)] : split;
+}
+
+/** Explains why columns that look like times do not give the rows their time. */
+function timelessDecisions(layout: Layout): Sentence[] {
+  const named = [...layout.names.keys()].filter((column) => /^(time|zeit|t ?[[(])/i.test(layout.names[column] ?? ''));
+  if (named.length > 1 && named.every((column) => layout.sample.some((cells) => classOf(cells[column] ?? '') === 'number')))
+    return [
+      say`Several columns hold elapsed times, so the values of a row may not belong together. Enter the start time to join them by time.`,
+    ];
+  return [...layout.names.keys()].flatMap((column) => {
+    const wrong = layout.sample
+      .map((cells) => cells[column] ?? '')
+      .find((cell) => looksLikeTime(cell.replace(/ [A-Z]{2,5}$/, '')) && classOf(cell) === 'text');
+    return wrong === undefined
+      ? []
+      : [say`The column "${nameOf(layout, column)}" is not read as times, because "${wrong}" is not a valid time.`];
+  });
 }
 
 export function markDecisions({ layout, columnMarks, time }: Plan): Sentence[] {

@@ -20,6 +20,17 @@ interface Header {
 function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
   const width = classes.length;
   const time = classes.indexOf('time');
+  // `Time,V` is a row of names, unless the names stand above it.
+  const isUnits = (row: Row) =>
+    isUnitRow(row, classes) &&
+    (!isTitled(row, classes) ||
+      candidates.some(
+        (upper) =>
+          upper.line < row.line &&
+          upper.cells.length >= width &&
+          (isTitled(upper, classes) || upper.cells[0] === '') &&
+          distinctCount(upper) > 1,
+      ));
   const isBelowMerged = (cells: readonly string[], line: number) => {
     const upper = candidates.find((row) => row.line === line - 1)?.cells ?? [];
     return timeName.test(upper[time] ?? '') && upper.some((cell, column) => cell === '' && cells[column]);
@@ -27,20 +38,18 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
-    (timeName.test(cells[time] ?? '') ? 0.5 : 0) +
+    (timeName.test(cells[Math.max(0, time)] ?? '') ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
   const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
-  const isTitled = ({ cells }: Row) => timeName.test(cells[Math.max(0, time)] ?? '') || namesLabel.test(cells[0] ?? '');
   // Below a complete row of names, a row with a label such as `Gain` describes the columns. A row with holes continues the names.
   const whole = candidates.find(
     (row) =>
-      isTitled(row) && row.cells.length >= width && !hasHole(row) && !propertyLabel.test(row.cells[0] ?? '') && !isUnitRow(row, classes),
+      isTitled(row, classes) && !hasHole(row) && !isUnits(row) && row.cells.every((cell) => classOf(cell) !== 'time') && !isProperty(row),
   );
   const isDetail = (row: Row) =>
-    row.line > (whole?.line ?? row.line) &&
-    (isTitled(row) ? /^sample/i.test(row.cells[0] ?? '') : hasHole(row) || propertyLabel.test(row.cells[0] ?? '') || isNumeric(row));
+    row.line > (whole?.line ?? row.line) && (isProperty(row) || (!isTitled(row, classes) && (hasHole(row) || isNumeric(row))));
   const [names] = candidates
-    .filter((row) => !isUnitRow(row, classes) && !isDetail(row))
+    .filter((row) => !isUnits(row) && !isDetail(row))
     .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
   const chosen =
     names !== undefined && (distinctCount(names) > 1 || width <= 2)
@@ -49,6 +58,17 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   return chosen === undefined || (distinctCount(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4)
     ? null
     : chosen;
+}
+
+/** Returns whether a row names the time column, or has a label such as `Channel`. */
+function isTitled({ cells }: Row, classes: readonly CellClass[]): boolean {
+  return timeName.test(cells[Math.max(0, classes.indexOf('time'))] ?? '') || namesLabel.test(cells[0] ?? '');
+}
+
+/** A label such as `Sample time` or `Index` may also be the name of a column. It marks a property only in a row of numbers. */
+function isProperty(row: Row): boolean {
+  const [label = ''] = row.cells;
+  return propertyLabel.test(label) && (isNumeric(row) || !(timeName.test(label) || /^(id|index|samples?)$/i.test(label)));
 }
 
 function isNumeric({ cells }: Row): boolean {
@@ -65,11 +85,13 @@ export function headerOf(above: readonly Row[], classes: readonly CellClass[], u
   // The row directly above the data is an exception. It may be a header that is wider because some of its columns have no data.
   // Rows of properties may be many. They have about as many cells as the names above them, even if the rows of data get shorter.
   const blockWidth = above.at(-1)?.cells.length ?? 0;
-  const block = blockWidth < width ? [] : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
-  const named = block.findLastIndex(
-    ({ cells: [label = ''] }) => namesLabel.test(label) || (timeName.test(label) && !propertyLabel.test(label)),
-  );
-  const described = named >= 0 && block.slice(named + 1).every(({ cells }) => cells[0] !== '') ? block.slice(named) : [];
+  const block =
+    blockWidth < width
+      ? []
+      : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
+  const labelled = block.slice(block.slice(0, -1).findLastIndex(({ cells }) => cells[0] === '') + 1);
+  const named = labelled.findIndex((row) => isTitled(row, classes) && !isProperty(row));
+  const described = named < 0 ? [] : labelled.slice(named);
   const candidates = above.filter(
     (row, place) =>
       described.includes(row) ||
@@ -118,6 +140,9 @@ function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
   // A column with the name `Unit` holds text, so a label above times or numbers marks a row of units.
   if (unitsLabel.test(cells[0] ?? '') && (classes[0] === 'time' || (classes[0] === 'number' && cells.slice(1).some(isBareUnit))))
     return true;
+  // Beside `max`, `min` does not mean minutes.
+  if (cells.some((cell) => /^(max|avg|mean)\.?$/i.test(cell)) && cells.every((cell) => /^min\.?$/i.test(cell) || !isUnit(cell)))
+    return false;
   const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
   // In a row of units, a bare `C` or `F` is also accepted as a unit.
   const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));

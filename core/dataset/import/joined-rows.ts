@@ -10,6 +10,7 @@ import { legendOf } from './layout.ts';
 import { parseNumber } from './numbers.ts';
 import { inFile, otherColumn, otherUnit, otherZone } from './refusals.ts';
 import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
+import { isElapsed } from './time-columns.ts';
 import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
 import { zoneInTitles } from './titles.ts';
@@ -131,7 +132,7 @@ function beginOf({ plan: { time, mark, layout } }: Part): number {
 
 /** Returns whether the file gives the time elapsed since a start, instead of dates. */
 function isCounted({ time }: Plan): boolean {
-  return time?.parts[0]?.part === 'seconds since the start';
+  return time !== null && isElapsed(time);
 }
 
 /**

@@ -37,6 +37,8 @@ export interface Layout {
   readonly skipped: number;
   /** The labels of the skipped rows that give each column a number, such as `Gain`. */
   readonly properties?: readonly string[];
+  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
+  readonly timedLine?: number;
   /** The lines from which the names are put together. */
   readonly nameLines?: readonly number[];
   /** Data rows from the start and the end of the file. */
@@ -150,7 +152,8 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const body = bodyOf(regularRows(withoutProse(below)));
   const usualWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, usualWidth);
-  const start = rows.length - below.length + dataStart(below, classes, chosenNames !== undefined);
+  const chosenData = rowIn(below, answers.dataLine);
+  const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames !== undefined);
   if (start >= rows.length) throw noRows();
   const above = rows.slice(0, start);
   const found = headerOf(
@@ -186,9 +189,16 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
     ),
     skipped: between.filter((row) => row !== header.units && !stacked.rows.includes(row)).length,
     properties: headerLine === null ? [] : properties.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
+    ...(headerLine === null || chosenData ? {} : firstTimed(rows.slice(start), classes)),
     nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
     sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
+}
+
+function firstTimed(rows: readonly Row[], classes: readonly CellClass[]): Pick<Layout, 'timedLine'> {
+  const isTimed = ({ cells }: Row) => Boolean(cells[classes.indexOf('time')]);
+  const first = rows.findIndex(isTimed);
+  return first > 0 && rows.slice(first, -1).every(isTimed) ? { timedLine: (rows[first] as Row).line } : {};
 }
 
 /** Returns the row at the line that the user chose. Returns null for line 0, which means that the file has no such row. */

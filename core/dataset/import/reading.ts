@@ -289,12 +289,13 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   describeMissing(recorded, answers, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));
-  questions.push(...textQuestions(plan, recorded, answers), ...timeQuestions(plan, answers));
+  questions.push(...textQuestions(plan, recorded, answers, pass), ...timeQuestions(plan, answers));
   const hasTime = time !== null && times.count > 0;
   if (hasTime) describeTime(plan, time, offset, decisions, questions);
   else decisions.push(say`No column holds the times of the rows.`);
   if (hasTime) describeZones(plan, pass.notes, answers, decisions, questions);
-  if (hasTime && plan.zone !== null && pass.notes.clock?.isUsed) describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
+  if (hasTime && plan.zone !== null && pass.notes.clock !== null && (pass.notes.clock.isUsed || time.isFromZone))
+    describeClock(plan, plan.zone, pass.notes.clock, decisions, questions);
   if (hasTime) decisions.push(...timeWarnings(pass));
   return {
     rows: pass.rows,

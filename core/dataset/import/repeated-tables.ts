@@ -3,9 +3,9 @@ import type { ReadingAnswers } from './answers.ts';
 import { type Row, SAMPLE_ROWS } from './layout.ts';
 import { type Plan, planOf, type RowSource } from './rows.ts';
 import { type FoundTable, timesOf } from './table-finder.ts';
-import type { TimePlan } from './time-columns.ts';
+import { inZone, isElapsed, type TimePlan } from './time-columns.ts';
 import { startOf } from './titles.ts';
-import { isElapsed, type Piece, valueNames } from './unfolded-rows.ts';
+import { type Piece, valueNames } from './unfolded-rows.ts';
 
 /** Returns a piece for each table. Returns null if the tables cannot be joined, because one has no times or has a column of sensors. */
 export async function piecesOf(
@@ -21,7 +21,7 @@ export async function piecesOf(
     const { parts } = plan.time;
     const columns = [...plan.layout.names.keys()].filter((column) => parts.every((part) => part.column !== column));
     const bottom = (tables[place + 1]?.top ?? Number.POSITIVE_INFINITY) - 1;
-    pieces.push({ top: table.dataLine, bottom, plan, time: timeOf(table, plan.time, answers), names: valueNames(plan, columns) });
+    pieces.push({ top: table.dataLine, bottom, plan, time: timeOf(table, plan.time, plan, answers), names: valueNames(plan, columns) });
   }
   const labels = labelsOf(tables, pieces);
   const units = new Map<string, Set<string | null>>();
@@ -47,14 +47,14 @@ async function plansOf(source: RowSource, tables: readonly FoundTable[], answers
     if (sample !== undefined && sample.length < SAMPLE_ROWS / 5) sample.push({ line, cells: cells.map((cell) => cell.trim()) });
   });
   // The numbers of lines differ from table to table.
-  const { headerLine: _, unitsLine: __, ...shared } = answers;
+  const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = answers;
   return new Map(models.map(({ header }, place) => [header, planOf({ ...source, first: samples[place] ?? [], last: [] }, shared)]));
 }
 
 /** Elapsed times count from the start that the table's own titles give. */
-function timeOf({ above }: FoundTable, time: TimePlan, answers: ReadingAnswers): TimePlan {
+function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, answers: ReadingAnswers): TimePlan {
   const start = isElapsed(time) ? startOf({ titles: above }, { ...answers, dateOrder: time.order }, false) : null;
-  return start === null ? time : { ...time, start, offset: time.offset ?? start.offset };
+  return start === null ? time : inZone({ ...time, start, offset: start.offset ?? (time.isFromZone ? null : time.offset) }, zone);
 }
 
 /**

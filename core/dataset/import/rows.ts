@@ -12,7 +12,7 @@ import { noRows, otherWidth, secondTable } from './refusals.ts';
 import { type SeriesColumns, sensorOf, seriesOf, unfoldedSeries } from './series.ts';
 import { sumTest } from './sum-row.ts';
 import type { TableLines } from './table-finder.ts';
-import { datesBeside, rivalsOf, type TimePlan, timePlanOf } from './time-columns.ts';
+import { datesBeside, inZone, rivalsOf, type TimePlan, timePlanOf } from './time-columns.ts';
 import { TimeReader } from './time-reader.ts';
 import type { DateOrder } from './times.ts';
 import { zoneInTitles } from './titles.ts';
@@ -131,7 +131,8 @@ export function planOf(source: RowSource, given: ReadingAnswers): Plan {
   const named = answers.zone === undefined ? zoneInTitles(layout) : Zone.named(answers.zone);
   const assumed = zoneHint?.zones[0] ?? (answers.defaultsToUtc ? 'UTC' : null);
   const meanings = meaningsIn(named);
-  const ordered = (each: TimePlan): TimePlan => ({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) });
+  const zone = named ?? (assumed === null ? null : Zone.named(assumed));
+  const ordered = (each: TimePlan) => inZone({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) }, zone);
   const time = main && ordered(main);
   const dates = answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
   return {
@@ -144,7 +145,7 @@ export function planOf(source: RowSource, given: ReadingAnswers): Plan {
     rivals: time === null || source.isUnfolded ? [] : rivalsOf(layout, [time, ...dates], mark, source.delimiter, answers).map(ordered),
     series: source.isUnfolded ? unfoldedSeries(layout) : seriesOf(layout, time, answers),
     zoneHint,
-    zone: named ?? (assumed === null ? null : Zone.named(assumed)),
+    zone,
     singleHours: new Map(),
   };
 }

@@ -9,6 +9,7 @@ import type { Plan, RowSource } from './rows.ts';
 import { asideRank, timeTitle } from './time-candidates.ts';
 import type { TimePlan } from './time-columns.ts';
 import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
+import { zonesIn } from './zone-hints.ts';
 
 export interface Sides {
   readonly plan: Plan;
@@ -17,14 +18,19 @@ export interface Sides {
   readonly isSure: boolean;
 }
 
-const firstOf = ({ parts }: TimePlan) => Math.min(...parts.map(({ column }) => column));
+/** Returns the column at which a table's time begins. A date that several tables share stands apart, and does not count. */
+function firstOf({ parts }: TimePlan): number {
+  const columns = parts.map(({ column }) => column).toSorted((left, right) => right - left);
+  return columns.find((column) => !columns.includes(column - 1)) ?? 0;
+}
+
 const wordsOf = (name: string): readonly string[] => name.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
 
 /** Finds time columns that alternate with columns of values. Returns null if the table has no such pattern. */
 export function sidesOf(plan: Plan): Sides | null {
   const { layout, time, rivals, series } = plan;
   if (time === null || series !== null) return null;
-  const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/\P{L}/gu, '');
+  const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/[[(].*?[\])]|\P{L}/gu, '');
   const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || asideRank(timeTitle(plan, rival)) === 0)];
   const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
   const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);
@@ -50,7 +56,10 @@ export function sidesOf(plan: Plan): Sides | null {
 }
 
 /** Returns whether any line has different times. If none has, the tables are one table. */
-export async function timesDiffer(source: RowSource, { plan: { layout }, pieces }: Sides): Promise<boolean> {
+export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): Promise<boolean> {
+  const meaningOf = ({ time }: Piece) => [time.offset, time.decimals, time.step, zonesIn(timeTitle(plan, time))].join();
+  if (new Set(pieces.map(meaningOf)).size > 1) return true;
+  const { layout } = plan;
   const [main, ...others] = pieces.map(({ time }) => time.parts.map(({ column }) => column)) as [number[], ...number[][]];
   const differs = (cells: readonly string[]) =>
     others.some((columns) => columns.some((column, place) => cells[column] && cells[column] !== cells[main[place] ?? -1]));

@@ -1,6 +1,7 @@
 /** Finds the tables that stand below each other in a file. */
 import { classOf, timeName } from './cell-class.ts';
 import { isTotal, type Row } from './layout.ts';
+import { unitsLabel } from './property-rows.ts';
 import { ownText } from './records.ts';
 import { tooManyTables } from './refusals.ts';
 import { TimeScanner } from './times.ts';
@@ -23,7 +24,9 @@ export interface FoundTable extends TableLines {
   /** Whether the table begins at a time that the table above it covers too. */
   readonly overlaps: boolean;
   readonly firstRow: readonly string[];
+  /** The last row that is no total or remark, and its line. */
   lastRow: readonly string[];
+  lastLine: number;
 }
 
 /** The rows since the last row of data. The gap is `soft` if neither an empty line nor a known header begins it. */
@@ -40,7 +43,7 @@ const NINE = 0x39;
 const scanner = new TimeScanner();
 /** Matches the parts of a title that change although the table goes on. */
 const passing =
-  /\d{1,4}[-./年]\d\d?[-./月]\d{1,4}日?|T?\d\d?:\d\d[\d:.]*(?: ?[AP]M)?|(?:page|seite|day|tag|week|woche) \d+(?: ?(?:of|von|\/) ?\d+)?|continued|fortsetzung|for \d+ hours|\b(?:mon|tues|wednes|thurs|fri|satur|sun)day\b/gi;
+  /\d{1,4}[-./年]\d\d?[-./月]\d{1,4}日?|T?\d\d?:\d\d[\d:.]*(?: ?[AP]M)?|(?:page|seite|day|tag|week|woche) \d+(?![-./\d])(?: ?(?:of|von|\/) ?\d+)?|continued|fortsetzung|for \d+ hours|\b(?:mon|tues|wednes|thurs|fri|satur|sun)day\b/gi;
 
 /** Finds the tables in a stream of rows. For speed, it classifies cells only where the rows of data are interrupted. */
 export class TableFinder {
@@ -63,36 +66,45 @@ export class TableFinder {
     const first = cells[0] as string;
     if (this.#line === 0 || line > this.#line + 1 || (first !== '' && first === this.#firstName))
       this.#gap ??= { top: line, isSoft: false, rows: [] };
-    else if (this.#beginsWithDigit && isWord(first) && this.#gap === null && !cells.some((cell) => classOf(cell.trim()) === 'number'))
+    else if (
+      this.#beginsWithDigit &&
+      isWord(first) &&
+      this.#gap === null &&
+      !cells.some((cell) => /^(number|time)$/.test(classOf(cell.trim())))
+    )
       this.#gap = { top: line, isSoft: true, rows: [] };
     this.#line = line;
     if (this.#gap !== null) this.#look(this.#gap, { line, cells: cells.map((cell) => ownText(cell.trim())) });
     const table = this.#found.at(-1);
     if (table === undefined || this.#gap !== null) return;
     table.bottom = line;
-    table.lastRow = cells;
     table.rows++;
+    if (this.#beginsWithDigit && isWord(first)) return;
+    table.lastRow = cells;
+    table.lastLine = line;
   }
 
   #look(gap: Gap, row: Row): void {
     const classes = filled(row).map(classOf);
-    // The first row of a table may lack its values. A title with a date has a word, or fewer cells than the rows of data.
-    const isBare = classes[0] === 'time' && !classes.includes('text') && row.cells.length === this.#found.at(-1)?.firstRow.length;
-    const isData = classes.length > 1 && classes.includes('number') && (classes[0] === 'number' || classes.includes('time'));
-    if (!isData && !(isBare && gap.rows.length > 0)) {
+    const table = this.#found.at(-1);
+    const isValue = classes.length > 1 && classes.includes('number') && (classes[0] === 'number' || classes.includes('time'));
+    // A row of data may have no number. Unlike a title with a date, it follows a header or continues a table of the same width.
+    const model = gap.rows.at(-1)?.cells ?? (classes.length > 1 ? table?.firstRow : undefined);
+    const isTimedText =
+      classes[0] === 'time' && model?.length === row.cells.length && (gap.rows.length === 0 || isText(gap.rows.at(-1) as Row, 2));
+    if (!isValue && !isTimedText) {
       if (!isTotal(row.cells) && gap.rows.push(row) > ABOVE_MAX) gap.rows.shift();
       return;
     }
     this.#gap = null;
-    const table = this.#found.at(-1);
-    const texts = gap.rows.filter((each) => filled(each).length > 1 && filled(each).every((cell) => classOf(cell) === 'text'));
-    const header = texts.filter((each) => filled(each).length >= classes.length - 1 && !isTitle(each, classes.length, texts));
+    const header = headerIn(gap.rows, classes.length);
     const lines = header.map(({ cells }) => cells.join());
     const titles = gap.rows.filter((each) => !header.includes(each)).flatMap(titleOf);
     const isTimed = classes.includes('time') || timeName.test(this.#firstName ?? '');
-    // A sensor's name in the row explains why a time occurs again.
-    const overlaps = table !== undefined && isTimed && gap.rows.length > 0 && !classes.includes('text') && isWithin(row.cells, table);
-    const isHeaded = header.length > 0 && (!gap.isSoft || header.some(({ cells }) => timeName.test(cells[0] ?? '')));
+    // Another sensor's name in the row explains why a time occurs again.
+    const isSameSensor = row.cells.every((cell, column) => classOf(cell) !== 'text' || cell === table?.firstRow[column]);
+    const overlaps = table !== undefined && isTimed && gap.rows.length > 0 && isSameSensor && isWithin(row.cells, table);
+    const isHeaded = header.length > 0 && (!gap.isSoft || header.some(({ cells }) => cells[0] === '' || timeName.test(cells[0] ?? '')));
     const isOther = lines.some((text) => !this.#headers.includes(text) && !/^#(group|datatype|default),/.test(text));
     if (!overlaps && !(isHeaded && (isOther || titles.some((title) => !table?.titles.includes(title))))) return;
     if (this.#found.length >= TABLES_MAX) throw tooManyTables(TABLES_MAX);
@@ -102,23 +114,35 @@ export class TableFinder {
       this.#firstName = header.findLast(({ cells }) => timeName.test(cells[0] ?? ''))?.cells[0] ?? header.at(-1)?.cells[0];
     }
     this.#beginsWithDigit = /^\d/.test(row.cells[0] ?? '');
-    const place = { top: gap.top, dataLine: row.line, bottom: row.line, rows: 0, firstRow: row.cells, lastRow: row.cells };
+    const place = { top: gap.top, dataLine: row.line, bottom: row.line, rows: 0, firstRow: row.cells, lastRow: row.cells, lastLine: row.line };
     this.#found.push({ ...place, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
   }
 }
 
+/** A quick test for a first cell that is neither a number nor a date in digits. */
 function isWord(cell: string): boolean {
   const code = cell.charCodeAt(0);
-  return code > NINE || code === HASH;
+  return cell === '' || code > NINE || code === HASH;
 }
 
 function filled({ cells }: Row): readonly string[] {
   return cells.filter((cell) => cell !== '');
 }
 
-/** A title such as `Sensor,North` has two cells, like the header of a narrow table. It stands above the row that names the time. */
-function isTitle(row: Row, width: number, texts: readonly Row[]): boolean {
-  return width <= 3 && filled(row).length === 2 && texts.some(({ line, cells }) => line > row.line && timeName.test(cells[0] ?? ''));
+function isText(row: Row, cells: number): boolean {
+  return filled(row).length >= cells && filled(row).every((cell) => classOf(cell) === 'text');
+}
+
+/** Returns the rows that name the columns or give their units. `width` is the number of filled cells in a row of data. */
+function headerIn(rows: readonly Row[], width: number): readonly Row[] {
+  const wide = rows.filter((row) => isText(row, Math.max(2, width - 1)));
+  // In a narrow table, a title such as `Sensor,North` looks like a header. It stands above the row that names the time.
+  const names = (width <= 3 ? wide.findLast(({ cells }) => timeName.test(cells[0] ?? '')) : undefined) ?? wide[0];
+  const isUnits = (row: Row) => unitsLabel.test(row.cells[0]?.split(/[:=]/)[0] ?? '') || (row.cells[0] === '' && isText(row, 1));
+  const isBelow = (row: Row) => row.line >= (names?.line ?? row.line + 1);
+  return names === undefined
+    ? []
+    : rows.filter((row) => (isBelow(row) && wide.includes(row)) || (isUnits(row) && (isBelow(row) || row.cells[0] !== '')));
 }
 
 function titleOf(row: Row): string[] {

@@ -1,6 +1,7 @@
 /** Decides what is read of a file that has several tables below each other. Also limits the rows to a range of cells. */
 import { type Said, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
+import { classOf } from './cell-class.ts';
 import { type Row, SAMPLE_ROWS } from './layout.ts';
 import { type Range, rangeOf } from './range.ts';
 import type { RowSink } from './records.ts';
@@ -8,6 +9,7 @@ import { noTable, notJoinable } from './refusals.ts';
 import { piecesOf } from './repeated-tables.ts';
 import type { RowSource } from './rows.ts';
 import { type FoundTable, TableFinder } from './table-finder.ts';
+import { withTitleDates } from './title-dates.ts';
 import { unfoldedRows } from './unfolded-rows.ts';
 
 /** The number of tables that a question or the app offers to choose from. */
@@ -24,7 +26,8 @@ export async function tablesIn(source: RowSource): Promise<readonly FoundTable[]
 export async function chosenTables(source: RowSource, tables: readonly FoundTable[], answers: ReadingAnswers): Promise<RowSource> {
   const { table } = answers;
   if (tables.length < 2 && (typeof table !== 'number' || table === 1)) return source;
-  const pieces = table === undefined || table === 'all' ? await piecesOf(source, tables, answers) : null;
+  const dated = withTitleDates(source, tables);
+  const pieces = table === undefined || table === 'all' ? await piecesOf(dated.source, dated.tables, answers) : null;
   const isAlike = tables.every(({ header }) => header === tables[0]?.header);
   const choice = table ?? suggestion(tables, pieces !== null, isAlike, answers);
   const listed = tables.slice(0, LISTED_MAX).map(({ top, bottom, rows }) => ({ top, bottom, rows }));
@@ -51,7 +54,7 @@ export async function chosenTables(source: RowSource, tables: readonly FoundTabl
   if (choice === 'all') {
     if (pieces === null) throw notJoinable();
     const decision = say`The file holds ${tables.length} tables, which are joined by their times. Tables with other titles or names get their own columns.`;
-    return unfoldedRows(told(decision), pieces, answers);
+    return unfoldedRows({ ...told(decision), first: dated.source.first, rows: dated.source.rows }, pieces, answers);
   }
   const chosen = tables[choice - 1];
   if (chosen === undefined) throw noTable(choice, Math.max(1, tables.length));
@@ -78,7 +81,9 @@ function suggestion(
   const restarts = tables.some(
     ({ overlaps, firstRow }, place) => overlaps && (hasTitles || firstRow[0] === tables[place - 1]?.firstRow[0]),
   );
-  if (isAlike && !restarts) return 'none';
+  // Tables with a column of sensors cannot be joined, and need not be.
+  const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
+  if (isAlike && (!restarts || isLong)) return 'none';
   const headed = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
   if (headed === 0 && canJoin && new Set(tables.map(({ header }) => header)).size < tables.length) return 'all';
   const most = Math.max(...tables.map(({ rows }) => rows));

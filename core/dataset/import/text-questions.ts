@@ -4,13 +4,21 @@ import type { ReadingAnswers } from './answers.ts';
 import { classOf } from './cell-class.ts';
 import { oddTexts } from './column-kinds.ts';
 import { columnId, type Question } from './decisions.ts';
-import type { ColumnRecipe } from './reading.ts';
+import type { ColumnRecipe, Pass } from './reading.ts';
 import type { Plan } from './rows.ts';
 
 const QUESTIONS_MAX = 10;
 
 /** @param recipes the columns of the table, or its sensors */
-export function textQuestions(plan: Plan, recipes: readonly ColumnRecipe[], answers: ReadingAnswers): Question[] {
+export function textQuestions(
+  plan: Plan,
+  recipes: readonly ColumnRecipe[],
+  answers: ReadingAnswers,
+  { columns, series }: Pass,
+): Question[] {
+  const summaries = [...columns, ...[...series.values()].map(({ values }) => values)];
+  // Numbers with different units cannot form one column of numbers.
+  const hasUnits = (recipe: ColumnRecipe) => summaries.some(({ numbers, units }) => numbers === recipe.numbers && units.size > 1);
   const idOf = ({ name, position }: ColumnRecipe) => (plan.series === null ? columnId(position) : name);
   const isChosen = (recipe: ColumnRecipe) => [idOf(recipe), recipe.name, String(recipe.position + 1)].some((id) => answers.kinds?.[id]);
   const texts = recipes.filter((recipe) => recipe.kind !== 'number' && recipe.kind !== 'time' && !isChosen(recipe));
@@ -18,7 +26,10 @@ export function textQuestions(plan: Plan, recipes: readonly ColumnRecipe[], answ
   // A few distinct words among the numbers have their own questions.
   const isAsked = (recipe: ColumnRecipe) => oddTexts([recipe]).size > 0;
   const mixed = texts.filter(
-    (recipe) => !isAsked(recipe) && (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
+    (recipe) =>
+      !isAsked(recipe) &&
+      !hasUnits(recipe) &&
+      (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
   );
   const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];
   const ask = (about: Question['about'], some: readonly ColumnRecipe[]): Question => ({
@@ -47,11 +58,11 @@ function unsplitQuestions(
   const rows = layout.sample.slice(0, 50);
   const cellsOf = ({ position }: ColumnRecipe) => rows.map((cells) => cells[position] ?? '');
   const numeric = texts.filter(
-    (recipe) => cellsOf(recipe).filter((cell) => /\d/.test(cell) && classOf(cell) === 'text').length * 2 > rows.length,
+    (recipe) => cellsOf(recipe).filter((cell) => /\d/.test(cell) && classOf(cell) !== 'time').length * 2 > rows.length,
   );
   if (numeric.length === 0) return [];
-  const cells = numeric.flatMap(cellsOf);
-  const delimiters = [...new Set(cells.join('').match(/[^\p{L}\p{N}"\r\n.+\-\u{10000}-\u{10ffff}]/gu))].filter(
+  const cells = layout.width === 1 ? numeric.flatMap(cellsOf) : [];
+  const delimiters = [...new Set(cells.join('').match(/[^\p{L}\p{N}"\r\n.,+\-\u{10000}-\u{10ffff}]/gu))].filter(
     (sign) => cells.filter((cell) => cell.split(sign).some((part) => classOf(part.trim()) === 'number')).length * 2 > cells.length,
   );
   const asIs = say`as text`;

@@ -10,7 +10,7 @@ import { TimeReader } from './time-reader.ts';
 const ofFile = /export|download|print|generat|extract|abgerufen|выгруз|导出|出力|ダウンロード/i;
 const ofPeak = /(?<![a-z])(max|min|maximum|minimum|peak|sunrise|sunset)(?![a-z])|_TM[xn]|最[高低大小深]|最后|최[고저대소]|^_(start|stop)$/i;
 /** These columns say when a database handled the row. They are the time of the row only if no other column varies. */
-const ofRecord = /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|erstellt|geändert|更新/i;
+const ofRecord = /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|calibrat|install|erstellt|geändert|更新/i;
 const plainTime = /^(date.?)?time.?(stamp)?$|^zeit(stempel|punkt)?$/i;
 
 /** Returns 0 for a name that may be the time of a measurement. A higher number makes that less likely. */

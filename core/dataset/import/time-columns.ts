@@ -12,6 +12,7 @@ import { countIn, secondsIn } from './time-reader.ts';
 import { tightSpan } from './time-spellings.ts';
 import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
 import { startOf, zoneName } from './titles.ts';
+import type { Zone } from './zones.ts';
 
 /** The part of a time that one column provides. */
 export type TimePart =
@@ -50,6 +51,8 @@ export interface TimePlan {
   readonly start: Moment;
   /** Seconds per unit of elapsed time, such as 60 for minutes. */
   readonly step: number;
+  /** Set if `offset` comes from the zone, and not from the file. */
+  readonly isFromZone?: true;
   /** Set if the dates end in a span without spaces, such as `08:00-09:00`. */
   readonly hasTightSpans?: boolean;
   /** The offset of each zone abbreviation that has several meanings, if the chosen zone settles it. */
@@ -89,6 +92,16 @@ const usualNames = [
   'year doy hour',
 ];
 
+export function isElapsed({ parts }: TimePlan): boolean {
+  return parts[0]?.part === 'seconds since the start';
+}
+
+/** Elapsed time does not jump when summer time begins or ends. So the offset at the start applies to all rows. */
+export function inZone(time: TimePlan, zone: Zone | null): TimePlan {
+  if (!isElapsed(time) || time.offset !== null || zone === null || zone.isFixed) return time;
+  return { ...time, offset: zone.offsetOf(time.start.seconds) / 60, isFromZone: true };
+}
+
 function filledCells({ sample, width }: Layout): readonly (readonly string[])[] {
   return Array.from({ length: width }, (_, column) =>
     sample.map((row) => row[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell)),
@@ -117,11 +130,21 @@ export function rivalsOf(
 ): TimePlan[] {
   const { time: _, ...others } = answers;
   const [main] = known as [TimePlan];
-  const isElapsed = ({ parts }: TimePlan) => parts[0]?.part === 'seconds since the start';
   const taken = new Set(main.parts.map(({ column }) => column));
   return layout.names.flatMap((name, left) => {
     const isNamed = timeName.test(name) || (isElapsed(main) && elapsedName.test(name));
     if (taken.has(left) || !(isNamed || known.some(({ parts }) => parts[0]?.column === left))) return [];
+    const [date, clock] = main.parts;
+    // Several columns with the time of day may share one date.
+    if (
+      date !== undefined &&
+      clock?.part === 'clock' &&
+      isClock(
+        layout.sample.flatMap((cells) => cells[left] || []),
+        name,
+      )
+    )
+      return [{ ...main, parts: [date, { column: left, part: 'clock' }] }];
     // The next column may hold the time of day. It is hidden if it is a date of its own.
     const isPair = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1);
     const some = <Item>(items: readonly Item[]) => items.slice(left, left + (isPair ? 2 : 1));
@@ -159,8 +182,10 @@ function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, answers
     let aside: PartialPlan | null = null;
     for (const finder of answers.start === undefined ? [dated, inParts, belowYear, counted] : []) {
       const found = finder(named, columns);
-      // A column such as `Exported at` is the last resort.
-      if (found !== null && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
+      // A constant time, or a column such as `Exported at`, is the last resort.
+      if (found === null) continue;
+      const varies = found.parts.some(({ column }) => new Set(columns[column]).size > 1);
+      if (varies && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
       aside ??= found;
     }
     return (start && sinceStart(named, columns, mark, start, isChosen)) ?? aside;
@@ -232,7 +257,7 @@ function dated(layout: Layout, cells: Columns): PartialPlan | null {
  * Columns of sunrise times or durations are never accepted.
  */
 function isClock(cells: readonly string[], name: string): boolean {
-  if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name)) return false;
+  if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name) || asideRank(name) > 2) return false;
   const isNamed = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|klo)$/i.test(name);
   return mostly(cells, (cell) => scanner.time(cell) && (isNamed || !/^-?\d+\.\d+$/.test(cell)));
 }

@@ -81,7 +81,7 @@ export class TimeScanner {
   /** Reads a date with an optional time of day. For an interval such as `01.02.2024 00:00 - 01.02.2024 01:00`, reads the start. */
   date(text: string, order: DateOrder): boolean {
     if (this.#date(text, order)) return true;
-    if (text.length < (text.charCodeAt(0) > 0xff ? 8 : 11) || text.length >= 100) return false;
+    if (text.length < (text.charCodeAt(text.length - 1) > 0xff ? 7 : 11) || text.length >= 100) return false;
     const read = (part: string) => this.#date(part, order) || this.#date(respelled(part), order);
     return this.#span(text, read) || this.#date(respelled(text), order);
   }

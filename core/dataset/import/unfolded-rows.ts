@@ -8,7 +8,7 @@ import { describeTime, nameOf, type Question } from './decisions.ts';
 import { isTotal, type Row } from './layout.ts';
 import type { RowSink } from './records.ts';
 import { isHeader, type Plan, type RowSource } from './rows.ts';
-import type { TimePlan } from './time-columns.ts';
+import { isElapsed, type TimePlan } from './time-columns.ts';
 import { TimeReader } from './time-reader.ts';
 import { isoTime } from './times.ts';
 import { zonesIn } from './zone-hints.ts';
@@ -42,7 +42,14 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], answer
   const decisions: Said[] = [...source.decisions];
   const questions: Question[] = [...(source.questions ?? [])];
   if (!isAsWritten) describeTime(model.plan, model.time, 0, [], questions);
-  if (isElapsed(model.time)) decisions.push(say`The times are measured from ${isoTime(model.time.start, null)}.`);
+  if (isElapsed(model.time)) {
+    const isShared = pieces.every(({ time }) => time.start.seconds === model.time.start.seconds);
+    decisions.push(
+      isShared
+        ? say`The times are measured from ${isoTime(model.time.start, null)}.`
+        : say`The times of each table are measured from the start in its titles.`,
+    );
+  }
   let skipped = 0;
   const unfolder = (sink: RowSink): RowSink => {
     const writers = pieces.map((piece) => writerOf(piece, isAsWritten, sink));
@@ -50,6 +57,7 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], answer
     skipped = 0;
     return (cells, line) => {
       while (line > (pieces[next]?.bottom ?? line)) next++;
+      if (next > 0 && line < (pieces[next]?.top ?? 0) && cells.some((cell) => cell.trim() !== '')) skipped++;
       for (let place = next; line >= (pieces[place]?.top ?? line + 1); place++) if (!writers[place]?.(cells, line)) skipped++;
     };
   };
@@ -70,10 +78,6 @@ export function unfoldedRows(source: RowSource, pieces: readonly Piece[], answer
     last: [],
     rows: (sink) => source.rows(unfolder(sink)),
   };
-}
-
-export function isElapsed({ parts }: TimePlan): boolean {
-  return parts[0]?.part === 'seconds since the start';
 }
 
 function timeNames({ plan, time }: Piece): readonly string[] {

@@ -30,7 +30,7 @@ const rows: readonly (readonly [place: string | null, offsets: Readonly<Record<s
   ['Asia/Dhaka', { bst: 360 }],
   ['Asia/Shanghai', { cst: 480 }],
   ['Asia/Manila', { pst: 480 }],
-  [null, { z: 0, utc: 0, gmt: 0, ut: 0, hst: -600, brt: -180, sast: 120, msk: 180, pkt: 300, ict: 420, wib: 420 }],
+  [null, { z: 0, utc: 0, gmt: 0, ut: 0, hst: -600, brt: -180, wat: 60, eat: 180, sast: 120, msk: 180, pkt: 300, ict: 420, wib: 420 }],
   [null, { awst: 480, hkt: 480, myt: 480, pht: 480, sgt: 480, jst: 540, kst: 540 }],
 ];
 

@@ -5,7 +5,7 @@ import type { Question } from './decisions.ts';
 import type { Layout } from './layout.ts';
 import type { Plan, RowNotes } from './rows.ts';
 import type { TimePlan } from './time-columns.ts';
-import { isoOffset } from './times.ts';
+import { isoOffset, readOffset } from './times.ts';
 import { zoneName, zoneTexts } from './titles.ts';
 import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
 import { Zone } from './zones.ts';
@@ -19,32 +19,47 @@ export interface ZoneHint {
 
 /** The middle of January and of July 2024, in Unix seconds. */
 const SEASONS = [1_705_320_000, 1_721_044_800];
+const spelledOut = /(pacific|mountain|central|eastern|standard|european) time|(sommer|winter|normal)zeit/i;
 
 export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | null {
   if (time === null || time.offset !== null) return null;
-  const header = time.parts.map(({ column }) => `${layout.names[column]} ${layout.units[column] ?? ''}`.trim()).join(' ');
+  const words = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
+  const header = words
+    .filter((word, place) => !words.slice(0, place).some((earlier) => earlier.includes(word)))
+    .join(' ')
+    .trim();
   const column = layout.names.findIndex((name, place) => zoneName.test(name) && time.parts.every((part) => part.column !== place));
   const cells = [...new Set(layout.sample.map((row) => row[column] ?? ''))].filter((cell) => cell !== '').join(', ');
   const { labelled, others } = zoneTexts(layout);
   const hints = [header, cells, ...labelled, ...others].map((text) => ({ text: text.slice(0, 100), zones: zonesIn(text) }));
-  return hints.find(({ zones }) => zones.length > 0) ?? hints.slice(1, 2 + labelled.length).find(({ text }) => text !== '') ?? null;
+  return (
+    hints.find(({ zones }) => zones.length > 0) ??
+    hints.slice(spelledOut.test(header) ? 0 : 1, 2 + labelled.length).find(({ text }) => text !== '') ??
+    null
+  );
 }
 
 /** Returns the zones that a text such as `Time (CET)` or `Europe/Berlin` may mean. */
 export function zonesIn(text: string): readonly string[] {
   const places = text.match(/\b(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)\/[\w/-]+/g) ?? [];
   if (places.length > 0) return places.filter((place) => Zone.named(place) !== null);
-  if (/(?:UTC|GMT) ?[+-]/.test(text)) return [];
+  // `(UTC+01:00) Berlin` does not say whether summer time applies.
+  const offset = /^(?:UTC|GMT) ?([+-][\d:]+)$/.exec(text)?.[1];
+  if (/(?:UTC|GMT) ?[+-]/.test(text)) return [readOffset(offset ?? '')].flatMap((minutes) => (minutes === null ? [] : fixedZone(minutes)));
   const words = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
   const meanings = [...words].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
   // `CET` may mean one offset all year, or the local time with its summer time. `CET/CEST` means the second.
   const both = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
   const zonesOf = ({ offset, place }: ZoneMeaning) => {
-    const fixed = offset === 0 ? 'UTC' : isoOffset(offset);
+    const fixed = fixedZone(offset);
     if (place === null) return [fixed];
     return new Set(offsetsOf(Zone.named(place))).size > 1 ? [fixed, place] : [place];
   };
   return [...new Set([...both.flatMap(({ place }) => place ?? []), ...meanings.flatMap(zonesOf)])];
+}
+
+function fixedZone(minutes: number): string {
+  return minutes === 0 ? 'UTC' : isoOffset(minutes);
 }
 
 /** Returns the offsets of a zone in winter and in summer, in minutes. */
@@ -74,7 +89,7 @@ export function describeZones(plan: Plan, notes: RowNotes, { zone }: ReadingAnsw
     ask(word.toUpperCase(), places, choices);
   }
   const { zoneHint: hint } = plan;
-  if (hint === null || notes.clock?.isUsed === false) return;
+  if (hint === null || (notes.clock?.isUsed === false && !plan.time?.isFromZone)) return;
   decisions.push(say`The file gives its time zone as "${hint.text}".`);
   if (zone !== undefined || hint.zones.length === 1) return;
   const choices = hint.zones.map((each) =>
