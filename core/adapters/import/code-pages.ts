@@ -39,6 +39,7 @@ const western =
 const noText = /[\x80-\x9f\p{Co}\ufffd]/u;
 /** Words rarely mix alphabets, and rarely have a capital after a small letter. */
 const oddWord = /[a-z][\p{sc=Cyrl}\p{sc=Grek}\p{sc=Hebr}\p{sc=Arab}\p{sc=Thai}]|(?![\p{ASCII}µ])\p{Ll}(?!\p{ASCII})\p{Lu}/u;
+const eastern = /[\p{sc=Han}\p{sc=Hang}\p{sc=Kana}]/u;
 
 /** Returns `Windows-1252` for `windows-1252`, and `EUC-KR` for `euc-kr`. */
 export function encodingName(encoding: Encoding): string {
@@ -64,7 +65,7 @@ export async function codePageOf(lines: Uint8Array): Promise<{ readonly encoding
   const [best, second] = possible as [(typeof possible)[number], ...typeof possible];
   const isSure = foreignCount(bytes.toString('latin1')) >= SURE.bytes && best.score > SURE.lead * (second?.score ?? 0);
   if (isSure) return { encoding: best.encoding, questions: [] };
-  const cells = possible.map(({ text }) => text.split('\n'));
+  const cells = possible.map(({ text }) => text.match(/\S*\P{ASCII}\S*/gu) ?? []);
   const choices = possible.map(({ encoding }, place) => {
     const differing = cells[place]?.filter((cell, index) => cell !== cells[place === 0 ? 1 : 0]?.[index]) ?? [];
     return say`${[...differing.join(', ')].slice(0, EXAMPLE_LENGTH).join('')} (${encodingName(encoding)})`;
@@ -91,11 +92,14 @@ async function rankedTexts(bytes: Uint8Array): Promise<{ readonly encoding: Enco
   const { chardet } = await import('jschardet');
   const includeEncodings = codePages.map(([, name]) => name);
   const found = chardet.detectAll(bytes, { includeEncodings, ignoreThreshold: true, compatNames: false });
+  // In a Latin text, the other bytes stand singly among small ASCII letters. An East Asian encoding would pair them with those letters.
+  const rest = new TextDecoder('windows-1252').decode(bytes).replaceAll(western, '');
+  const isLatin = foreignCount(rest.replaceAll(/(?<=[a-z])\P{ASCII}{1,2}(?!\P{ASCII})|(?<!\P{ASCII})\P{ASCII}(?=[a-z]{2})/gu, '')) === 0;
   return codePages
     .map(([encoding, name, weight]) => {
       const text = new TextDecoder(encoding).decode(bytes);
       const confidence = found.find((each) => each.encoding === name)?.confidence ?? 0;
-      return { encoding, text, score: weight * confidence * (oddWord.test(text) ? 0.3 : 1) };
+      return { encoding, text, score: weight * confidence * (oddWord.test(text) ? 0.3 : 1) * (isLatin && eastern.test(text) ? 0.01 : 1) };
     })
     .toSorted((left, right) => right.score - left.score);
 }

@@ -175,7 +175,9 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const properties = between.filter(({ cells }) => classOf(cells[0] ?? '') === 'text' && cells.some((cell) => classOf(cell) === 'number'));
   const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
   const stacked = stackedNames(clean, headerLine ?? 0, others);
-  const timeUnits = clean.map((_, column) => timeUnitBelow(between.map(({ cells }) => cells[column] ?? '')));
+  const timeUnit = timeUnitBelow(between.map(({ cells }) => cells[0] ?? ''));
+  // Each table of the file repeats the labels above its own time column.
+  const timeUnits = clean.map((name) => (name === clean[0] ? timeUnit : null));
   return {
     width,
     names: stacked.names.map((name, column) => (timeUnits[column] ? 'Time' : name)),

@@ -30,7 +30,7 @@ const wordsOf = (name: string): readonly string[] => name.toLowerCase().match(/\
 export function sidesOf(plan: Plan): Sides | null {
   const { layout, time, rivals, series } = plan;
   if (time === null || series !== null) return null;
-  const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/[[(].*?[\])]|\P{L}/gu, '');
+  const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/[[(](?:[mµu]?s|min|h)[\])]|\P{L}/gu, '');
   const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || asideRank(timeTitle(plan, rival)) === 0)];
   const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
   const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);

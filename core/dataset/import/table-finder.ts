@@ -114,7 +114,15 @@ export class TableFinder {
       this.#firstName = header.findLast(({ cells }) => timeName.test(cells[0] ?? ''))?.cells[0] ?? header.at(-1)?.cells[0];
     }
     this.#beginsWithDigit = /^\d/.test(row.cells[0] ?? '');
-    const place = { top: gap.top, dataLine: row.line, bottom: row.line, rows: 0, firstRow: row.cells, lastRow: row.cells, lastLine: row.line };
+    const place = {
+      top: gap.top,
+      dataLine: row.line,
+      bottom: row.line,
+      rows: 0,
+      firstRow: row.cells,
+      lastRow: row.cells,
+      lastLine: row.line,
+    };
     this.#found.push({ ...place, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
   }
 }

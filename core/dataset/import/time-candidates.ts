@@ -73,6 +73,7 @@ function isSameTime({ layout, mark }: Plan, time: TimePlan, rival: TimePlan): bo
     own.read(cells) === 'time' && other.read(cells) === 'time' ? [[own.seconds, other.seconds] as const] : [],
   );
   if (pairs.every(([mine, its]) => Math.floor(mine / 86_400) * 86_400 === its)) return pairs.length > 0;
+  if (pairs.length > 1 && pairs.slice(1).every(([mine], before) => mine === pairs[before]?.[1])) return true;
   const shifts = [...new Set(pairs.map(([mine, its]) => its - mine))];
   const hasClock = pairs.some(([mine]) => mine % 86_400 !== 0);
   return hasClock && shifts.length <= 2 && shifts.every((shift) => shift % 900 === 0 && Math.abs(shift) <= 14 * 3600);
