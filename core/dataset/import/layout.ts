@@ -153,7 +153,7 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const usualWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, usualWidth);
   const chosenData = rowIn(below, answers.dataLine);
-  const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames !== undefined);
+  const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
   const above = rows.slice(0, start);
   const found = headerOf(
@@ -251,7 +251,8 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
  * The row also has at least half as many filled cells as a typical data row.
  * If a table has only text, the first row is taken as the header, and the data starts after it.
  */
-function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
+function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: Row | null | undefined): number {
+  const isHeaderKnown = header !== undefined;
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
@@ -268,7 +269,7 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
   while (start > 0 && isData(rows[start - 1] as Row)) start--;
   const end = afterProperties(rows, start, classes);
   // A single such row at the top may be a header of numbers, which is a question.
-  return end === 1 && !isHeaderKnown ? start : end;
+  return end === 1 && !header ? start : end;
 }
 
 const totals =
