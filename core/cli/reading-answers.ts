@@ -3,7 +3,7 @@ import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
 import type { Question } from '../dataset/import/decisions.ts';
 import type { Reading } from '../dataset/import/reading.ts';
-import { argumentInvalid } from './arguments.ts';
+import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from './arguments.ts';
 import { shellWord } from './turns.ts';
 
 type Single =
@@ -12,8 +12,11 @@ type Single =
   | 'sheet'
   | 'range'
   | 'table'
+  | 'sideBySide'
+  | 'cellValues'
   | 'headerLine'
   | 'unitsLine'
+  | 'dataLine'
   | 'start'
   | 'value'
   | 'dates'
@@ -29,9 +32,12 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
   delimiter: '--delimiter takes one character, tab or space',
   sheet: '--sheet takes the name or number of a sheet',
   range: '--range takes cells such as B3:F200 or B3:F, or lines such as 3:200',
-  table: '--table takes a number of at least 1',
+  table: '--table takes a number of at least 1, all or none',
+  sideBySide: '--side-by-side takes a number of at least 1, all or none',
+  cellValues: '--cell-values takes shown or stored',
   headerLine: '--header-line takes the number of a line, or none',
   unitsLine: '--units-line takes the number of a line, or none',
+  dataLine: '--data-line takes the number of a line',
   time: '--time takes columns, or none',
   start: '--start takes a time such as 2026-01-30T08:00:00',
   sensor: '--sensor takes columns, or none',
@@ -48,15 +54,20 @@ const takes: Readonly<Record<Exclude<keyof ReadingAnswers, 'defaultsToUtc'>, str
 };
 
 export function answersIn(options: AnswerOptions): ReadingAnswers {
-  const number = (text?: string) => (text === 'none' ? 0 : text && Number(text));
+  const number = (text: string | undefined, option: string) => (text === 'none' ? 0 : text && wholeNumber(text, option));
+  const table = (text: string | undefined, option: string) => (text === 'all' || text === 'none' ? text : number(text, option));
   const columns = (names?: readonly string[]) => (names?.join() === 'none' ? [] : names);
   const given = {
     ...options,
     encoding: options.encoding?.toLowerCase(),
     delimiter: options.delimiter?.replace(/^(tab|\\t)$/, '\t').replace(/^space$/, ' '),
-    table: number(options.table),
-    headerLine: number(options.headerLine),
-    unitsLine: number(options.unitsLine),
+    table: table(options.table, '--table'),
+    sideBySide: table(options.sideBySide, '--side-by-side'),
+    headerLine: number(options.headerLine, '--header-line'),
+    unitsLine: number(options.unitsLine, '--units-line'),
+    dataLine: number(options.dataLine, '--data-line'),
+    start: undefined,
+    zone: options.zone === undefined ? undefined : zoneArgument(options.zone, '--zone').name,
     time: columns(options.time),
     sensor: columns(options.sensor),
     kinds: byColumn(options.kind, (kind) => kind),
@@ -69,7 +80,7 @@ export function answersIn(options: AnswerOptions): ReadingAnswers {
     Object.fromEntries(Object.entries(given).filter(([name, value]) => name in takes && value !== undefined)),
   );
   if (!read.success) throw argumentInvalid(takes[read.error.issues[0]?.path[0] as keyof typeof takes]);
-  return read.data;
+  return options.start === undefined ? read.data : { ...read.data, start: startArgument(options.start, read.data) };
 }
 
 /** Parses the values of an option such as `--unit COLUMN=UNIT`. A value without a column stays undefined, which the schema refuses. */
@@ -79,6 +90,8 @@ function byColumn(pairs: readonly string[] = [], answerOf: (text: string) => unk
     ? undefined
     : Object.fromEntries(entries.map(([column, text]) => [column, text === undefined ? text : answerOf(text)]));
 }
+
+const OPTION_LINES_MAX = 8;
 
 type Report = Pick<Reading, 'decisions' | 'questions' | 'losses'>;
 
@@ -104,10 +117,15 @@ export function readingView({ decisions, questions, losses }: Report) {
   return { decisions: decisions.map(english), questions: asked, losses: losses.map(english) };
 }
 
-/** Spells out the options that answer a question about single columns. */
+/** Spells out the options that answer a question. A long list of choices shows only its first options. */
 function optionLines({ choices, answers }: Question): readonly string[] {
-  return answers.flatMap(({ units = {}, outliers = {} }, place) => {
+  return answers.slice(0, OPTION_LINES_MAX).flatMap(({ units = {}, outliers = {}, kinds = {}, time, ...others }, place) => {
     const options = [
+      ...(['encoding', 'delimiter', 'table', 'sideBySide', 'dataLine', 'zone'] as const).flatMap((name) =>
+        others[name] === undefined ? [] : `${takes[name].split(' ')[0]} ${shellWord(String(others[name]))}`,
+      ),
+      ...(time === undefined ? [] : [`--time ${time.map(shellWord).join(' ') || 'none'}`]),
+      ...Object.entries(kinds).map(([column, kind]) => `--kind ${shellWord(`${column}=${kind}`)}`),
       ...Object.entries(units).map(([column, { unit }]) => `--unit ${shellWord(`${column}=${unit}`)}`),
       ...Object.entries(outliers).map(([column, choice]) => `--outliers ${shellWord(`${column}=${choice}`)}`),
     ];

@@ -1,6 +1,8 @@
 /** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
+import { classOf, looksLikeTime } from './cell-class.ts';
+import { zoneQuestions } from './doubtful-zone.ts';
 import type { Layout } from './layout.ts';
 import type { Plan, RowNotes } from './rows.ts';
 import type { TimePlan } from './time-columns.ts';
@@ -29,7 +31,12 @@ const missing = say`missing`;
 
 /** Returns the name of a column, or its number if it has no name. */
 export function nameOf({ names }: Layout, column: number): string {
-  return names[column] || `(column ${column + 1})`;
+  return names[column] || columnId(column);
+}
+
+/** Identifies a column in an answer. Unlike a name, this is unique and does not depend on the encoding. */
+export function columnId(column: number): string {
+  return `(column ${column + 1})`;
 }
 
 export function wordQuestion(word: string, isMissing: boolean): Question {
@@ -56,9 +63,21 @@ export function sentinelQuestion(value: number): Question {
   };
 }
 
-export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipped, dataLine }: Layout): Sentence[] {
+export function layoutDecisions({
+  hasNames,
+  headerLine,
+  unitsLine,
+  titles,
+  skipped,
+  dataLine,
+  properties = [],
+  nameLines = [],
+}: Layout): Sentence[] {
   if (hasNames && headerLine === null) return [];
   const others = skipped === 0 ? [] : [say`The data begins in line ${dataLine}. Number of rows skipped before that line: ${skipped}.`];
+  if (nameLines.length > 1) others.unshift(say`The names of the columns are put together from the lines ${nameLines.join(', ')}.`);
+  if (properties.length > 0)
+    others.push(say`These rows describe the columns: ${properties.join(', ')}. No factor or offset in them is applied to the values.`);
   if (headerLine === null) return [say`The file has no header, so the columns are numbered.`, ...others];
   const header =
     unitsLine === null
@@ -67,15 +86,20 @@ export function layoutDecisions({ hasNames, headerLine, unitsLine, titles, skipp
   return titles.length === 0 ? [header, ...others] : [header, say`Number of rows skipped above the header: ${titles.length}.`, ...others];
 }
 
-export function layoutQuestions({ isHeaderGuessed, headerLine, names }: Layout): Question[] {
+export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine }: Layout): Question[] {
+  if (timedLine !== undefined && !isHeaderGuessed) {
+    const about = say`The rows between the header and line ${timedLine} have no time. Are they readings, or do they describe the columns?`;
+    const choices = [say`readings`, say`descriptions`];
+    return [{ about, choices, suggested: choices[0] as Said, answers: [{}, { dataLine: timedLine }] }];
+  }
   if (!isHeaderGuessed || headerLine === null) return [];
   const header = say`the header`;
   const about = say`Line ${headerLine} ("${names.slice(0, 4).join(' ').trim()}") looks different from the rows below it. Is it the header or a row of data?`;
   return [{ about, choices: [header, say`a row of data`], suggested: header, answers: [{}, { headerLine: 0 }] }];
 }
 
-export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated }: RowNotes): Sentence[] {
-  const decisions: Sentence[] = [];
+export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated, hasSpans }: RowNotes): Sentence[] {
+  const decisions: Sentence[] = hasSpans ? [say`The file gives spans of time. The time of a row is the start of its span.`] : [];
   if (footers[0] !== undefined)
     decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
@@ -95,15 +119,6 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
   if (part === 'days since 1900') decisions.push(say`The numbers in "${nameOf(plan.layout, column)}" are read as Excel dates.`);
   if (part === 'seconds since the start' || time.start.seconds !== 0)
     decisions.push(say`The times are measured from ${isoTime(time.start, null)}.`);
-  const second = plan.dates
-    .map((date) => date.parts[0]?.column ?? 0)
-    .find((other) => plan.series === null && other > column + time.parts.length && other < plan.layout.width - 1);
-  if (plan.layout.names.lastIndexOf(nameOf(plan.layout, column)) > column && time.parts.length === 1)
-    decisions.push(say`Another column is also called "${parts}". If a second table begins there, choose the range of just one table.`);
-  else if (second !== undefined)
-    decisions.push(
-      say`The column "${nameOf(plan.layout, second)}" also has times. If a second table begins there, choose the range of just one table.`,
-    );
   if (time.otherOrder !== null)
     questions.push({
       about: say`Is "${time.example}" written with the ${orders[time.order]} or the ${orders[time.otherOrder]}?`,
@@ -123,7 +138,8 @@ export function describeTime(plan: Plan, time: TimePlan, offset: number | null, 
  */
 export function describeClock(plan: Plan, zone: Zone, clock: ZoneClock, decisions: Said[], questions: Question[]): void {
   const { single, skipped, isDescending } = clock;
-  decisions.push(say`Times without a zone are read as ${zone.name}.`);
+  decisions.push(say`Times without a zone are read as ${zone.place}.`);
+  questions.push(...zoneQuestions(zone));
   if (skipped > 0)
     decisions.push(
       say`Clocks skip an hour when summer time begins. Number of rows in that hour: ${skipped}. If the logger does not use summer time, choose an offset such as +01:00.`,
@@ -153,8 +169,9 @@ export function numberQuestion(example: string, mark: Plan['mark']): Question {
  * Reports the sensor column and the value column, if the table has one row per sensor and time.
  * For other tables, warns if the last column has numbers but no name.
  */
-export function columnDecisions({ layout, series }: Plan): Sentence[] {
+export function columnDecisions({ layout, series, time }: Plan): Sentence[] {
   const { names, sample, width, hasNames } = layout;
+  if (series?.isUnfolded) return [];
   if (series !== null) {
     const [keys, value] = [series.keys.map((column) => nameOf(layout, column)).join(', '), nameOf(layout, series.value)];
     return [
@@ -162,7 +179,25 @@ export function columnDecisions({ layout, series }: Plan): Sentence[] {
     ];
   }
   const isSplit = hasNames && names.at(-1) === '' && sample.every((cells) => /^\d+$/.test(cells[width - 1] ?? ''));
-  return isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
+  const split = isSplit ? [say`The last column has no name. Check whether numbers with a decimal comma were split into two columns.`] : [];
+  return time === null ? [...split, ...timelessDecisions(layout)] : split;
+}
+
+/** Explains why columns that look like times do not give the rows their time. */
+function timelessDecisions(layout: Layout): Sentence[] {
+  const named = [...layout.names.keys()].filter((column) => /^(time|zeit|t ?[[(])/i.test(layout.names[column] ?? ''));
+  if (named.length > 1 && named.every((column) => layout.sample.some((cells) => classOf(cells[column] ?? '') === 'number')))
+    return [
+      say`Several columns hold elapsed times, so the values of a row may not belong together. Enter the start time to join them by time.`,
+    ];
+  return [...layout.names.keys()].flatMap((column) => {
+    const wrong = layout.sample
+      .map((cells) => cells[column] ?? '')
+      .find((cell) => looksLikeTime(cell.replace(/ [A-Z]{2,5}$/, '')) && classOf(cell) === 'text');
+    return wrong === undefined
+      ? []
+      : [say`The column "${nameOf(layout, column)}" is not read as times, because "${wrong}" is not a valid time.`];
+  });
 }
 
 export function markDecisions({ layout, columnMarks, time }: Plan): Sentence[] {

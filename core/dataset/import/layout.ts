@@ -2,12 +2,14 @@
 
 import { unitInName } from '../units/titles.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { type CellClass, classOf } from './cell-class.ts';
+import { type CellClass, classOf, looksLikeTime } from './cell-class.ts';
 import { headerOf, namesOf, unitOf } from './header.ts';
 import { isNumericHeader } from './numeric-header.ts';
+import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { ALIGNED, RecordSplitter } from './records.ts';
 import { noColumn, noLine, noRows } from './refusals.ts';
 import type { RowSource } from './rows.ts';
+import { stackedNames } from './stacked-names.ts';
 
 /** A row, and the number of the line on which it starts. */
 export interface Row {
@@ -33,11 +35,18 @@ export interface Layout {
   readonly titles: readonly Row[];
   /** The number of rows between the header and the data, excluding the row of units. */
   readonly skipped: number;
+  /** The labels of the skipped rows that give each column a number, such as `Gain`. */
+  readonly properties?: readonly string[];
+  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
+  readonly timedLine?: number;
+  /** The lines from which the names are put together. */
+  readonly nameLines?: readonly number[];
   /** Data rows from the start and the end of the file. */
   readonly sample: readonly (readonly string[])[];
 }
 
 export const SAMPLE_ROWS = 1000;
+const PROPERTIES_MAX = 20;
 
 /** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
 export function columnNamed({ names }: Layout, name: string): number {
@@ -143,7 +152,8 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const body = bodyOf(regularRows(withoutProse(below)));
   const usualWidth = body[0]?.cells.length ?? 0;
   const classes = columnClasses(body, usualWidth);
-  const start = rows.length - below.length + dataStart(below, classes, chosenNames !== undefined);
+  const chosenData = rowIn(below, answers.dataLine);
+  const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
   if (start >= rows.length) throw noRows();
   const above = rows.slice(0, start);
   const found = headerOf(
@@ -161,18 +171,36 @@ export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
   const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
   const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
   const headerLine = header.names?.line ?? null;
+  const between = above.filter((row) => row.line > (headerLine ?? 0));
+  const properties = between.filter(({ cells }) => classOf(cells[0] ?? '') === 'text' && cells.some((cell) => classOf(cell) === 'number'));
+  const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
+  const stacked = stackedNames(clean, headerLine ?? 0, others);
+  const timeUnit = timeUnitBelow(between.map(({ cells }) => cells[0] ?? ''));
+  // Each table of the file repeats the labels above its own time column.
+  const timeUnits = clean.map((name) => (name === clean[0] ? timeUnit : null));
   return {
     width,
-    names: clean,
-    units: clean.map((name, column) => unitOf(header, name, column)),
+    names: stacked.names.map((name, column) => (timeUnits[column] ? 'Time' : name)),
+    units: clean.map((name, column) => timeUnits[column] ?? (stacked.flags.has(column) ? null : unitOf(header, name, column))),
     hasNames: headerLine !== null,
     headerLine,
     unitsLine: header.units?.line ?? null,
     dataLine: (rows[start] as Row).line,
-    titles: above.filter((row) => row !== header.groups && row.line < (headerLine ?? Number.POSITIVE_INFINITY)),
-    skipped: above.filter((row) => row !== header.units && row.line > (headerLine ?? 0)).length,
+    titles: above.filter(
+      (row) => row !== header.groups && !stacked.rows.includes(row) && row.line < (headerLine ?? Number.POSITIVE_INFINITY),
+    ),
+    skipped: between.filter((row) => row !== header.units && !stacked.rows.includes(row)).length,
+    properties: headerLine === null ? [] : properties.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
+    ...(headerLine === null || chosenData ? {} : firstTimed(rows.slice(start), classes)),
+    nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
     sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
   };
+}
+
+function firstTimed(rows: readonly Row[], classes: readonly CellClass[]): Pick<Layout, 'timedLine'> {
+  const isTimed = ({ cells }: Row) => Boolean(cells[classes.indexOf('time')]);
+  const first = rows.findIndex(isTimed);
+  return first > 0 && rows.slice(first, -1).every(isTimed) ? { timedLine: (rows[first] as Row).line } : {};
 }
 
 /** Returns the row at the line that the user chose. Returns null for line 0, which means that the file has no such row. */
@@ -223,7 +251,8 @@ function columnClasses(rows: readonly Row[], width: number): readonly CellClass[
  * The row also has at least half as many filled cells as a typical data row.
  * If a table has only text, the first row is taken as the header, and the data starts after it.
  */
-function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeaderKnown: boolean): number {
+function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: Row | null | undefined): number {
+  const isHeaderKnown = header !== undefined;
   if (classes.every((kind) => kind === 'text' || kind === 'empty'))
     return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
@@ -235,8 +264,12 @@ function dataStart(rows: readonly Row[], classes: readonly CellClass[], isHeader
   if (start < 0) return 0;
   if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
   // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
-  while (start > 0 && mayBeData(rows[start - 1] as Row) && comparison(rows[start - 1] as Row, classes).same > 0) start--;
-  return start;
+  const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
+  const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
+  while (start > 0 && isData(rows[start - 1] as Row)) start--;
+  const end = afterProperties(rows, start, classes);
+  // A single such row at the top may be a header of numbers, which is a question.
+  return end === 1 && !header ? start : end;
 }
 
 const totals =
