@@ -42,20 +42,46 @@ function uint32(value: number): Buffer {
   return bytes;
 }
 
+export interface WorkbookExtras {
+  /** The number formats of the styles from 4 on, each as a code or as the id of a built-in format. */
+  readonly formats?: readonly (string | number)[];
+  /** Further XML for the workbook, and for each sheet. */
+  readonly book?: string;
+  readonly sheet?: string;
+}
+
 /**
  * Builds a workbook. `sheets` maps each sheet's name to the XML of its rows. `texts` is the shared string table.
  * Cells can use three styles: style 1 is a date, style 2 is a date with a time, and style 3 is a time of day.
  */
-export function workbookOf(sheets: Readonly<Record<string, string>>, texts: readonly string[] = []): Buffer {
+export function workbookOf(sheets: Readonly<Record<string, string>>, texts: readonly string[] = [], extras: WorkbookExtras = {}): Buffer {
+  return zipOf(workbookParts(sheets, texts, extras));
+}
+
+/** Returns the files that {@link workbookOf} packs. */
+export function workbookParts(
+  sheets: Readonly<Record<string, string>>,
+  texts: readonly string[] = [],
+  { formats = [], book = '', sheet = '' }: WorkbookExtras = {},
+): Record<string, string> {
   const names = Object.keys(sheets);
   const main = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"';
-  return zipOf({
-    'xl/workbook.xml': `<workbook ${main} xmlns:r="r"><sheets>${names.map((name, index) => `<sheet name="${name}" sheetId="${index + 1}" r:id="r${index}"/>`).join('')}</sheets></workbook>`,
+  const styles = [0, 14, 'dd/mm/yyyy\\ hh:mm', 21, ...formats];
+  const escaped = (code: string) => code.replaceAll('"', '&quot;').replaceAll('<', '&lt;');
+  const codes = styles.map((code, style) =>
+    typeof code === 'string' ? `<numFmt numFmtId="${164 + style}" formatCode="${escaped(code)}"/>` : '',
+  );
+  const ids = styles.map((code, style) => `<xf numFmtId="${typeof code === 'string' ? 164 + style : code}"/>`);
+  return {
+    'xl/workbook.xml': `<workbook ${main} xmlns:r="r">${book}<sheets>${names.map((name, index) => `<sheet name="${name}" sheetId="${index + 1}" r:id="r${index}"/>`).join('')}</sheets></workbook>`,
     'xl/_rels/workbook.xml.rels': `<Relationships>${names.map((_, index) => `<Relationship Id="r${index}" Target="worksheets/${index}.xml"/>`).join('')}</Relationships>`,
-    'xl/styles.xml': `<styleSheet ${main}><numFmts><numFmt numFmtId="164" formatCode="dd/mm/yyyy\\ hh:mm"/></numFmts><cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="21"/></cellXfs></styleSheet>`,
+    'xl/styles.xml': `<styleSheet ${main}><numFmts>${codes.join('')}</numFmts><cellXfs>${ids.join('')}</cellXfs></styleSheet>`,
     'xl/sharedStrings.xml': `<sst ${main}>${texts.map((text) => `<si><t>${text}</t></si>`).join('')}</sst>`,
     ...Object.fromEntries(
-      names.map((name, index) => [`xl/worksheets/${index}.xml`, `<worksheet ${main}><sheetData>${sheets[name]}</sheetData></worksheet>`]),
+      names.map((name, index) => [
+        `xl/worksheets/${index}.xml`,
+        `<worksheet ${main}><sheetData>${sheets[name]}</sheetData>${sheet}</worksheet>`,
+      ]),
     ),
-  });
+  };
 }

@@ -2,7 +2,6 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
-import { withPoints } from '../../dataset/import/decimal-marks.ts';
 import type { NamedSource } from '../../dataset/import/joined-rows.ts';
 import { readFiles } from '../../dataset/import/read-files.ts';
 import { type Reading, readTable } from '../../dataset/import/reading.ts';
@@ -100,11 +99,10 @@ function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, he
 
 async function openRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
   const begin = Buffer.from(await firstBytes(file)).toString('latin1');
-  if (begin === 'PAR1') return withPoints(await parquetRows(file));
+  if (begin === 'PAR1' || begin === 'PARE') return parquetRows(file, answers);
   if (begin === 'PK\x03\x04') return workbookRows(file, answers);
   const text = await openTextFile(file, answers.encoding);
-  const source =
-    isJson(text.beginning) && answers.delimiter === undefined ? withPoints(await jsonRows(text)) : delimitedRows(text, answers);
+  const source = isJson(text.beginning) && answers.delimiter === undefined ? await jsonRows(text, answers) : delimitedRows(text, answers);
   return { ...source, questions: [...text.questions, ...(source.questions ?? [])] };
 }
 

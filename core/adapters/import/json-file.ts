@@ -1,10 +1,11 @@
 /** Reads rows from JSON and JSON Lines files. If the file contains a list of records, we read one record at a time. */
 import { say } from '../../base/sentence.ts';
-import { columnLists, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/json-records.ts';
-import type { Row } from '../../dataset/import/layout.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/json-records.ts';
 import { brokenJson, noRecords, noRows, rowTooLong } from '../../dataset/import/refusals.ts';
 import type { RowSource } from '../../dataset/import/rows.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
+import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 
 const SAMPLE_ROWS = 1000;
 /** The maximum length of one record, in characters. */
@@ -16,14 +17,14 @@ export function isJson(text: string): boolean {
 }
 
 /** @throws AppError `DATASET_JSON_MALFORMED`, `DATASET_EMPTY` */
-export async function jsonRows(file: TextFile): Promise<RowSource> {
+export async function jsonRows(file: TextFile, answers: ReadingAnswers): Promise<RowSource> {
   const place = placeOf(file.beginning);
-  if (place === null) return columnRows(file);
+  if (place === null) return columnRows(file, answers);
   const decisions = [
     ...encodingDecisions(file),
     ...(place.path === '' ? [] : [say`The rows come from the list "${place.path}". The rest of the file is left out.`]),
   ];
-  const eachRecord = async (visit: (cells: ReadonlyMap<string, string>, line: number) => void): Promise<void> => {
+  const eachRecord = async (visit: (cells: ReadonlyMap<string, Json>, line: number) => void): Promise<void> => {
     const reader = new RecordReader(place.start, (text, line) => {
       for (const cells of parsed(() => rowsOfRecord(text, place.inner), line)) visit(cells, line);
     });
@@ -35,21 +36,28 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
   };
   // A first pass collects the column names, because different records may have different keys.
   const names = new Set<string>();
-  const sample: { readonly cells: ReadonlyMap<string, string>; readonly line: number }[] = [];
+  const sample: { readonly cells: ReadonlyMap<string, Json>; readonly line: number }[] = [];
   await eachRecord((cells, line) => {
     for (const name of cells.keys()) names.add(name);
     if (sample.length < SAMPLE_ROWS) sample.push({ cells, line });
   });
   if (sample.length === 0) throw noRows();
   const columns = [...names];
-  const rowOf = (cells: ReadonlyMap<string, string>) => columns.map((name) => cells.get(name) ?? '');
+  const textsOf = (cells: ReadonlyMap<string, Json>, mark: NumberMark) => columns.map((name) => cellText(cells.get(name) ?? null, mark));
+  const decimals = programDecimals(
+    sample.map(({ cells }) => textsOf(cells, null)),
+    answers,
+  );
+  const rowOf = (cells: ReadonlyMap<string, Json>) => textsOf(cells, decimals.mark);
   const before = file.beginning.slice(0, place.start);
   const [, listed] = /"(?:columns|fields|headers?|names)"\s*:\s*(\["[^\]]*\])/.exec(file.beginning) ?? [];
   const isList = place.inner === null && /^\s*\[/.test(file.beginning.slice(place.start));
   if (!isList) {
-    const unit = /"units?"\s*:\s*"([^"]{1,20})"/.exec(before)?.[1] ?? null;
+    const [, quoted = 'null'] = /"units?"\s*:\s*("(?:[^"\\]|\\.){1,40}")/.exec(before) ?? [];
+    const unit = parsed(() => JSON.parse(quoted) as string | null, 1);
     return {
       delimiter: ',',
+      decimals,
       decisions,
       // The file may have a `unit` property before the list of records. We use it only if the records have two fields: a time and a value.
       header: { names: columns, units: columns.map(() => (columns.length === 2 ? unit : null)) },
@@ -62,6 +70,7 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
   // We report row numbers instead of line numbers, because the arrays are often all on one line.
   return {
     delimiter: ',',
+    decimals,
     decisions,
     ...(listed === undefined ? {} : { header: { names: parsed(() => JSON.parse(listed) as string[], 1), units: columns.map(() => null) } }),
     first: sample.map(({ cells }, row) => ({ cells: rowOf(cells), line: row + 1 })),
@@ -74,23 +83,35 @@ export async function jsonRows(file: TextFile): Promise<RowSource> {
 }
 
 /** Reads JSON that stores the table as one entry per column, or as rows keyed by an index. This loads the whole file into memory. */
-async function columnRows(file: TextFile): Promise<RowSource> {
+async function columnRows(file: TextFile, answers: ReadingAnswers): Promise<RowSource> {
   if (file.size > RECORD_LENGTH_MAX) throw rowTooLong(1, RECORD_LENGTH_MAX);
   let text = '';
   for await (const piece of textOf(file)) text += piece;
   const found = parsed(() => columnLists(text), text.split('\n').length);
   if (found === null) throw noRecords();
-  const rows: readonly Row[] = found.rows.map((cells, row) => ({ cells, line: row + 1 }));
+  const decimals = programDecimals(
+    found.rows.slice(0, SAMPLE_ROWS).map((values) => values.map((value) => cellText(value, null))),
+    answers,
+  );
+  const rows = found.rows.map((values, row) => ({ cells: values.map((value) => cellText(value, decimals.mark)), line: row + 1 }));
   return {
     delimiter: ',',
+    decimals,
     decisions: encodingDecisions(file),
-    header: found,
+    header: { names: found.names, units: found.units },
     first: rows.slice(0, SAMPLE_ROWS),
     last: rows.slice(SAMPLE_ROWS).slice(-SAMPLE_ROWS),
     rows: async (sink) => {
       for (const { cells, line } of rows) sink(cells, line);
     },
   };
+}
+
+function cellText(value: Json, mark: NumberMark): string {
+  if (typeof value === 'string') return value;
+  if (typeof value === 'number') return withMark(String(value), mark);
+  if (value instanceof LongNumber) return withMark(value.text, mark);
+  return value === null ? '' : JSON.stringify(value);
 }
 
 function parsed<Value>(parse: () => Value, line: number): Value {

@@ -2,7 +2,6 @@
 import type { DecimalMark } from '../decimal.ts';
 import type { Layout } from './layout.ts';
 import { parseNumber } from './numbers.ts';
-import type { RowSource } from './rows.ts';
 
 /** Detects the decimal mark. If the mark is ambiguous, the result's `open` field holds an ambiguous cell such as `1,234`. */
 export function decimalMarkOf(
@@ -37,15 +36,6 @@ export function decimalMarkOf(
     cells.reduce((most, each) => (pattern.test(each) ? Math.max(most, Number.parseInt(each, 10)) : most), 0);
   const isGrouped = delimiter === ',' ? cell.includes(',') : greatest(/^\d{1,3}$/) > 3 * greatest(/^\d+[.,]/);
   return { mark: cell.includes(',') === isGrouped ? '.' : ',', open: cell };
-}
-
-/**
- * Sets the decimal mark to a point, because numbers in JSON and Parquet always use a point.
- * Returns `source` unchanged if a string in the sample looks like a number with a decimal comma.
- */
-export function withPoints(source: RowSource): RowSource {
-  const hasCommas = source.first.some(({ cells }) => cells.some((cell) => /^-?[\d.]+,[\d.,]+$/.test(cell)));
-  return hasCommas ? source : { ...source, decimals: { mark: '.', open: null } };
 }
 
 /** Finds the columns whose decimal mark differs from `mark`, the decimal mark of the file as a whole. */

@@ -156,39 +156,40 @@ function listsIn(text: string): readonly List[] {
  */
 export function columnLists(
   text: string,
-): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly string[])[] } | null {
+): { readonly names: readonly string[]; readonly units: readonly (string | null)[]; readonly rows: readonly (readonly Json[])[] } | null {
   const value = parseExactly(text);
   const found = pandasSplit.test(text) ? splitLists(value) : (longestLists(value, null) ?? indexedLists(value));
   if (found === null) return null;
   const { lists, units } = found;
   const names = Object.keys(lists);
-  const rows = (Object.values(lists)[0] as readonly Json[]).map((_, row) => names.map((name) => cellText(lists[name]?.[row] ?? null)));
+  const rows = (Object.values(lists)[0] as readonly Json[]).map((_, row) => names.map((name) => lists[name]?.[row] ?? null));
   return { names, units: names.map((name) => (typeof units?.[name] === 'string' ? units[name] : null)), rows };
 }
 
 interface Lists {
   readonly lists: Readonly<Record<string, readonly Json[]>>;
   /** The unit of each list. The units come from a sibling object, such as `hourly_units`, that has the same keys as `lists`. */
-  readonly units: Readonly<Record<string, Json>> | null;
+  readonly units: JsonObject | null;
 }
 
 function splitLists(value: Json): Lists | null {
-  const { columns, index, data } = value as Readonly<Record<string, Json>>;
+  const { columns, index, data } = value as JsonObject;
   if (!Array.isArray(columns) || !Array.isArray(index) || !Array.isArray(data)) return null;
-  const lists = columns.map((name, column) => [cellText(name), data.map((row) => row?.[column] ?? null)]);
+  const lists = columns.map((name, column) => [
+    typeof name === 'string' ? name : JSON.stringify(name),
+    data.map((row) => row?.[column] ?? null),
+  ]);
   return { lists: { [columns.includes('time') ? 'index time' : 'time']: index, ...Object.fromEntries(lists) }, units: null };
 }
 
 function longestLists(value: Json, units: Lists['units']): Lists | null {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  const parts = Object.entries(value as Readonly<Record<string, Json>>);
+  if (!isObject(value)) return null;
+  const parts = Object.entries(value);
   const lists = parts.filter((part): part is [string, readonly Json[]] => Array.isArray(part[1]));
   const length = lists[0]?.[1].length ?? 0;
   if (lists.length > 1 && length > 0 && lists.every(([, list]) => list.length === length))
     return { lists: Object.fromEntries(lists), units };
-  const inner = parts.map(([name, part]) =>
-    longestLists(part, ((value as Readonly<Record<string, Json>>)[`${name}_units`] as Lists['units']) ?? null),
-  );
+  const inner = parts.map(([name, part]) => longestLists(part, (value[`${name}_units`] as Lists['units']) ?? null));
   const lengthOf = (found: Lists | null) => (found === null ? 0 : (Object.values(found.lists)[0]?.length ?? 0));
   return inner.toSorted((left, right) => lengthOf(right) - lengthOf(left))[0] ?? null;
 }
@@ -198,15 +199,16 @@ function longestLists(value: Json, units: Lists['units']): Lists | null {
  * In both formats, the key of a row is the row's number or time. Returns null for other shapes.
  */
 function indexedLists(value: Json): Lists | null {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  const parts = Object.entries(value as Readonly<Record<string, Json>>).filter(
-    (part): part is [string, Readonly<Record<string, Json>>] => typeof part[1] === 'object' && part[1] !== null && !Array.isArray(part[1]),
-  );
+  if (!isObject(value)) return null;
+  const parts = Object.entries(value).filter((part): part is [string, JsonObject] => isObject(part[1]));
   const isNumbered = (keys: readonly string[]) => keys.length > 0 && keys.every((key, place) => key === String(place));
-  const keys = Object.keys(parts[0]?.[1] ?? {});
   const areTimes = (all: readonly string[]) => all.length > 0 && all.every((key) => /^\d{10,19}$|^\d{4}-\d\d-\d\d/.test(key));
-  const isTimed = areTimes(keys);
-  if (isNumbered(keys) || isTimed)
+  const firstKeys = Object.keys(parts[0]?.[1] ?? {});
+  const isTimed = areTimes(firstKeys);
+  if (isNumbered(firstKeys) || isTimed) {
+    // A later column may have rows that the first column lacks.
+    const isRow = (key: string) => (isTimed ? areTimes([key]) : /^\d+$/.test(key));
+    const keys = [...new Set(parts.flatMap(([, cells]) => Object.keys(cells)))].filter(isRow);
     return {
       lists: {
         ...(isTimed ? { time: keys } : {}),
@@ -214,6 +216,7 @@ function indexedLists(value: Json): Lists | null {
       },
       units: null,
     };
+  }
   const index = parts.map(([name]) => name);
   if (!isNumbered(index) && !areTimes(index)) return null;
   const names = new Set(parts.flatMap(([, cells]) => Object.keys(cells)));
@@ -221,14 +224,32 @@ function indexedLists(value: Json): Lists | null {
   return { lists: areTimes(index) ? { time: index, ...lists } : lists, units: null };
 }
 
-type Json = string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
+export type Json = string | number | LongNumber | boolean | null | readonly Json[] | JsonObject;
+type JsonObject = { readonly [name: string]: Json };
+
+/** A number as the file writes it. A JavaScript number would lose some of its digits. */
+export class LongNumber {
+  readonly text: string;
+
+  constructor(text: string) {
+    this.text = text;
+  }
+
+  toJSON(): unknown {
+    return (JSON as JSON & { rawJSON(text: string): unknown }).rawJSON(this.text);
+  }
+}
+
+function isObject(value: Json): value is JsonObject {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof LongNumber);
+}
 
 /**
  * Converts a record to one row. If `inner` is set, it is the path to a list inside the record.
  * The function then returns one row for each element of that list.
  * @throws SyntaxError
  */
-export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, string>[] {
+export function rowsOfRecord(text: string, inner: readonly string[] | null): readonly ReadonlyMap<string, Json>[] {
   const record = parseExactly(text);
   return inner === null ? [cellsOf(record)] : rowsWithin(record, inner, []);
 }
@@ -238,39 +259,36 @@ export function rowsOfRecord(text: string, inner: readonly string[] | null): rea
  * The objects around the list may have other properties, such as a sensor name. These properties are copied into each row.
  * A property called `columns` is not copied. It supplies the column names, as in InfluxDB.
  */
-function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, string>[] {
+function rowsWithin(value: Json, path: readonly string[], names: readonly Json[]): readonly ReadonlyMap<string, Json>[] {
   const [name, ...rest] = path;
   if (Array.isArray(value))
     return value.flatMap((item: Json) => (name === undefined ? [cellsOf(item, names)] : rowsWithin(item, path, names)));
-  if (name === undefined || typeof value !== 'object' || value === null) return [];
-  const { [name]: inner = null, columns, ...others } = value as Readonly<Record<string, Json>>;
+  if (name === undefined || !isObject(value)) return [];
+  const { [name]: inner = null, columns, ...others } = value;
   const labels = cellsOf(others);
   return rowsWithin(inner, rest, Array.isArray(columns) ? columns : []).map((cells) => new Map([...labels, ...cells]));
 }
 
-/** Parses JSON. Keeps long numbers as text, because a JavaScript number would lose digits. */
+/** Parses JSON. Keeps all digits of long numbers, and exponents beyond the range of a JavaScript number. */
 function parseExactly(json: string): Json {
-  // Python writes `NaN` and `Infinity`, which are invalid JSON. Replace them with null.
+  // Python writes `NaN` and `Infinity`, which are invalid JSON. Only `NaN` stands for a missing value.
   const text = /NaN|Infinity/.test(json)
-    ? json.replaceAll(/"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b/g, (part) => (part.startsWith('"') ? part : 'null'))
+    ? json.replaceAll(/"(?:[^"\\]|\\.)*"|-?\b(?:NaN|Infinity)\b/g, (part) =>
+        part.startsWith('"') ? part : part.endsWith('NaN') ? 'null' : `"${part}"`,
+      )
     : json;
-  if (!/\d[\d.]{15}/.test(text)) return JSON.parse(text) as Json;
+  if (!/\d(?:[\d.]{15}|[eE][-+]?\d{3})/.test(text)) return JSON.parse(text) as Json;
   const keepDigits = (_name: string, value: unknown, context?: { readonly source?: string }) =>
-    typeof value === 'number' ? (context?.source ?? value) : value;
+    typeof value === 'number' && context?.source !== undefined ? new LongNumber(context.source) : value;
   return JSON.parse(text, keepDigits) as Json;
 }
 
-function cellText(value: Json): string {
-  if (value === null) return '';
-  return typeof value === 'object' ? JSON.stringify(value) : String(value);
-}
-
-function cellsOf(record: Json, names: readonly Json[] = []): ReadonlyMap<string, string> {
-  const cells = new Map<string, string>();
+function cellsOf(record: Json, names: readonly Json[] = []): ReadonlyMap<string, Json> {
+  const cells = new Map<string, Json>();
   const add = (name: string, value: Json): void => {
-    if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
+    if (isObject(value)) {
       for (const [key, part] of Object.entries(value)) add(name === '' ? key : `${name}.${key}`, part);
-    } else cells.set(name, cellText(value));
+    } else cells.set(name, value);
   };
   if (Array.isArray(record))
     for (const [index, value] of record.entries())

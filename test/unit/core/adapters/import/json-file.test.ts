@@ -61,6 +61,35 @@ describe('JSON', () => {
   });
 
   test.each([
+    ['a 19-digit identifier', '1234567890123456789', '1234567890123456789'],
+    ['a long number in a list', '[1234567890123456789]', '[1234567890123456789]'],
+    ['an exponent', '7.8E-8', '7.8e-8'],
+    ['an exponent beyond the range of a float', '1e-400', '1e-400'],
+    ["Python's infinity", '-Infinity', '-Infinity'],
+    ["Python's missing number", 'NaN', ''],
+  ])('keeps %s', async (_, value, cell) => {
+    const { recipe } = await read(`[{"t":"2024-01-30","x":${value}},{"t":"2024-01-31","x":1}]`);
+    expect(recipe.source.first[0]?.cells[1]).toBe(cell);
+  });
+
+  test.each(['[{"a":17.176,"b":"1,5"},{"a":987,"b":"2,5"}]', '{"a":[17.176,987],"b":["1,5","2,5"]}'])(
+    'keeps the numbers of %s, although its texts have decimal commas',
+    async (text) => {
+      expect((await read(text)).columns).toMatchObject([{ min: '17.176' }, { sum: '4' }]);
+    },
+  );
+
+  test('decodes the escapes in a unit', async () => {
+    const { columns } = await read('{"unit":"\\u00b0C","values":[{"t":"2024-01-30","x":1},{"t":"2024-01-31","x":2}]}');
+    expect(columns[1]?.unit).toBe('°C');
+  });
+
+  test('keeps a row that the first column lacks', async () => {
+    const { rows, columns } = await read('{"a":{"2024-01-30":1},"b":{"2024-01-30":2,"2024-01-31":3}}');
+    expect([rows, columns[2]?.sum]).toEqual([2, '5']);
+  });
+
+  test.each([
     [
       'a file that ends too early',
       `${JSON.stringify(records, null, 2).slice(0, -20)}`,

@@ -1,0 +1,26 @@
+/**
+ * Workbooks, Parquet and JSON store numbers apart from texts, and such a number is never ambiguous.
+ * So we detect the decimal mark from the texts alone, and then write the numbers with that same mark.
+ */
+import type { DecimalMark } from '../../dataset/decimal.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import { decimalMarkOf } from '../../dataset/import/decimal-marks.ts';
+import type { RowSource } from '../../dataset/import/rows.ts';
+
+/** The mark for writing numbers. With null, numbers become empty cells, so that a sample holds only the texts. */
+export type NumberMark = DecimalMark | null;
+
+export function withMark(number: string, mark: NumberMark): string {
+  if (mark === null) return '';
+  return mark === '.' ? number : number.replace('.', mark);
+}
+
+/** Finds the decimal mark of a file that a program wrote. The mark is a point, unless a text looks like a number with a comma. */
+export function programDecimals(
+  texts: readonly (readonly string[])[],
+  { decimalMark }: ReadingAnswers,
+): NonNullable<RowSource['decimals']> {
+  if (decimalMark !== undefined) return { mark: decimalMark, open: null };
+  const hasCommas = texts.some((cells) => cells.some((cell) => /^-?[\d.]+,\d/.test(cell)));
+  return hasCommas ? decimalMarkOf(texts, ',') : { mark: '.', open: null };
+}

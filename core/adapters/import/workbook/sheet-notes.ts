@@ -1,0 +1,30 @@
+/** Collects what the owner must know about a sheet. The lists grow while the sheet is read, because a finding may be in any row. */
+import { type Said, type Sentence, say } from '../../../base/sentence.ts';
+import type { Question } from '../../../dataset/import/decisions.ts';
+
+export class SheetNotes {
+  readonly decisions: Said[] = [];
+  readonly questions: Question[] = [];
+  readonly #topics = new Set<string>();
+
+  /** Reports only the first finding on each topic. */
+  once(topic: string, decision: () => Sentence): void {
+    if (this.#isNew(topic)) this.decisions.push(decision());
+  }
+
+  /** Asks about a format that shows thousands or millions without a unit. The column's title may refer to either number. */
+  askScale(example: () => Sentence): void {
+    if (!this.#isNew('scale')) return;
+    const choices = [say`as shown`, say`as stored`] as const;
+    this.questions.push({
+      about: say`${example()} How should such numbers be read?`,
+      choices,
+      suggested: choices[0],
+      answers: [{ cellValues: 'shown' }, { cellValues: 'stored' }],
+    });
+  }
+
+  #isNew(topic: string): boolean {
+    return this.#topics.size < this.#topics.add(topic).size;
+  }
+}
