@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
-import { exportedNames, zoneName } from '../../dataset/table/exported.ts';
+import { exportedNames, uniqueNames, zoneName } from '../../dataset/table/exported.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 
@@ -23,7 +23,10 @@ export interface ExportedFile {
 }
 
 const PACKAGE_NAME = 'vouchsafe-exports';
-const packageShape = z.looseObject({ name: z.literal(PACKAGE_NAME), resources: z.array(z.looseObject({ path: z.unknown() })) });
+const packageShape = z.looseObject({
+  name: z.literal(PACKAGE_NAME),
+  resources: z.array(z.looseObject({ name: z.string(), path: z.unknown() })),
+});
 const mediaTypes = {
   csv: 'text/csv',
   xlsx: 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet',
@@ -41,15 +44,33 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
   const known = existsSync(common)
     ? packageShape.safeParse(jsonOf(await readFile(common, 'utf8'))).data
     : { name: PACKAGE_NAME, resources: [] };
-  const others = (known?.resources ?? []).filter(({ path }) => path !== name);
+  const resources = known?.resources ?? [];
+  const others = resources.filter(({ path }) => path !== name);
+  const own = { name: resources.find(({ path }) => path === name)?.name ?? resourceName(name), ...resourceOf(file) };
   const content = {
     $schema: 'https://datapackage.org/profiles/2.0/datapackage.json',
     name: PACKAGE_NAME,
-    resources: [...others, resourceOf(file)],
+    resources: withUniqueNames([...others, own]),
   };
   const place = known === undefined ? `${file.path}.datapackage.json` : common;
   await writeFileAtomically(place, utf8(`${JSON.stringify(content, null, 2)}\n`));
   return place;
+}
+
+/** The standard allows only a few ASCII characters in the name of a resource. */
+function resourceName(fileName: string): string {
+  return fileName
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9._-]+/g, '-')
+    .replace(/^-(?=\.|$)/, 'table');
+}
+
+function withUniqueNames<Resource extends { readonly name: string }>(resources: readonly Resource[]): Resource[] {
+  const names = uniqueNames(
+    resources.map(({ name }) => name),
+    '-',
+  );
+  return resources.map((resource, index) => ({ ...resource, name: names[index] }));
 }
 
 function jsonOf(text: string): unknown {
@@ -64,7 +85,6 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source
   const name = basename(path);
   const names = exportedNames(columns, format === 'xlsx' || decimalComma);
   return {
-    name: name.toLowerCase().replaceAll(/[^a-z0-9._-]+/g, '-'),
     type: 'table',
     path: name,
     format,

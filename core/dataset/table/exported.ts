@@ -15,15 +15,22 @@ export type Cells = BigInt64Array | readonly string[];
  * Set `includesZone` if the export format cannot store zones.
  */
 export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
-  const names = new Set<string>();
-  for (const { title, unit, kind } of columns) {
+  const names = columns.map(({ title, unit, kind }) => {
     const detail = kind === 'time' ? (includesZone ? zoneName(columns) : '') : unit;
-    const name = detail === '' ? title : `${title} (${detail})`;
+    return detail === '' ? title : `${title} (${detail})`;
+  });
+  return uniqueNames(names, ' ');
+}
+
+/** Appends `separator` and a number to each name that repeats an earlier one. */
+export function uniqueNames(names: readonly string[], separator: string): string[] {
+  const taken = new Set<string>();
+  for (const name of names) {
     let own = name;
-    for (let count = 2; names.has(own); count++) own = `${name} ${count}`;
-    names.add(own);
+    for (let count = 2; taken.has(own); count++) own = `${name}${separator}${count}`;
+    taken.add(own);
   }
-  return [...names];
+  return [...taken];
 }
 
 /** Yields all cells, one block of rows at a time. */

@@ -131,6 +131,17 @@ test('writes one datapackage.json for all exports to a folder, and keeps the dat
   expect(described().name).toBe('mine');
 });
 
+test('gives each file of a folder its own resource name, and keeps that name when the file is replaced', async () => {
+  for (const name of ['温度.csv', 'Давление.csv', 'a b.csv', 'a+b.csv', '温度.csv']) await write('csv', name, true);
+  const { resources } = JSON.parse(readFileSync(join(folder, 'datapackage.json'), 'utf8'));
+  expect(resources).toMatchObject([
+    { path: 'Давление.csv', name: 'table.csv-2' },
+    { path: 'a b.csv', name: 'a-b.csv' },
+    { path: 'a+b.csv', name: 'a-b.csv-2' },
+    { path: '温度.csv', name: 'table.csv' },
+  ]);
+});
+
 test('replaces an existing file only on request, and takes the format from the extension', async () => {
   writeFileSync(join(folder, 'data.csv'), 'mine');
   await expect(write('csv')).rejects.toMatchObject({ code: 'FILE_EXISTS' });
