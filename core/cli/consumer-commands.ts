@@ -79,6 +79,7 @@ function purchaseCommand(): Command {
     .argument('<offer>', 'id of the offer')
     .argument('<file>', 'the file to write')
     .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
+    .option('--as-requested', 'give the requested columns the names and units of your request')
     .action(async (offerId, file, options) => (await purchaseActions()).exportTo(offerId, file, options));
   homeCommand(purchase, 'list', 'list your purchases and their next steps').action(async (options) =>
     (await purchaseActions()).list(options),

@@ -3,6 +3,7 @@
  * Each function copies only selected fields, because printing a whole stored record would reveal secret keys.
  */
 import { AppError } from '../base/app-error.ts';
+import { english } from '../base/sentence.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
@@ -53,13 +54,22 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
 
 /**
  * Converts the result of a dry run (a local check of a dataset against a request) to its JSON form.
- * Columns are numbered from 1, as in `--columns`.
+ * Columns are numbered from 1, as in `--columns`. A column with a doubtful unit fits only if `unitsAccepted` is set.
  */
-export function trialView(tried: readonly TriedSlot[]) {
-  return tried.map(({ slot, position, fits, claims }) => ({
-    asks: slot.asks,
-    column: position === null ? null : position + 1,
-    fits,
-    conditions: claims.map(({ claim, holds, found }) => ({ ...claim, holds, found })),
-  }));
+export function trialView(tried: readonly TriedSlot[], unitsAccepted = false) {
+  return tried.map(({ slot, position, unit, fits, doubt, claims }) => {
+    const counts = doubt === null || unitsAccepted;
+    return {
+      asks: slot.asks,
+      column: position === null ? null : position + 1,
+      fits: fits && counts,
+      doubt: doubt && english(doubt),
+      conditions: claims.map(({ claim, holds, found, own }) => ({
+        ...claim,
+        holds: holds && counts,
+        found: counts ? found : null,
+        ...(own && { inColumnUnit: { unit, ...own } }),
+      })),
+    };
+  });
 }

@@ -1,9 +1,14 @@
 /** Decides whether a command uses version 1 or version 2 of the trade protocol, and formats version 2 trades for display. */
 
 import type { AppError } from '../base/app-error.ts';
+import { english } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
-import type { TriedSlot } from '../proofs/conditions/trial.ts';
-import type { Claim, Requirement } from '../proofs/conditions/words.ts';
+import { FIRST_MEASURE, placeOfFact } from '../dataset/table/facts.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
+import { unitAsked } from '../proofs/conditions/encoding.ts';
+import { boundInUnit } from '../proofs/conditions/in-unit.ts';
+import { isMet, type TriedSlot } from '../proofs/conditions/trial.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { Participant } from '../services/participant.ts';
 import { requireUpgraded, tradesByVersion2 } from '../services/trade-tools.ts';
 import type { Network } from '../sharing/network-file.ts';
@@ -141,39 +146,56 @@ const factWords: Readonly<Record<string, string>> = {
   share: 'rows per million with the most frequent text',
 };
 
-function claimWords(claim: Claim, unit: string): string {
-  const name = factWords[claim.fact] ?? claim.fact;
-  const isCount = ['values', 'empty', 'emptyPerMillion', 'different', 'hours', 'earliest', 'latest', 'mostFrequent', 'share'].includes(
-    claim.fact,
-  );
-  const behind = isCount || unit === '' ? '' : ` ${unit}`;
-  return 'atMost' in claim ? `${name} at most ${claim.atMost}${behind}` : `${name} at least ${claim.atLeast}${behind}`;
+/** Appends the unit to a figure, if the claim is about a measurement. */
+function withUnit(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
+  const isMeasure = (placeOfFact(kind, fact) ?? 0) >= FIRST_MEASURE && fact !== 'earliest' && fact !== 'latest';
+  return isMeasure && unit !== '' ? `${figure} ${unitForPeople(unit)}` : figure;
+}
+
+/** Describes one condition. If the column's `unit` gives another number, adds that number: "at most 3 bar (43.51 psi)". */
+export function claimWords(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
+  const bound = withUnit(boundOf(claim), slot, claim, unitAsked(slot));
+  const converted = own === null ? '' : ` (${withUnit(own, slot, claim, unit)})`;
+  return `${factWords[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
 }
 
 /** Describes a requirement in one line. */
 export function requirementLine({ title, slots, keywords }: Requirement): string {
   const lines = slots.map((slot) => {
-    const unit = slot.kind === 'number' ? slot.unit : slot.kind === 'time' ? 's' : '';
-    const claims = slot.claims.map((claim) => claimWords(claim, unit));
-    return `${slot.asks || slot.kind}${slot.kind === 'number' && unit !== '' ? ` (${unit})` : ''}: ${claims.join(', ') || 'any'}`;
+    const claims = slot.claims.map((claim) => claimWords(slot, claim));
+    const unit = slot.kind === 'number' && slot.unit !== '' ? ` (${unitForPeople(slot.unit)})` : '';
+    return `${slot.asks || slot.kind}${slot.asks.endsWith(unit) ? '' : unit}: ${claims.join(', ') || 'any'}`;
   });
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)
     .join('; ');
 }
 
-/** Prints the result of a dry run, which is a local check of a dataset against a request. */
-export function printTrial(tried: readonly TriedSlot[]): void {
-  for (const { slot, position, fits, claims } of tried) {
-    if (position === null) {
-      print(`  FAILS  no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
-      continue;
+/**
+ * Prints the result of a dry run, which is a local check of a dataset against a request.
+ * `unitsAccepted` says that the owner accepts how the proof converts doubtful units.
+ */
+export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): void {
+  const line = (mark: string, text: string) => print(`  ${mark}  ${visibleLine(text)}`);
+  for (const { slot, position, unit, fits, doubt, claims } of tried) {
+    const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
+    if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
+    else if (!fits)
+      line(
+        'FAILS',
+        `column ${position + 1} (${inWords(unit)}) does not measure what "${slot.asks}" (${inWords(unitAsked(slot))}) asks for`,
+      );
+    if (doubt !== null) line('DOUBT', english(doubt));
+    for (const { claim, holds, found, own } of fits ? claims : []) {
+      const asked = found === null ? null : withUnit(found, slot, claim, unitAsked(slot));
+      const recorded = own === null ? null : withUnit(own.found, slot, claim, unit);
+      const value = recorded === null ? asked : doubt === null ? `${asked} (${recorded})` : recorded;
+      const mark = !holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT';
+      line(mark, `${slot.asks}: ${claimWords(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
     }
-    const unit = slot.kind === 'number' ? slot.unit : slot.kind === 'time' ? 's' : '';
-    if (!fits) print(`  FAILS  column ${position + 1} does not measure what "${slot.asks}" (${unit || 'no unit'}) asks for`);
-    for (const { claim, holds, found } of claims)
-      print(`  ${holds ? 'meets' : 'FAILS'}  ${slot.asks}: ${claimWords(claim, unit)}${found === null ? '' : `; found: ${found}`}`);
   }
+  if (isMet(tried, true) && !isMet(tried, unitsAccepted))
+    print('The units are in doubt. If the buyer does mean the converted bounds above, make the offer with --accept-units.');
 }
 
 /** Returns the text to show if an offer's state could not be fetched. */

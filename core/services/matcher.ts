@@ -4,7 +4,8 @@
  */
 import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import type { Hex } from '../base/bytes.ts';
-import { type KnownColumn, type Match, matchOf } from '../proofs/conditions/matching.ts';
+import { type Match, matchOf } from '../proofs/conditions/matching.ts';
+import type { KnownColumn } from '../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../sharing/dataset-record.ts';
 import type { Participant } from './participant.ts';
 import { type KnownRequest, renewedDocument } from './selling.ts';

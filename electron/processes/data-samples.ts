@@ -4,7 +4,8 @@ import { inspectTable } from '../../core/adapters/import/inspect.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { tableOf } from '../../core/dataset/import/filled-table.ts';
-import { type SampleColumn, sampleColumns, trySample } from '../../core/proofs/conditions/sample-trial.ts';
+import { sampleColumns, trySample } from '../../core/proofs/conditions/sample-trial.ts';
+import type { KnownColumn } from '../../core/proofs/conditions/trial.ts';
 import { contract } from '../ipc-contract.ts';
 import type { DryRunView } from '../views.ts';
 import { SAMPLES_MAX } from '../views.ts';
@@ -17,7 +18,7 @@ const requestShape = contract['file.try'].request.omit({ file: true }).extend({ 
 
 /** Returns the handler for `file.try`. */
 export function sampleTrials(): (request: unknown) => Promise<DryRunView> {
-  const known = new Map<string, Promise<SampleColumn[]>>();
+  const known = new Map<string, Promise<KnownColumn[]>>();
   return async (request) => {
     const { path: file, words } = requestShape.parse(request);
     const status = await stat(file).catch(() => null); // reading the file reports the error
@@ -30,7 +31,7 @@ export function sampleTrials(): (request: unknown) => Promise<DryRunView> {
   };
 }
 
-async function readSample(file: string): Promise<SampleColumn[]> {
+async function readSample(file: string): Promise<KnownColumn[]> {
   const reading = await inspectTable(file, {}, { zone: '+00:00' });
   if (reading.rows * Math.max(reading.columns.length, reading.series.length) <= CELLS_MAX) return sampleColumns(await tableOf(reading));
   throw new AppError('SAMPLE_TOO_LARGE', {

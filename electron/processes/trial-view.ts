@@ -6,11 +6,16 @@ import { clipped, tableColumnView } from './data-columns.ts';
 
 export function trialView(slots: readonly TriedSlot[], columns: readonly Column[]): DryRunView {
   return {
-    holds: isMet(slots),
-    slots: slots.map(({ position, fits, claims }) => ({
+    holds: isMet(slots, true),
+    slots: slots.map(({ position, fits, doubt, claims }) => ({
       column: position,
       fits,
-      claims: claims.map(({ holds, found }) => ({ holds, found: found === null ? null : clipped(found, 400) })),
+      doubt,
+      claims: claims.map(({ holds, found, own }) => ({
+        holds,
+        found: found && clipped(found, 400),
+        own: own && { bound: clipped(own.bound, 400), found: clipped(own.found, 400) },
+      })),
     })),
     columns: columns.map(tableColumnView),
   };

@@ -100,9 +100,9 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
       requireUpgraded(participant);
       return saleDryRun(vault, requestId as Hex, datasetId as Hex, columns, context);
     },
-    'offer.make': async ({ requestId, datasetId, columns }, context) => {
+    'offer.make': async ({ requestId, datasetId, ...choice }, context) => {
       requireUpgraded(participant);
-      return saleMake(vault, { requestId: requestId as Hex, datasetId: datasetId as Hex, columns }, context);
+      return saleMake(vault, { requestId: requestId as Hex, datasetId: datasetId as Hex, ...choice }, context);
     },
     'offer.continue': async ({ offerId }, context) => {
       if (await isFirst(offerId)) return offerContinue(vault, offerId, context);

@@ -6,8 +6,8 @@ import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { replacing } from '../../core/adapters/system/atomic-file.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { readPublishedAnswer } from '../../core/proofs/conditions/answer.ts';
-import { tryColumns } from '../../core/proofs/conditions/matching.ts';
-import { columnsAsked } from '../../core/proofs/conditions/trial.ts';
+import { columnsAsked } from '../../core/proofs/conditions/columns-asked.ts';
+import { tryColumns } from '../../core/proofs/conditions/trial.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { boughtNamed, boughtOffers, checkBought, exportReceived, requests, saveBought } from '../../core/services/buying.ts';
 import { datasets } from '../../core/services/datasets.ts';
@@ -63,12 +63,17 @@ export async function saleDryRun(
 /** Offers a dataset for a request. The agenda (the vault's queue of background work) runs the remaining steps of the sale. */
 export async function saleMake(
   vault: Vault,
-  { requestId, datasetId, columns }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null },
+  {
+    requestId,
+    datasetId,
+    columns,
+    acceptUnits = false,
+  }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null; readonly acceptUnits?: boolean },
   context: CallContext,
 ): Promise<OfferView> {
   const { datasetId: table, state } = await tableOfDataset(vault.participant, datasetId, { signal: context.signal });
   if (state !== 'ready') await vault.agenda.attend({ kind: 'dataset', id: table }, watchOf(context));
-  const { offerId } = await draftSale(vault.participant, requestId, table, { columns: columns ?? undefined });
+  const { offerId } = await draftSale(vault.participant, requestId, table, { columns: columns ?? undefined, acceptUnits });
   vault.changed('offers', 'datasets');
   await vault.agenda.attend({ kind: 'offer', id: offerId }, watchOf(context));
   return (await saleGet(vault, offerId)) as OfferView;

@@ -1,6 +1,9 @@
 /** Formats a request's conditions as a sentence: "Every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
+import { boundInUnit } from '../../core/proofs/conditions/in-unit.ts';
+import type { TriedClaim } from '../../core/proofs/conditions/trial.ts';
+import { boundOf } from '../../core/proofs/conditions/words.ts';
 import type { RequirementWordsView } from '../../electron/views.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
@@ -89,11 +92,6 @@ function claimKey(claim: Claim): string {
   return `${claim.fact} ${'atMost' in claim ? 'most' : 'least'} ${boundOf(claim)}`;
 }
 
-/** Returns the unformatted bound of a claim. */
-export function boundOf(claim: Claim): string {
-  return 'atMost' in claim ? claim.atMost : claim.atLeast;
-}
-
 function slotClauses(
   slot: Slot,
   claims: readonly Claim[],
@@ -139,6 +137,17 @@ export function figureText(claim: Claim, unit: string, language: string, text = 
   if (fact === 'earliest' || fact === 'latest') return utcTime(text, language);
   if (fact === 'longestGap' || fact === 'span') return localDuration(Math.round(Number(text) * 1000), language);
   return unit === '' ? localDecimal(text, language) : `${localDecimal(text, language)} ${unit}`;
+}
+
+/** Formats a claim's bound. If the column's `unit` gives another number, adds that number: "3 bar (43.51 psi)". */
+export function boundText(slot: Slot, claim: Claim, unit: string, language: string, own = boundInUnit(slot, claim, unit)): string {
+  const asked = figureText(claim, slot.kind === 'number' ? unitForPeople(slot.unit) : '', language);
+  return own === null ? asked : `${asked} (${figureText(claim, unitForPeople(unit), language, own)})`;
+}
+
+/** Formats the value that a dry run found, in the column's own `unit`. Returns null if the value is a text. */
+export function foundText(claim: Claim, unit: string, language: string, { found, own }: Pick<TriedClaim, 'found' | 'own'>): string | null {
+  return found === null ? null : figureText(claim, unitForPeople(unit), language, own?.found ?? found);
 }
 
 /** Joins the clauses into one sentence with a capital letter and a full stop. */

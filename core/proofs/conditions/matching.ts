@@ -2,39 +2,23 @@
  * A requirement has one *slot* for each column that the buyer requests.
  * This module assigns a column of the owner's table to each slot, and reports how well the table meets the requirement.
  */
-import { describe } from '../../dataset/table/commitment.ts';
-import type { Column } from '../../dataset/table/table.ts';
-import { columnsAsked, type TriedSlot, tryRequirement } from './trial.ts';
+import { columnsAsked } from './columns-asked.ts';
+import { isMet, type KnownColumn, tryColumns } from './trial.ts';
 import type { Requirement } from './words.ts';
-
-/** A column with its statistics (facts). */
-export type KnownColumn = Column & { readonly facts: readonly bigint[] };
 
 /**
  * The possible results of matching, from best to worst.
  * `other-names` means that all conditions are met, but a column does not have the requested title.
  * `no-unit` means that a column has no unit, but all conditions would be met if that column had the requested unit.
  * In both cases, the owner must confirm what the column measures.
+ * `doubt` means that a proof is possible only through a conversion of units that the buyer may not mean.
  */
-const verdicts = ['meets', 'other-names', 'no-unit', 'fails', 'no-column'] as const;
+const verdicts = ['meets', 'other-names', 'no-unit', 'doubt', 'fails', 'no-column'] as const;
 
 export interface Match {
   readonly verdict: (typeof verdicts)[number];
   /** For each slot, the position of the column that matches best, or null if no column matches. */
   readonly columns: (number | null)[];
-}
-
-/** Checks a requirement, using the column at `positions[i]` for slot i. */
-export function tryColumns(
-  requirement: Requirement,
-  columns: readonly KnownColumn[],
-  positions: readonly (number | null)[],
-): readonly TriedSlot[] {
-  return tryRequirement(
-    requirement,
-    { columns: columns.map((column) => ({ description: describe(column), facts: column.facts })) },
-    positions,
-  );
 }
 
 /**
@@ -50,7 +34,7 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
       const unit = isNamed && slot.kind === 'number' && column.unit === '' ? slot.unit : column.unit;
       const [tried] = tryColumns({ ...requirement, slots: [slot] }, [{ ...column, unit }], [0]);
       if (tried?.fits !== true) return 'no-column';
-      if (!tried.claims.every(({ holds }) => holds)) return 'fails';
+      if (!isMet([tried])) return isMet([tried], true) ? 'doubt' : 'fails';
       if (unit !== column.unit) return 'no-unit';
       return isNamed ? 'meets' : 'other-names';
     }),

@@ -2,7 +2,8 @@
 import { recordedUnit } from '../../dataset/table/conversion.ts';
 import { placeOfFact } from '../../dataset/table/facts.ts';
 import { type Column, checkColumns, MalformedTable } from '../../dataset/table/table.ts';
-import { type KnownColumn, matchOf } from './matching.ts';
+import { matchOf } from './matching.ts';
+import type { KnownColumn } from './trial.ts';
 import type { Requirement } from './words.ts';
 
 /**

@@ -1,24 +1,21 @@
 /** Checks whether the buyer's sample table meets a requirement. Uses the same rules as for an owner's data. */
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';
-import { describe } from '../../dataset/table/commitment.ts';
 import { numberFacts, textFacts, timeFacts } from '../../dataset/table/facts.ts';
 import type { Column, Table } from '../../dataset/table/table.ts';
-import { columnsAsked, type TriedColumn, type TriedSlot, tryRequirement } from './trial.ts';
+import { columnsAsked } from './columns-asked.ts';
+import { type KnownColumn, type TriedSlot, tryColumns } from './trial.ts';
 import type { Requirement } from './words.ts';
 
-export type SampleColumn = Column & TriedColumn;
-
 /** Computes the statistics (facts) of each column. Does not compute a commitment. */
-export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
+export async function sampleColumns(table: Table): Promise<KnownColumn[]> {
   const { rows } = table;
   const factsOf = async ({ kind, decimals }: Column, position: number) => {
     const read = () => table.integers(position);
     if (kind === 'text') return (await textFacts(table.texts(position), rows)).facts;
     return kind === 'time' ? timeFacts(await timeCells(read, rows), rows, decimals) : numberFacts(await numberCells(read, rows), rows);
   };
-  const columns: SampleColumn[] = [];
-  for (const [position, column] of table.columns.entries())
-    columns.push({ ...column, description: describe(column), facts: await factsOf(column, position) });
+  const columns: KnownColumn[] = [];
+  for (const [position, column] of table.columns.entries()) columns.push({ ...column, facts: await factsOf(column, position) });
   return columns;
 }
 
@@ -26,12 +23,12 @@ export async function sampleColumns(table: Table): Promise<SampleColumn[]> {
  * Checks whether the sample meets the requirement. Pairs each requested column with the sample's column of the same title.
  * If the requirement and the sample each have only one column of a kind (number, time or text), the titles of those two may differ.
  */
-export function trySample(requirement: Requirement, columns: readonly SampleColumn[]): readonly TriedSlot[] {
+export function trySample(requirement: Requirement, columns: readonly KnownColumn[]): readonly TriedSlot[] {
   const named = columnsAsked(requirement, columns);
   const positions = requirement.slots.map((slot, index) => {
     const isOfKind = ({ kind }: Pick<Column, 'kind'>) => kind === slot.kind;
     const isOnly = columns.filter(isOfKind).length === 1 && requirement.slots.filter(isOfKind).length === 1;
     return named[index] ?? (isOnly ? columns.findIndex(isOfKind) : null);
   });
-  return tryRequirement(requirement, { columns }, positions);
+  return tryColumns(requirement, columns, positions);
 }

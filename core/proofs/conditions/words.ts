@@ -68,6 +68,11 @@ export type RequirementSlot = Requirement['slots'][number];
 /** One condition: a lower or upper bound on a statistic (fact) of the column. */
 export type Claim = RequirementSlot['claims'][number];
 
+/** Returns the unformatted bound of a claim. */
+export function boundOf(claim: Claim): string {
+  return 'atMost' in claim ? claim.atMost : claim.atLeast;
+}
+
 /** Validates a requirement. Returns the requirement, or a description of the first problem. */
 export function parseRequirement(value: unknown): { readonly requirement: Requirement } | { readonly problem: string } {
   const read = shape.safeParse(value);

@@ -7,9 +7,10 @@ import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { Redirect } from 'wouter';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { columnsAsked } from '../../../core/proofs/conditions/columns-asked.ts';
 import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
 import {
   Button,
   EmptyState,
@@ -128,7 +129,11 @@ function NextStep({
   ...asked
 }: Asked & { readonly match: MatchView; readonly result: DryRunView; readonly onConfirm: (() => void) | null }) {
   const t = useTexts('open-requirements');
+  const inWords = useSaid();
   const { verdict } = match;
+  const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
+  // The owner's consent is tied to the words that were shown, so another choice of columns asks again.
+  const [accepted, setAccepted] = useState('');
   if (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered') {
     return (
       <Step kind="info" title={t('conflict.title')} text={t(`conflict.${verdict}`)}>
@@ -146,16 +151,27 @@ function NextStep({
     return <AddUnits {...asked} match={match} result={result} />;
   if (!result.holds) {
     return (
-      <Step kind="info" title={t('dry-run.fails')} text={t('dry-run.fails-text')}>
+      <Step kind="info" title={t('dry-run.fails')} text={`${doubts} ${t('dry-run.fails-text')}`.trim()}>
         <ImportFor {...asked} />
       </Step>
     );
   }
-  const answers = result.slots.flatMap(({ column }) => result.columns.filter(({ source }) => source === column));
-  if (verdict === 'other-names' && onConfirm !== null) {
-    const questions = asked.words.slots.flatMap(({ asks, kind }, slot) =>
-      kind === 'time' || answers[slot]?.name === asks ? [] : [t('confirm.question', { own: answers[slot]?.name, asks })],
+  if (doubts !== '' && doubts !== accepted) {
+    return (
+      <Step kind="warning" title={t('doubt.title')} text={`${doubts} ${t('doubt.text')}`}>
+        <Button onPress={() => setAccepted(doubts)}>{t('doubt.accept')}</Button>
+      </Step>
     );
+  }
+  const answers = result.slots.flatMap(({ column }) => result.columns.filter(({ source }) => source === column));
+  const named = columnsAsked(
+    asked.words,
+    result.columns.map(({ name, type, unit }) => ({ title: name, kind: type, unit })),
+  );
+  const questions = asked.words.slots.flatMap(({ asks }, slot) =>
+    answers[slot]?.source === named[slot] ? [] : [t('confirm.question', { own: answers[slot]?.name, asks })],
+  );
+  if (questions.length > 0 && onConfirm !== null) {
     return (
       <Step kind="warning" title={questions.join(' ')} text={t('confirm.text')}>
         <Button kind="primary" onPress={onConfirm}>
@@ -165,7 +181,7 @@ function NextStep({
     );
   }
   return match.ready ? (
-    <MakeOffer requirement={asked.requirement} datasetId={match.datasetId} answers={answers} />
+    <MakeOffer requirement={asked.requirement} datasetId={match.datasetId} answers={answers} acceptUnits={doubts !== ''} />
   ) : (
     <RecordFirst match={match} />
   );

@@ -1,10 +1,10 @@
 /** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
-import { Check, X } from 'lucide-react';
+import { Check, CircleHelp, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
-import { type Claim, figureText, type Slot } from '../../model/requirement-sentence.ts';
+import { boundText, type Claim, foundText, type Slot } from '../../model/requirement-sentence.ts';
 import { Section, Select, VisuallyHidden } from '../../ui/index.ts';
 import styles from './dry-run.module.css';
 
@@ -50,7 +50,7 @@ export function Conditions({
 /** Shows one requested column, the dataset column chosen for it, and the result of each condition. */
 function SlotRow({
   slot,
-  tried: { column, fits, claims },
+  tried: { column, fits, doubt, claims },
   columns,
   onChoose,
 }: {
@@ -61,7 +61,7 @@ function SlotRow({
 }) {
   const t = useTexts('open-requirements');
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
-  const lacksUnit = columns.some((own) => own.source === column && own.unit === '');
+  const ownUnit = columns.find(({ source }) => source === column)?.unit ?? '';
   return (
     <li className={styles.slot}>
       <Select
@@ -77,10 +77,11 @@ function SlotRow({
           {slot.claims.map((claim, index) => (
             <ClaimRow
               key={JSON.stringify(claim)}
+              slot={slot}
               claim={claim}
-              unit={unit}
-              holds={claims[index]?.holds === true}
-              found={claims[index]?.found ?? null}
+              unit={ownUnit}
+              tried={claims[index]}
+              isDoubted={doubt !== null}
             />
           ))}
         </ul>
@@ -88,35 +89,42 @@ function SlotRow({
         <p className={styles.missing}>
           {column === null
             ? t('dry-run.choose', { column: slot.asks })
-            : t(lacksUnit ? 'dry-run.no-unit' : 'dry-run.other-quantity', { unit: unit === '' ? '–' : unit })}
+            : t(unit === '' ? 'dry-run.none-asked' : ownUnit === '' ? 'dry-run.no-unit' : 'dry-run.other-quantity', {
+                unit,
+                own: unitForPeople(ownUnit),
+              })}
         </p>
       )}
     </li>
   );
 }
 
+/** Shows one condition. `unit` is the unit of the dataset's column. */
 function ClaimRow({
+  slot,
   claim,
   unit,
-  holds,
-  found,
+  tried,
+  isDoubted,
 }: {
+  readonly slot: Slot;
   readonly claim: Claim;
   readonly unit: string;
-  readonly holds: boolean;
-  readonly found: string | null;
+  readonly tried: DryRunView['slots'][number]['claims'][number] | undefined;
+  readonly isDoubted: boolean;
 }) {
   const t = useTexts('open-requirements');
   const language = useLanguage();
-  const bound = figureText(claim, unit, language);
-  const isUpper = 'atMost' in claim;
+  const bound = boundText(slot, claim, unit, language, tried?.own?.bound ?? null);
+  const found = tried === undefined ? null : foundText(claim, unit, language, tried);
+  const state = tried?.holds !== true ? 'does-not-hold' : isDoubted ? 'doubted' : 'holds';
   return (
-    <li className={styles.claim} data-holds={holds}>
-      <span className={styles.mark}>{holds ? <Check /> : <X />}</span>
-      <VisuallyHidden>{t(holds ? 'dry-run.holds' : 'dry-run.does-not-hold')}</VisuallyHidden>
+    <li className={styles.claim} data-state={state}>
+      <span className={styles.mark}>{{ holds: <Check />, doubted: <CircleHelp />, 'does-not-hold': <X /> }[state]}</span>
+      <VisuallyHidden>{t(`dry-run.${state}`)}</VisuallyHidden>
       <span className={styles.fact}>{t(`sentence.fact.${claim.fact}`)}</span>
-      <span>{isUpper ? t('dry-run.at-most', { bound }) : t('dry-run.at-least', { bound })}</span>
-      {found === null ? null : <strong>{t('dry-run.found', { found: figureText(claim, unit, language, found) })}</strong>}
+      <span>{'atMost' in claim ? t('dry-run.at-most', { bound }) : t('dry-run.at-least', { bound })}</span>
+      {found === null ? null : <strong>{t('dry-run.found', { found })}</strong>}
     </li>
   );
 }

@@ -18,10 +18,12 @@ export function MakeOffer({
   requirement: { requestId, terms },
   datasetId,
   answers,
+  acceptUnits,
 }: {
   readonly requirement: RequirementView;
   readonly datasetId: string;
   readonly answers: readonly ColumnView[];
+  readonly acceptUnits: boolean;
 }) {
   const t = useTexts('open-requirements');
   const language = useLanguage();
@@ -31,7 +33,7 @@ export function MakeOffer({
   const termsOfUse = useCall('terms.attached', { datasetId }).data;
   const termsName = useTermsName();
   const start = () =>
-    make.run({ requestId, datasetId, columns: answers.map(({ source }) => source) }).then(
+    make.run({ requestId, datasetId, columns: answers.map(({ source }) => source), acceptUnits }).then(
       (offer) => {
         // Proving takes a while. If the user has left this screen in the meantime, do not navigate to the offer.
         if (location.hash !== `#${path}`) return;

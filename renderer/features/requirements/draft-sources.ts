@@ -2,9 +2,9 @@
 import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import { SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
+import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { InspectionView, ListedView, ListingView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
-import { boundOf, type Claim, type Slot } from '../../model/requirement-sentence.ts';
+import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 import {
   type ColumnDraft,
   emptyDraft,

@@ -1,10 +1,9 @@
 /** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
-import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
-import { figureText } from '../../model/requirement-sentence.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { boundText, foundText } from '../../model/requirement-sentence.ts';
 import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
 import { useConditionsText } from './request-words.ts';
 import styles from './requirement-builder.module.css';
@@ -52,10 +51,10 @@ function Trial({ file, words }: { readonly file: string; readonly words: Require
   const { data, error } = useCall('file.try', { file, words });
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (data === undefined) return <Text tone="quiet">{t('samples.trying')}</Text>;
-  if (data.holds) return <Text tone="success">{t('samples.passes')}</Text>;
+  if (data.holds && data.slots.every(({ doubt }) => doubt === null)) return <Text tone="success">{t('samples.passes')}</Text>;
   return (
     <>
-      <Text tone="danger">{t('samples.fails')}</Text>
+      <Text tone="danger">{t(data.holds ? 'samples.doubt' : 'samples.fails')}</Text>
       <Reasons words={words} trial={data} />
     </>
   );
@@ -64,20 +63,23 @@ function Trial({ file, words }: { readonly file: string; readonly words: Require
 function Reasons({ words, trial }: { readonly words: RequirementWordsView; readonly trial: DryRunView }) {
   const t = useTexts('requirements');
   const language = useLanguage();
+  const inWords = useSaid();
   const conditions = useConditionsText();
   const reasons = words.slots.flatMap((slot, index) => {
     const tried = trial.slots[index];
     if (tried === undefined || tried.column === null) return t('samples.noColumn', { column: slot.asks });
     if (!tried.fits) return t('samples.otherUnit', { column: slot.asks });
-    return slot.claims.flatMap((claim, place) => {
-      const { holds, found = null } = tried.claims[place] ?? {};
-      if (holds) return [];
+    const unit = trial.columns[tried.column]?.unit ?? '';
+    const missed = slot.claims.flatMap((claim, place) => {
+      const result = tried.claims[place];
+      if (result === undefined || result.holds) return [];
+      const found = foundText(claim, unit, language, result);
       if (found === null) return t('samples.otherText', { column: slot.asks });
-      return t('samples.found', {
-        condition: conditions({ ...words, slots: [{ ...slot, claims: [claim] }] }),
-        found: figureText(claim, slot.kind === 'number' ? unitForPeople(slot.unit) : '', language, found),
-      });
+      const condition = conditions({ ...words, slots: [{ ...slot, claims: [claim] }] });
+      if (result.own === null) return t('samples.found', { condition, found });
+      return t('samples.converted', { condition, found, bound: boundText(slot, claim, unit, language, result.own.bound) });
     });
+    return tried.doubt === null ? missed : [inWords(tried.doubt), ...missed];
   });
   return [...new Set(reasons)].map((reason) => (
     <Text key={reason} size="small">
