@@ -74,7 +74,18 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   provedReadings: { takes: [id, id, position, segment] },
   keepReadings: { takes: [id, id, position, segment, proved] },
   save: { takes: [offerIdText, path] },
-  export: { takes: [offerIdText, z.object({ path, format: z.enum(exportFormats), replaces: z.boolean() })] },
+  export: {
+    takes: [
+      offerIdText,
+      z.object({
+        path,
+        format: z.enum(exportFormats),
+        replaces: z.boolean(),
+        forPeople: z.boolean().exactOptional(),
+        asked: expected.shape.asked.unwrap().exactOptional(),
+      }),
+    ],
+  },
 };
 
 /** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */

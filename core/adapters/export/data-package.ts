@@ -7,7 +7,12 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
-import { exportedNames, uniqueNames, zoneName } from '../../dataset/table/exported.ts';
+import { english } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { type ExportPlan, fractionText, type PlannedColumn } from '../../dataset/table/export-plan.ts';
+import { plainText, uniqueNames, zoneName } from '../../dataset/table/exported.ts';
+import { decimalText } from '../../dataset/table/facts.ts';
+import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 
@@ -17,7 +22,7 @@ export interface ExportedFile {
   readonly decimalComma: boolean;
   readonly bytes: number;
   readonly sha256: Hex;
-  readonly columns: readonly Column[];
+  readonly plan: ExportPlan;
   /** A human-readable text that states where the data came from. */
   readonly source: string;
 }
@@ -81,9 +86,8 @@ function jsonOf(text: string): unknown {
   }
 }
 
-function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source }: ExportedFile) {
+function resourceOf({ path, format, decimalComma, bytes, sha256, plan, source }: ExportedFile) {
   const name = basename(path);
-  const names = exportedNames(columns, format === 'xlsx' || decimalComma);
   return {
     type: 'table',
     path: name,
@@ -95,7 +99,12 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source
     sources: [{ title: source }],
     ...(decimalComma ? { dialect: { delimiter: ';' } } : {}),
     schema: {
-      fields: columns.map((column, position) => ({ name: names[position], title: column.title, ...typeOf(column, decimalComma) })),
+      fields: plan.planned.map((planned, position) => ({
+        name: plan.names[position],
+        title: plainText(planned.column.title),
+        ...typeOf(planned.column, decimalComma),
+        ...historyOf(planned),
+      })),
       missingValues: [''],
     },
   };
@@ -110,6 +119,27 @@ function typeOf(column: Column, decimalComma: boolean) {
   return {
     type: isWhole ? 'integer' : 'number',
     ...(decimalComma && !isWhole ? { decimalChar: ',' } : {}),
-    ...(unit === '' ? {} : { unit }),
+    ...(unit === '' ? {} : { unit: plainText(unit) }),
+  };
+}
+
+/**
+ * Says what happened to a column's values, in our own extensions of the standard.
+ * The notes are not in the standard's `description`, because programs render that field as Markdown.
+ */
+function historyOf({ recorded, change, notes }: PlannedColumn) {
+  const unit = plainText(recorded.unit);
+  const said = [roundingNote(recorded) ?? [], notes].flat();
+  return {
+    ...(recorded.rounded && { rounded: { step: decimalText(1n, recorded.decimals), unit } }),
+    ...(change && {
+      converted: {
+        from: unit,
+        factor: fractionText(change.factor),
+        offset: fractionText(change.offset),
+        roundedToStep: change.isExact ? null : decimalText(1n, change.decimals),
+      },
+    }),
+    ...(said.length > 0 && { notes: said.map((note) => visibleLine(english(note))) }),
   };
 }

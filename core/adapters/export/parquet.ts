@@ -2,22 +2,22 @@
 import type { SchemaElement } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import { say } from '../../base/sentence.ts';
-import { blocksOf, type Cells, exportedNames } from '../../dataset/table/exported.ts';
+import { blocksOf, type Cells, type ExportedTable } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
-import { type Column, EMPTY, INTEGER_END, type Table } from '../../dataset/table/table.ts';
+import { powerOfTen } from '../../dataset/table/integers.ts';
+import { type Column, EMPTY, INTEGER_END } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
 
 /** The number of cells buffered for one row group. */
 const GROUP_CELLS = 1 << 20;
 
 /** @throws AppError `EXPORT_NOT_POSSIBLE` */
-export async function* parquetOf(table: Table): AsyncGenerator<Uint8Array> {
-  const { columns } = table;
-  const names = exportedNames(columns, false);
+export async function* parquetOf(table: ExportedTable): AsyncGenerator<Uint8Array> {
+  const { columns, names, long } = table;
   const output = new ByteWriter();
   const schema = [
     { name: 'table', num_children: columns.length },
-    ...columns.map((column, position) => elementOf(column, names[position] ?? '')),
+    ...columns.map((column, position) => elementOf(column, names[position] ?? '', long[position] === true)),
   ];
   const file = new ParquetWriter({ writer: output, schema, createdBy: 'Vouchsafe' });
   const written = () => {
@@ -36,7 +36,8 @@ export async function* parquetOf(table: Table): AsyncGenerator<Uint8Array> {
     return written();
   };
   for await (const block of blocksOf(table)) {
-    for (const [position, cells] of block.entries()) append(kept[position] as unknown[], columns[position] as Column, cells);
+    for (const [position, cells] of block.entries())
+      append(kept[position] as unknown[], columns[position] as Column, cells, long[position] === true);
     if ((kept[0]?.length ?? 0) * columns.length >= GROUP_CELLS) yield await writeGroup();
   }
   if ((kept[0]?.length ?? 0) > 0) yield await writeGroup();
@@ -44,9 +45,13 @@ export async function* parquetOf(table: Table): AsyncGenerator<Uint8Array> {
   yield written();
 }
 
-function elementOf({ kind, decimals }: Column, name: string): SchemaElement {
+function elementOf({ kind, decimals }: Column, name: string, isLong: boolean): SchemaElement {
   const element = { name, repetition_type: 'OPTIONAL' } as const;
   if (kind === 'text') return { ...element, type: 'BYTE_ARRAY', converted_type: 'UTF8' };
+  if (isLong) {
+    const digits = { precision: 38, scale: Math.max(decimals, 0) };
+    return { ...element, ...digits, type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL' };
+  }
   if (kind === 'number') return { ...element, type: decimals === 0 ? 'INT64' : 'DOUBLE' };
   const unit = (['MILLIS', 'MICROS', 'NANOS'] as const)[timestampDecimals(decimals) / 3 - 1] ?? 'NANOS';
   return { ...element, type: 'INT64', logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit } };
@@ -57,13 +62,14 @@ function timestampDecimals(decimals: number): number {
   return Math.max(3, Math.ceil(decimals / 3) * 3);
 }
 
-function append(target: unknown[], { kind, decimals }: Column, cells: Cells): void {
+function append(target: unknown[], { kind, decimals }: Column, cells: Cells, isLong: boolean): void {
   const factor = 10n ** BigInt(timestampDecimals(decimals) - Math.max(decimals, 0));
   for (const cell of cells) target.push(exportedValue(cell));
 
   function exportedValue(cell: bigint | string): unknown {
     if (typeof cell === 'string') return cell === '' ? null : cell;
     if (cell === EMPTY) return null;
+    if (isLong) return cell * powerOfTen(Math.max(-decimals, 0));
     if (kind === 'number') return decimals === 0 ? cell : Number(decimalText(cell, decimals));
     const time = cell * factor;
     if (time >= INTEGER_END || time <= -INTEGER_END) throw notPossible(say`The table has times that a Parquet file cannot hold.`);

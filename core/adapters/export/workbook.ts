@@ -4,10 +4,10 @@ import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
 import type { Zone } from '../../dataset/import/zones.ts';
-import { cellText } from '../../dataset/table/csv.ts';
-import { blocksOf, exportedNames, onClock, zoneOf } from '../../dataset/table/exported.ts';
+import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
+import { blocksOf, type ExportedTable, onClock, zoneOf } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
-import { type Column, EMPTY, type Table } from '../../dataset/table/table.ts';
+import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import { notPossible } from './refusals.ts';
 
 /** Limits of Excel. */
@@ -18,6 +18,8 @@ const DAYS_TO_1970 = 25_569;
 const SECONDS_A_DAY = 86_400;
 /** Excel's day number for 1 March 1900. Excel wrongly treats 1900 as a leap year, so its dates are correct only from that day on. */
 const FIRST_DAY = 61;
+/** Excel's day number for 1 January 10000, which Excel cannot show. */
+const END_DAY = 2_958_466;
 
 const header = '<?xml version="1.0" encoding="UTF-8" standalone="yes"?>';
 const main = 'http://schemas.openxmlformats.org/spreadsheetml/2006/main';
@@ -37,7 +39,7 @@ const parts = {
 };
 
 /** @throws AppError `EXPORT_NOT_POSSIBLE` */
-export function workbookOf(table: Table): AsyncIterable<Uint8Array> {
+export function workbookOf(table: ExportedTable): AsyncIterable<Uint8Array> {
   if (table.rows > ROWS_MAX) throw notPossible(say`The table has ${table.rows} rows, but Excel allows at most ${ROWS_MAX}.`);
   const zip = new ZipFile();
   const output = zip.outputStream as Readable;
@@ -49,20 +51,20 @@ export function workbookOf(table: Table): AsyncIterable<Uint8Array> {
   return output;
 }
 
-async function* sheetOf(table: Table): AsyncGenerator<Buffer> {
+async function* sheetOf(table: ExportedTable): AsyncGenerator<Buffer> {
   const { columns } = table;
   const zone = zoneOf(columns);
   const widths = columns.map(
     ({ kind }, position) => `<col min="${position + 1}" max="${position + 1}" width="${kind === 'time' ? 21 : 14}" customWidth="1"/>`,
   );
-  const titles = exportedNames(columns, true).map((name) => textCell(name, 1));
+  const titles = table.names.map((name) => textCell(name, 1));
   yield Buffer.from(
     `${header}\n<worksheet xmlns="${main}"><sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" state="frozen"/></sheetView></sheetViews><cols>${widths.join('')}</cols><sheetData><row>${titles.join('')}</row>`,
   );
   for await (const block of blocksOf(table)) {
     const cells = block.map((column, position) =>
       column instanceof BigInt64Array
-        ? Array.from(column, (integer) => numberCell(columns[position] as Column, integer, zone))
+        ? Array.from(column, (integer) => (table.long[position] ? longCell : numberCell)(columns[position] as Column, integer, zone))
         : column.map((text) => textCell(text)),
     );
     const rows = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => `<row>${cells.map((column) => column[row]).join('')}</row>`);
@@ -76,7 +78,13 @@ function numberCell(column: Column, integer: bigint, zone: Zone | null): string 
   const value = decimalText(column.kind === 'time' ? onClock(integer, column.decimals, zone).local : integer, column.decimals);
   if (column.kind === 'number') return `<c><v>${value}</v></c>`;
   const days = Number(value) / SECONDS_A_DAY + DAYS_TO_1970;
-  return days < FIRST_DAY ? textCell(cellText(column, integer)) : `<c s="${column.decimals > 0 ? 3 : 2}"><v>${days}</v></c>`;
+  if (days < FIRST_DAY || days >= END_DAY) return textCell(cellText(column, integer));
+  return `<c s="${column.decimals > 0 ? 3 : 2}"><v>${days}</v></c>`;
+}
+
+/** Writes a number or a time as text, which keeps all its digits. */
+function longCell(column: Column, integer: bigint, zone: Zone | null): string {
+  return textCell(column.kind === 'time' && integer !== EMPTY ? timeWithOffset(column, integer, zone) : cellText(column, integer));
 }
 
 function textCell(text: string, style = 0): string {

@@ -6,27 +6,30 @@
 import { utf8 } from '../../base/bytes.ts';
 import { isoOffset } from '../import/times.ts';
 import type { Zone } from '../import/zones.ts';
-import { blocksOf, type Cells, exportedNames, onClock, zoneOf } from './exported.ts';
+import { blocksOf, type Cells, exportedNames, onClock, plainText, uniqueNames, zoneOf } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';
 
 export interface CsvStyle {
   /** Use a decimal comma, semicolons between cells, and a time format that spreadsheets recognise. */
   readonly decimalComma?: boolean;
+  /** The first row. By default, it has each title with the code of its unit. */
+  readonly names?: readonly string[];
 }
 
 const byteOrderMark = '\uFEFF';
 
 /** Yields the bytes of the CSV file, one block of rows at a time. */
-export async function* csvOf(table: Table, { decimalComma = false }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
+export async function* csvOf(table: Table, { decimalComma = false, names }: CsvStyle = {}): AsyncGenerator<Uint8Array> {
   const delimiter = decimalComma ? ';' : ',';
   const zone = zoneOf(table.columns);
-  const names = exportedNames(table.columns, decimalComma).map(quoted);
+  const titles = (names ?? uniqueNames(exportedNames(table.columns, decimalComma), ' ')).map(quoted);
   // Without the byte order mark, spreadsheet programs assume an older encoding instead of UTF-8.
-  yield utf8(`${decimalComma ? byteOrderMark : ''}${names.join(delimiter)}\n`);
+  yield utf8(`${decimalComma ? byteOrderMark : ''}${titles.join(delimiter)}\n`);
   for await (const block of blocksOf(table)) {
     const columns = block.map((cells, position) => textsOf(table.columns[position] as Column, cells, decimalComma, zone));
-    const lines = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => columns.map((cells) => cells[row]).join(delimiter));
+    // Readers skip empty lines, so the empty cell of a table with one column needs quotes.
+    const lines = Array.from({ length: block[0]?.length ?? 0 }, (_, row) => columns.map((cells) => cells[row]).join(delimiter) || '""');
     yield utf8(`${lines.join('\n')}\n`);
   }
 }
@@ -35,11 +38,18 @@ function textsOf(column: Column, cells: Cells, decimalComma: boolean, zone: Zone
   if (!(cells instanceof BigInt64Array)) return cells.map(quoted);
   const texts = Array.from(cells, (integer) => {
     if (column.kind !== 'time' || integer === EMPTY) return cellText(column, integer);
-    const { local, offset } = onClock(integer, column.decimals, zone);
-    const text = cellText(column, local);
-    return decimalComma ? text.replace('T', ' ').replace('Z', '') : text.replace('Z', isoOffset(offset));
+    if (!decimalComma) return timeWithOffset(column, integer, zone);
+    return cellText(column, onClock(integer, column.decimals, zone).local)
+      .replace('T', ' ')
+      .replace('Z', '');
   });
   return decimalComma ? texts.map((text) => text.replace('.', ',')) : texts;
+}
+
+/** Formats a time in ISO 8601, as the zone's local time with its UTC offset. */
+export function timeWithOffset(column: Column, integer: bigint, zone: Zone | null): string {
+  const { local, offset } = onClock(integer, column.decimals, zone);
+  return cellText(column, local).replace('Z', isoOffset(offset));
 }
 
 /** Formats a number or time cell. An empty cell becomes an empty string. */
@@ -58,8 +68,12 @@ function isoText(integer: bigint, decimals: number): string {
   return time.toISOString().replace('.000Z', `${decimals > 0 ? `.${String(rest).padStart(decimals, '0')}` : ''}Z`);
 }
 
-/** Quotes a text for CSV if needed. A text that looks like a formula gets a leading space, so that spreadsheets do not evaluate it. */
+export function startsLikeFormula(text: string): boolean {
+  return /^[=+\-@\t\r]/.test(text);
+}
+
+/** Quotes plain text for CSV if needed. A text that looks like a formula gets a leading space, so that spreadsheets do not evaluate it. */
 export function quoted(text: string): string {
-  const safe = /^[=+\-@\t\r]/.test(text) ? ` ${text}` : text;
+  const safe = plainText(startsLikeFormula(text) ? ` ${text}` : text);
   return /[",;\n\r]|^\s|\s$/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

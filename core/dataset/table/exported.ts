@@ -1,5 +1,9 @@
 /** Column names, row blocks and time zones for all export formats. */
 import { Zone } from '../import/zones.ts';
+import { unitForPeople } from '../units/for-people.ts';
+import { isSameUnit, readUnit } from '../units/spelling.ts';
+import { unitInName } from '../units/titles.ts';
+import { floorDivide } from './integers.ts';
 import { blockCount } from './payload.ts';
 import type { Column, Table } from './table.ts';
 
@@ -10,16 +14,44 @@ export type ExportFormat = (typeof exportFormats)[number];
 /** The cells of one column in one block. */
 export type Cells = BigInt64Array | readonly string[];
 
+/** A table as it goes into a file. The lists have one entry for each column. */
+export interface ExportedTable extends Table {
+  readonly names: readonly string[];
+  /** See `ColumnLimits`. */
+  readonly long: readonly boolean[];
+}
+
+/** Zone rules cover only a few centuries. Times that are further from 1970 than this many seconds are written in UTC. */
+export const ZONE_SECONDS_MAX = 1e10;
+
 /**
  * Returns each column's name with its unit. `includesZone` adds the zone to the time column's name.
  * Set `includesZone` if the export format cannot store zones.
  */
-export function exportedNames(columns: readonly Column[], includesZone: boolean): readonly string[] {
-  const names = columns.map(({ title, unit, kind }) => {
-    const detail = kind === 'time' ? (includesZone ? zoneName(columns) : '') : unit;
-    return detail === '' ? title : `${title} (${detail})`;
+export function exportedNames(columns: readonly Column[], includesZone: boolean, nameOf = nameWithCode): readonly string[] {
+  return columns.map((column) => {
+    if (column.kind !== 'time') return plainText(nameOf(column));
+    return plainText(includesZone ? `${column.title} (${zoneName(columns)})` : column.title);
   });
-  return uniqueNames(names, ' ');
+}
+
+/** Appends the unit's code, even if the title has a unit. Scripts depend on these names. */
+export function nameWithCode({ title, unit }: Pick<Column, 'title' | 'unit'>): string {
+  return unit === '' ? title : `${title} (${unit})`;
+}
+
+/** Appends the unit as people write it, unless the title already names that unit. */
+export function nameForPeople({ kind, title, unit }: Pick<Column, 'title' | 'unit'> & Partial<Column>): string {
+  if (kind === 'time') return title;
+  const written = unitInName(title);
+  const isNamed = written !== null && readUnit(written, title).meanings.some((meaning) => isSameUnit(meaning, unit));
+  const shown = unitForPeople(unit);
+  return isNamed || shown === '' || written === shown ? title : `${title} (${shown})`;
+}
+
+/** Replaces the characters that could command a terminal or reverse the direction of a line. Tabs and line breaks stay. */
+export function plainText(text: string): string {
+  return text.replaceAll(/(?![\t\n]|\r\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, '\ufffd');
 }
 
 /** Appends `separator` and a number to each name that repeats an earlier one. */
@@ -57,8 +89,7 @@ export function zoneName(columns: readonly Column[]): string {
 /** Converts a UTC time to the zone's local time. Also returns the zone's offset in minutes east of UTC. */
 export function onClock(integer: bigint, decimals: number, zone: Zone | null): { readonly local: bigint; readonly offset: number } {
   const second = 10n ** BigInt(decimals);
-  const seconds = Number(integer / second);
-  // Use UTC for very distant times, because zone rules cover only a few centuries.
-  const offset = zone === null || Math.abs(seconds) > 1e10 ? 0 : Math.round(zone.offsetAt(seconds) / 60);
+  const seconds = Number(floorDivide(integer, second));
+  const offset = zone === null || Math.abs(seconds) > ZONE_SECONDS_MAX ? 0 : Math.round(zone.offsetAt(seconds) / 60);
   return { local: integer + BigInt(offset * 60) * second, offset };
 }

@@ -1,0 +1,68 @@
+/** Converts the cells of a number column to another unit of the same quantity. All arithmetic is exact until the last rounding. */
+import { floorDivide, greatestCommonDivisor, powerOfTen } from './integers.ts';
+import { type Column, decimalsOf, EMPTY, INTEGER_END } from './table.ts';
+import { type Fraction, unitInSi } from './units.ts';
+
+/** new value = (old value * factor) + offset */
+export interface UnitChange {
+  readonly factor: Fraction;
+  readonly offset: Fraction;
+  /** The number of decimal places of the new values. */
+  readonly decimals: number;
+  /** False if the new values are rounded to `decimals` places. */
+  readonly isExact: boolean;
+  /** Converts a stored integer. The result is the new value times 10^decimals. */
+  convert(integer: bigint): bigint;
+}
+
+/** If converted values must be rounded, one step of the old column spans at least this many new steps. */
+const FINER = 100n;
+/** The number of extra decimal places that are accepted to avoid rounding. */
+const EXTRA_DECIMALS = 4;
+
+/**
+ * Plans the conversion of a column with the given cells.
+ * Returns null if the units measure different quantities, or if the new values would not fit into a column.
+ */
+export async function unitChange(column: Column, unit: string, cells: AsyncIterable<BigInt64Array>): Promise<UnitChange | null> {
+  const [from, to] = [unitInSi(column.unit), unitInSi(unit)];
+  if (from.si !== to.si) return null;
+  const perUnit: Fraction = [to.factor[1], to.factor[0]];
+  const factor = product(from.factor, perUnit);
+  const offset = product([from.offset[0] * to.offset[1] - to.offset[0] * from.offset[1], from.offset[1] * to.offset[1]], perUnit);
+  const step = shifted(factor, -column.decimals);
+  const [fewest, most] = decimalsOf.number;
+  const changes = Array.from({ length: most - fewest + 1 }, (_, index) => {
+    const decimals = fewest + index;
+    const [[a, b], [c, d]] = [shifted(step, decimals), shifted(offset, decimals)];
+    const convert = (integer: bigint) => (integer === EMPTY ? EMPTY : floorDivide(2n * (integer * a * d + c * b) + b * d, 2n * b * d));
+    return { factor, offset, decimals, isExact: b * d === 1n, isFine: a >= FINER * b, convert };
+  });
+  const fine = changes.find(({ isFine }) => isFine);
+  const exact = changes.find(({ isExact, decimals }) => isExact && decimals <= (fine?.decimals ?? most) + EXTRA_DECIMALS);
+  const ends = await endsOf(cells);
+  const fits = ({ convert }: UnitChange) => ends.every((end) => convert(end) < INTEGER_END && convert(end) > -INTEGER_END);
+  return [exact, fine].find((change) => change !== undefined && fits(change)) ?? null;
+}
+
+/** Returns the least and the greatest integer of a column. */
+async function endsOf(cells: AsyncIterable<BigInt64Array>): Promise<readonly bigint[]> {
+  let [least, greatest] = [INTEGER_END, -INTEGER_END];
+  for await (const block of cells) {
+    for (const integer of block) {
+      if (integer !== EMPTY && integer < least) least = integer;
+      if (integer > greatest) greatest = integer;
+    }
+  }
+  return [least, greatest];
+}
+
+function product([a, b]: Fraction, [c, d]: Fraction): Fraction {
+  const divisor = greatestCommonDivisor(a * c, b * d);
+  return [(a * c) / divisor, (b * d) / divisor];
+}
+
+/** Multiplies a fraction by 10^places. */
+function shifted(fraction: Fraction, places: number): Fraction {
+  return product(fraction, places < 0 ? [1n, powerOfTen(-places)] : [powerOfTen(places), 1n]);
+}

@@ -1,0 +1,110 @@
+/** Prepares a table for an export: names its columns, converts the requested ones, and notes every change and loss. */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { unitForPeople } from '../units/for-people.ts';
+import { isSameUnit } from '../units/spelling.ts';
+import { type UnitChange, unitChange } from './converted.ts';
+import { startsLikeFormula } from './csv.ts';
+import { limitsOf } from './export-limits.ts';
+import { type ExportedTable, type ExportFormat, exportedNames, nameForPeople, nameWithCode, uniqueNames } from './exported.ts';
+import { decimalText } from './facts.ts';
+import type { Column, Table } from './table.ts';
+import type { Fraction } from './units.ts';
+
+/** The title and the unit that a buyer requested for the column at `position`. */
+export interface AskedColumn {
+  readonly position: number;
+  readonly title: string;
+  readonly unit: string;
+  /** Why the column may not mean what was requested. Such a column is neither renamed nor converted. */
+  readonly doubt: Sentence | null;
+}
+
+/** What the export does with one column. */
+export interface PlannedColumn {
+  /** The column as the owner recorded it. */
+  readonly recorded: Column;
+  readonly column: Column;
+  readonly change: UnitChange | null;
+  readonly notes: readonly Sentence[];
+}
+
+export interface ExportPlan extends ExportedTable {
+  readonly planned: readonly PlannedColumn[];
+}
+
+export interface ExportStyle {
+  readonly format: ExportFormat;
+  /** Whether the names have units as people write them, instead of the units' codes. */
+  readonly forPeople: boolean;
+  readonly asked: readonly AskedColumn[];
+}
+
+export async function planExport(source: Table, { format, forPeople, asked }: ExportStyle): Promise<ExportPlan> {
+  const askedAt = (position: number) => asked.find((each) => each.position === position);
+  const changed = await Promise.all(source.columns.map((_, position) => asAsked(source, position, askedAt(position))));
+  const table: Table = {
+    columns: changed.map(({ column }) => column),
+    rows: source.rows,
+    texts: (position) => source.texts(position),
+    async *integers(position) {
+      const change = changed[position]?.change;
+      for await (const block of source.integers(position)) yield change ? block.map(change.convert) : block;
+    },
+  };
+  const wanted = exportedNames(table.columns, format === 'xlsx' || format === 'csv-comma', forPeople ? nameForPeople : nameWithCode).map(
+    (name) => (forPeople ? visibleLine(name) : name),
+  );
+  // Requested columns get their names first. Otherwise a column without proof could take the name that the buyer looks for.
+  const order = [...new Set([...asked.map(({ position }) => position), ...wanted.keys()])];
+  const unique = uniqueNames(
+    order.map((position) => wanted[position] as string),
+    ' ',
+  );
+  const names = wanted.map((_, position) => unique[order.indexOf(position)] as string);
+  const planned: (PlannedColumn & { readonly isLong: boolean })[] = [];
+  for (const [position, each] of changed.entries()) {
+    const name = names[position] as string;
+    const { isLong, notes } = await limitsOf(table, position, name, format);
+    planned.push({ ...each, isLong, notes: [...each.notes, ...nameNotes(name, wanted[position] as string, format), ...notes] });
+  }
+  return { ...table, names, long: planned.map(({ isLong }) => isLong), planned };
+}
+
+async function asAsked(table: Table, position: number, asked: AskedColumn | undefined): Promise<PlannedColumn> {
+  const recorded = table.columns[position] as Column;
+  const kept = { recorded, column: recorded, change: null };
+  if (asked === undefined) return { ...kept, notes: [] };
+  const own = nameForPeople(recorded);
+  if (asked.doubt !== null) return { ...kept, notes: [say`"${own}" is not converted and keeps its name. ${asked.doubt}`] };
+  const column = { ...recorded, title: asked.title, unit: asked.unit };
+  const name = nameForPeople(column);
+  const renamed = name === own ? [] : [say`"${name}" is the owner's column "${own}".`];
+  if (isSameUnit(asked.unit, recorded.unit)) return { ...kept, column, notes: renamed };
+  const change = await unitChange(recorded, asked.unit, table.integers(position));
+  if (change === null)
+    return { ...kept, notes: [say`"${own}" is not converted and keeps its name. Its values do not fit into the requested unit.`] };
+  const converted = { ...column, decimals: change.decimals };
+  return { recorded, column: converted, change, notes: [...renamed, changeNote(name, recorded, converted, change)] };
+}
+
+function changeNote(name: string, recorded: Column, { unit, decimals }: Column, { factor, offset, isExact }: UnitChange): Sentence {
+  const [from, to] = [unitForPeople(recorded.unit), unitForPeople(unit)];
+  const [shift, parts] = offset;
+  const added = shift === 0n ? '' : ` ${shift < 0n ? '−' : '+'} ${fractionText([shift < 0n ? -shift : shift, parts])}`;
+  const formula = `x · ${fractionText(factor)}${added}`;
+  if (isExact) return say`"${name}" is converted from ${from} to ${to} as ${formula}, without rounding.`;
+  const step = { decimal: decimalText(1n, decimals) };
+  return say`"${name}" is converted from ${from} to ${to} as ${formula}, and rounded to steps of ${step}. Different values stay different.`;
+}
+
+export function fractionText([numerator, denominator]: Fraction): string {
+  return denominator === 1n ? String(numerator) : `${numerator}/${denominator}`;
+}
+
+function nameNotes(name: string, wanted: string, format: ExportFormat): Sentence[] {
+  return [
+    name !== wanted && say`"${name}" has a number at its end, because another column is called "${wanted}".`,
+    format.startsWith('csv') && startsLikeFormula(name) && say`A space is put before the name "${name}", which looks like a formula.`,
+  ].filter((note) => note !== false);
+}

@@ -1,0 +1,32 @@
+/** Finds the name and the unit that a buyer's request gives to each column of the bought table. */
+import type { AskedColumn } from '../../dataset/table/export-plan.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import type { Column } from '../../dataset/table/table.ts';
+import { titleWithoutUnit } from '../../dataset/units/titles.ts';
+import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
+
+/** A request, and the position of the offered column for each of its slots. */
+export interface Offered {
+  readonly requirement: Requirement;
+  readonly positions: readonly number[];
+}
+
+export function askedColumns({ requirement, positions }: Offered, columns: readonly Column[]): AskedColumn[] {
+  return requirement.slots.map((slot, index) => {
+    const position = positions[index] as number;
+    const column = columns[position] as Column;
+    const unit = slot.kind === 'number' ? slot.unit : column.unit;
+    const title = slot.asks.trim() || (unit === column.unit ? column.title : titleWithoutUnit(column.title));
+    return { position, title, unit, doubt: unitDoubt(slot, column) };
+  });
+}
+
+/** Lists the columns that would get another name or unit, with both names as people write them. */
+export function renamedColumns(offered: Offered, columns: readonly Column[]): { readonly from: string; readonly to: string }[] {
+  return askedColumns(offered, columns).flatMap(({ position, title, unit, doubt }) => {
+    const column = columns[position] as Column;
+    const [from, to] = [nameForPeople(column), nameForPeople({ ...column, title, unit })];
+    return doubt !== null || from === to ? [] : { from, to };
+  });
+}
