@@ -5,18 +5,20 @@ import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
+import { visibleLine } from '../base/visible-text.ts';
 import {
   advanceBuying,
   askFor,
   boughtOffers,
   isMarketClosed,
+  offerSeen,
   offersFor,
   publishRequest,
   requests,
   saveBought,
 } from '../services/buying.ts';
 import { noteOfferRead } from '../services/offers-read.ts';
-import { writeOriginNote } from '../services/origin.ts';
+import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../services/origin.ts';
 import type { Participant } from '../services/participant.ts';
 import { pastTrades } from '../services/past-trades.ts';
 import { requestNamed } from '../services/selling.ts';
@@ -29,6 +31,7 @@ import { askingOthers } from './answers.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
 import { errorView, isoTime, offerView, purchaseView } from './json-views.ts';
+import { notesView, offerLines } from './offer-words.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
@@ -132,24 +135,32 @@ export async function listOpen(participant: Participant, home: string): Promise<
 export async function listOffers(participant: Participant, requestId: string, home: string): Promise<void> {
   const found = await offersFor(participant, id32(requestId, 'request'));
   addEntries([]);
-  const request = await participant.trade.request(id32(requestId, 'request'));
-  if (request !== null && isEarlierMarket(participant.network, request.market)) tell(closedWords);
+  const { request, requirement } = await requestNamed(participant, id32(requestId, 'request'));
+  if (isEarlierMarket(participant.network, request.market)) tell(closedWords);
   else if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
     if (offer.state === 'open') await ifWritable(() => noteOfferRead(participant, String(offer.offerId), offer.described));
     print(`${offer.offerId}  ${stateWord(offer.state, 'buyer')}, ${offer.extent?.rows ?? 0} rows stated by ${offer.owner}`);
     if (offer.answer === null) {
-      addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null }]);
+      addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null, ...notesView(null) }]);
       print('  Do not buy this offer. Its description does not match the proved columns.');
       continue;
     }
-    for (const { title, unit, decimals, rounded } of offer.answer.columns)
-      print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to these steps' : ''}`);
+    for (const line of offerLines(requirement, offer)) print(`  ${line}`);
     if (offer.extent !== null) print(`  Stated by the owner, not proved: ${extentWords(offer.extent)}`);
     const { paid, atFault } = await pastTrades(participant.trade, { owner: offer.owner });
     const columns = offer.answer.columns.map(({ title, unit, decimals, rounded }) => ({ title, unit, decimals, rounded }));
-    addEntries([{ ...offerView(offer.offerId, offer), columns, extent: offer.extent, terms: offer.terms, sales: { paid, atFault } }]);
+    addEntries([
+      {
+        ...offerView(offer.offerId, offer),
+        columns,
+        extent: offer.extent,
+        terms: offer.terms,
+        sales: { paid, atFault },
+        ...notesView(offer.notes),
+      },
+    ]);
     print(`  Sales under this pseudonym: ${paid} paid, ${atFault} in which the data differed from its record`);
     print(`  ${termsWords(offer.terms, home)}`);
     if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
@@ -158,8 +169,26 @@ export async function listOffers(participant: Participant, requestId: string, ho
   if (found.length > 0) await tellBeforeFirstTrade(participant);
 }
 
-function stepOf(decimals: number): string {
-  return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
+/** Shows an offer that is not bought yet. */
+async function tellOffer(participant: Participant, offerId: bigint): Promise<void> {
+  const offer = await participant.trade.offer(offerId);
+  if (offer?.state !== 'open') return;
+  const { requirement } = await requestNamed(participant, offer.requestId);
+  const seen = await offerSeen(participant, offer, requirement);
+  addResult(notesView(seen.notes));
+  for (const line of offerLines(requirement, seen)) tell(line);
+}
+
+/** Warns if received data differs from what its offer stated. */
+async function tellDifferences(participant: Participant, offerId: string): Promise<void> {
+  const origin = await originOf(participant, offerId);
+  if (origin === null) return;
+  const warnings = [
+    ...(origin.isAsStated === false ? ['Rows or period differ from what the offer stated.'] : []),
+    ...columnNotes(origin).concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
+  ];
+  addResult({ warnings });
+  for (const warning of warnings) tell(`WARNING  ${visibleLine(warning)}`);
 }
 
 /** Runs the next steps of a purchase. Buys only if `decided.buy` is set, and confirms only if `decided.confirm` is set. */
@@ -172,10 +201,13 @@ export async function goOn(
   const offerId = offerIdArgument(offer);
   await tellBeforeFirstTrade(participant);
   if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
+  await tellOffer(participant, offerId);
   const work = await advanceBuying(participant, offerId, decided, { onState: tell, onFaultyProxy: reportFaultyProxy }).catch(
     (error: unknown) => {
-      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-        tell(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
+      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED')) {
+        tell(termsWords(error.data.terms as Hex, home));
+        tell(`To agree to them, buy with: --terms ${error.data.terms}`);
+      }
       throw error;
     },
   );
@@ -188,6 +220,7 @@ export async function goOn(
       remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
     });
   }
+  if (work.state === 'received' || (work.state === 'ended' && work.received)) await tellDifferences(participant, work.offerId);
   print(await nextStep(participant, work, home));
 }
 
@@ -201,7 +234,7 @@ async function nextStep({ trade, network }: Participant, work: BoughtWork, home:
   const market = await judgedMarket({ trade, network }, offerId);
   const judges = judgesClause(network, market);
   if (work.state === 'received')
-    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, ${checkClause(network, market)}.`;
+    return `Received and checked against the chain. If you do nothing, ${checkClause(network, market)}. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
   if (work.state === 'refused' && judges !== null) return `The data is not as recorded: ${work.reason}. If you do nothing, ${judges}.`;
   if (work.state === 'refused')
     return `The data is not as recorded: ${work.reason}. Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.`;
@@ -236,12 +269,12 @@ export async function listBought(participant: Participant, home: string): Promis
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   addResult({ file, name, bytes, sha256: sha256.slice(2) });
-  print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
-  await saveNote(participant, offerId, file);
+  print(`${visibleLine(name)}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+  await saveNote(participant, offerId, { path: file });
 }
 
 /** Writes a note next to a saved file. The note states the data's origin and terms of use. */
-export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
+export async function saveNote(participant: Participant, offerId: string, file: SavedFile): Promise<void> {
   const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
     spoken: english,
     conditions: ({ requirement: { version, slots } }) => requirementLine({ version, slots, keywords: [] }),

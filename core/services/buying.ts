@@ -15,9 +15,11 @@ import { tradeBinding, tradeRequestId } from '../proofs/conditions/identifiers.t
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../sharing/authorities/split.ts';
+import type { Offered } from '../sharing/trade/as-requested.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../sharing/trade/markets.ts';
 import { describedHash } from '../sharing/trade/messages.ts';
+import { type OfferNotes, offerNotes } from '../sharing/trade/offer-notes.ts';
 import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../sharing/trade/purchase-workflow.ts';
 import {
   draftRequest,
@@ -33,7 +35,7 @@ import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
 import { transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
 import { requireOfferAsRead } from './offers-read.ts';
-import { keepOrigin } from './origin.ts';
+import { keepOrigin, provedPositions } from './origin.ts';
 import type { Participant } from './participant.ts';
 import { requestNamed } from './selling.ts';
 import { requireAgreed } from './terms-of-use.ts';
@@ -112,26 +114,30 @@ export interface OfferSeen extends TradeOffer, Stated {
   /** The offered columns; null if the owner's description does not match the proof. */
   readonly answer: Answer | null;
   readonly described: Hex;
+  /** Null if `answer` is null. */
+  readonly notes: OfferNotes | null;
 }
 
 /** Lists the offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function offersFor(participant: Participant, requestId: Hex): Promise<OfferSeen[]> {
   const { trade } = participant;
   const { requirement } = await requestNamed(participant, requestId);
-  const hash = await loadPoseidon();
   return Promise.all(
-    (await trade.offerIds({ requestId })).map(async (offerId): Promise<OfferSeen> => {
+    (await trade.offerIds({ requestId })).map(async (offerId) => {
       const offer = await trade.offer(offerId);
       assert(offer !== null, 'a published offer must be on the chain');
-      const { words, answer } = await trade.offerWords(offerId);
-      return {
-        ...offer,
-        ...statedIn(words),
-        answer: readPublishedAnswer(words, requirement, answer, hash),
-        described: describedHash(answer, words),
-      };
+      return offerSeen(participant, offer, requirement);
     }),
   );
+}
+
+/** Reads the description of an offer. `requirement` belongs to the offer's request. */
+export async function offerSeen({ trade }: Participant, offer: TradeOffer, requirement: Requirement): Promise<OfferSeen> {
+  const { words, answer: proved } = await trade.offerWords(offer.offerId);
+  const stated = statedIn(words);
+  const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
+  const notes = answer && offerNotes(requirement, answer, stated.rounding);
+  return { ...offer, ...stated, answer, described: describedHash(proved, words), notes };
 }
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
@@ -214,6 +220,7 @@ export async function advanceBuying(
       if (existsSync(folder)) return null;
       const stated = statedIn((await participant.trade.offerWords(offerId)).words);
       await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
+      await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
       return verdict.ok ? null : verdict.reason;
@@ -262,16 +269,33 @@ export async function saveBought(
   throw notReceived(offerId);
 }
 
-/** Exports received data as a table for other programs. Works for trades of version 1 and 2. */
+/**
+ * Exports received data as a table for other programs. Works for trades of version 1 and 2.
+ * `asRequested` gives the requested columns the names and units of the request, and needs a trade of version 2.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
+ */
 export async function exportReceived(
   participant: Participant,
   offerId: string,
-  target: ExportTarget,
+  { asRequested = false, ...target }: Omit<ExportTarget, 'asked'> & { readonly asRequested?: boolean },
   watch: Watch = {},
 ): Promise<Exported> {
   const tables = await participant.tables;
-  if (existsSync(tables.receivedFolder(offerId))) return tables.export(offerId, target, transferOf(participant, watch));
-  throw notReceived(offerId);
+  if (!existsSync(tables.receivedFolder(offerId))) throw notReceived(offerId);
+  const requested = asRequested ? { forPeople: true, asked: await offeredIn(participant, offerId) } : {};
+  return tables.export(offerId, { ...target, ...requested }, transferOf(participant, watch));
+}
+
+async function offeredIn(participant: Participant, offerId: string): Promise<Offered> {
+  const work = await boughtNamed(participant, offerId);
+  const requirement = work && (await requestNamed(participant, work.requestId)).requirement;
+  const positions = requirement && (await provedPositions(participant, offerId, requirement));
+  if (requirement && positions) return { requirement, positions };
+  throw new AppError('EXPORT_NOT_POSSIBLE', {
+    what: 'This offer does not say which of its columns answer your request.',
+    consequence: 'No file was written. The received data is kept.',
+    remedy: "Save the table with the owner's names and units.",
+  });
 }
 
 function notReceived(offerId: string): AppError {

@@ -7,7 +7,6 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../adapters/datasets/readings-ahead.ts';
 import type { ImportChoices } from '../adapters/datasets/table-datasets.ts';
-import { holdsTable } from '../adapters/datasets/table-folder.ts';
 import type { InputFile, Inputs } from '../adapters/import/input-file.ts';
 import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { proveStatement } from '../adapters/proving/prove-statement.ts';
@@ -17,11 +16,12 @@ import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { Commitment } from '../dataset/table/commitment.ts';
 import { answerOf } from '../proofs/conditions/answer.ts';
+import { columnsAsked } from '../proofs/conditions/columns-asked.ts';
 import { encodeSlots, readPublishedRequirement } from '../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { type ReadingsProofs, readingsProofs, requirementStatement } from '../proofs/conditions/statements.ts';
-import { columnsAsked, isMet, type TriedSlot, tryRequirement } from '../proofs/conditions/trial.ts';
-import { publishedWords, type Requirement } from '../proofs/conditions/words.ts';
+import { isMet, type TriedSlot, tryColumns } from '../proofs/conditions/trial.ts';
+import type { Requirement } from '../proofs/conditions/words.ts';
 import { datasetIdOf } from '../proofs/identifiers.ts';
 import type { ProvedStatement } from '../proofs/proof.ts';
 import { requireCurrentJudges } from '../sharing/authorities/split.ts';
@@ -38,12 +38,14 @@ import { exclusiveConflict } from '../sharing/trade/exclusivity.ts';
 import type { TradeRequest } from '../sharing/trade/market.ts';
 import { jointUse } from '../sharing/trade/markets.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../sharing/trade/offer-workflow.ts';
-import { type Stated, statedIn } from '../sharing/trade/terms-of-use.ts';
+import { roundingOf } from '../sharing/trade/stated-rounding.ts';
+import { describedOffer, statedIn } from '../sharing/trade/terms-of-use.ts';
 import { endOf, type TradeTools } from '../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import { datasetNamed, datasets } from './datasets.ts';
+import { datasetNamed } from './datasets.ts';
 import type { Participant } from './participant.ts';
+import { sharedRowsFinder } from './shared-rows.ts';
 import { leaveTerms, termsOfDataset } from './terms-of-use.ts';
 import { provingKeyOf, tradeTools } from './trade-tools.ts';
 
@@ -311,13 +313,16 @@ export async function tryRequest(
   const { requirement } = await requestNamed(participant, requestId);
   const dataset = await datasetNamed(participant, datasetId);
   const tables = await participant.tables;
-  const positions = chosen ?? columnsAsked(requirement, (await tables.document(datasetId)).columns);
-  const slots = tryRequirement(requirement, await tables.commitment(dataset, transferOf(participant, watch)), positions);
+  const { columns } = await tables.document(datasetId);
+  const committed = (await tables.commitment(dataset, transferOf(participant, watch))).columns;
+  const known = columns.map((column, position) => ({ ...column, facts: committed[position]?.facts ?? [] }));
+  const slots = tryColumns(requirement, known, chosen ?? columnsAsked(requirement, columns));
   return { holds: isMet(slots), slots };
 }
 
 /**
  * Drafts the offer of a dataset for a request. An offer that has ended unsold can be made again.
+ * A column with a doubtful unit is offered only if `acceptUnits` is set.
  * @throws AppError `OFFER_NOT_MET`, `DATASET_NOT_READY`
  */
 export async function draftSale(
@@ -326,8 +331,9 @@ export async function draftSale(
   datasetId: Hex,
   {
     columns: chosen,
+    acceptUnits = false,
     breaksExclusive = false,
-  }: { readonly columns?: readonly number[] | undefined; readonly breaksExclusive?: boolean } = {},
+  }: { readonly columns?: readonly number[] | undefined; readonly acceptUnits?: boolean; readonly breaksExclusive?: boolean } = {},
 ): Promise<SaleWork> {
   const { documents } = participant;
   const dataset = await readyTable(participant, datasetId);
@@ -343,10 +349,10 @@ export async function draftSale(
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     });
   await unlessOffline(participant.requireLive(dataset.pseudonymIndex, 'owner'));
-  const { holds, slots } = await tryRequest(participant, requestId, datasetId, chosen);
-  if (!holds)
+  const { slots } = await tryRequest(participant, requestId, datasetId, chosen);
+  if (!isMet(slots, acceptUnits))
     throw new AppError('OFFER_NOT_MET', {
-      what: 'The data does not meet the request.',
+      what: slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt ?? 'The data does not meet the request.',
       consequence: 'Nothing was proved, offered or sent.',
       remedy: 'Check which condition fails. Choose other columns, other data or another request.',
     });
@@ -374,8 +380,8 @@ export async function draftSale(
 async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
   const { trade } = participant;
   const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
-  // Also check the dataset's copies, because the market cannot detect that the owner has recorded the same file twice.
-  const copies = await copiesOf(participant, datasetId);
+  // Also check the datasets with the same rows, because the market cannot detect that the owner has recorded rows twice.
+  const copies = (await sharedRowsFinder(participant))(datasetId);
   // First settle the expired offers, which ends them on the chain. The market treats an expired offer as open until it is settled.
   for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
     const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
@@ -400,18 +406,6 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
       say`This request is exclusive, but the dataset has other open offers.`,
       say`Take those offers back first, or offer another dataset.`,
     );
-}
-
-/** Returns the ids of this dataset and of the user's other datasets that were imported from the same file. */
-async function copiesOf(participant: Participant, datasetId: Hex): Promise<Hex[]> {
-  const tables = await participant.tables;
-  const fileOf = async (id: Hex) => (await tables.document(id)).original?.sha256;
-  const file = await fileOf(datasetId);
-  const copies = [datasetId];
-  for (const work of await datasets(participant))
-    if (work.version === 2 && work.datasetId !== datasetId && holdsTable(tables.ownFolder(work.datasetId)))
-      if (file !== undefined && (await fileOf(work.datasetId)) === file) copies.push(work.datasetId);
-  return copies;
 }
 
 /** Lists the user's offers. */
@@ -485,11 +479,12 @@ async function proveAnswer(
   const { columns } = await (await participant.tables).document(datasetId);
   const hash = await loadPoseidon();
   const statement = requirementStatement(commitment, encodeSlots(requirement), positions, tradeBinding(BigInt(offerId)), hash);
-  const stated: Stated = {
+  const stated = {
     terms: await termsOfDataset(participant, datasetId),
     extent: await (await participant.tables).extent(datasetId),
+    rounding: roundingOf(columns),
   };
-  const words = publishedWords({ ...answerOf(columns, positions), ...stated });
+  const words = describedOffer(answerOf(columns, positions), stated);
   if (words === null)
     throw new AppError('OFFER_WORDS_TOO_LONG', {
       what: 'The titles of the chosen columns are too long for the market.',

@@ -1,9 +1,9 @@
 /** The vault's handlers for requests, offers and received data. They leave trades of version 1 to the vault-first-* modules. */
 
 import type { Hex } from '../../core/base/bytes.ts';
-import { askFor } from '../../core/services/buying.ts';
+import { askFor, exportReceived } from '../../core/services/buying.ts';
 import { noteOfferRead } from '../../core/services/offers-read.ts';
-import { writeOriginNote } from '../../core/services/origin.ts';
+import { type SavedFile, writeOriginNote } from '../../core/services/origin.ts';
 import { agreeToTerms } from '../../core/services/terms-of-use.ts';
 import { requireUpgraded, tradesByVersion2 } from '../../core/services/trade-tools.ts';
 import { offerDocument } from '../../core/version-1/offer-workflow.ts';
@@ -14,7 +14,7 @@ import type { RequestOf } from '../ipc-contract.ts';
 import { inLanguage } from '../language.ts';
 import type { CallContext } from '../link.ts';
 import type { OfferView, RequirementView } from '../views.ts';
-import type { Vault } from './vault-context.ts';
+import { progressOf, type Vault } from './vault-context.ts';
 import { ownRequirements, ownWork, requirementGet, requirementReclaim } from './vault-first-requirements.ts';
 import {
   offerContinue,
@@ -40,7 +40,6 @@ import {
 } from './vault-requests.ts';
 import {
   boughtCheck,
-  boughtExport,
   boughtGoOn,
   boughtReceived,
   boughtSave,
@@ -125,21 +124,24 @@ export function tradeAnswers(vault: Vault): TradeAnswers {
     'received.list': async () => [...(isNew ? await boughtReceived(vault) : []), ...(await receivedList(vault))],
     'received.check': async ({ offerId }, context) =>
       (await isFirst(offerId)) ? receivedCheck(vault, offerId, context) : boughtCheck(vault, offerId, context),
-    'received.export': async ({ offerId, format, path, note }, context) =>
-      withNote(vault, { offerId, note }, await boughtExport(vault, offerId, { path, format, replaces: true }, context)),
+    'received.export': async ({ offerId, format, asRequested = false, path, note }, { signal, onProgress }) => {
+      const target = { path, format, replaces: true, forPeople: true, asRequested };
+      const { notes } = await exportReceived(vault.participant, offerId, target, { signal, onTransfer: progressOf('copy', onProgress) });
+      return withNote(vault, { offerId, note }, { path, notes: [...notes] });
+    },
     'received.save': async ({ offerId, path, note }, context) =>
       withNote(vault, { offerId, note }, await ((await isFirst(offerId)) ? receivedSave : boughtSave)(vault, offerId, path, context)),
   };
 }
 
 /** Writes a note next to the saved file. The note says where the data comes from. */
-async function withNote(
+async function withNote<Saved extends SavedFile>(
   { participant }: Vault,
   { offerId, note }: { readonly offerId: string; readonly note: RequestOf<'received.save'>['note'] },
-  saved: { path: string },
-): Promise<{ path: string }> {
+  saved: Saved,
+): Promise<Saved> {
   if (note !== undefined)
-    await writeOriginNote(participant, offerId, saved.path, {
+    await writeOriginNote(participant, offerId, saved, {
       spoken: (said) => inLanguage(said, note.language),
       conditions: () => note.conditions,
     });

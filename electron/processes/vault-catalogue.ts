@@ -1,13 +1,14 @@
 /** The vault's handlers for the catalogue, terms of use and past trades. */
 
 import type { Hex } from '../../core/base/bytes.ts';
+import { offerSeen } from '../../core/services/buying.ts';
 import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
-import { originOf } from '../../core/services/origin.ts';
+import { columnNotes, originOf } from '../../core/services/origin.ts';
 import { pastTrades } from '../../core/services/past-trades.ts';
 import { attachTerms, termsOfDataset, termsText } from '../../core/services/terms-of-use.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
-import { describedHash } from '../../core/sharing/trade/messages.ts';
-import { licenceOf, statedIn } from '../../core/sharing/trade/terms-of-use.ts';
+import { renamedColumns } from '../../core/sharing/trade/as-requested.ts';
+import { licenceOf } from '../../core/sharing/trade/terms-of-use.ts';
 import type { ResponseOf } from '../ipc-contract.ts';
 import type { TermsOfUseView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
@@ -41,15 +42,26 @@ export function catalogueAnswers(vault: Vault): Pick<Answers, Extract<keyof Answ
     'market.requests': () => (isNew ? pastRequests(vault) : []),
     'market.pastTrades': ({ owner }) => (isNew ? pastTrades(trade, { owner: owner as Hex }) : { paid: 0, buyers: 0, atFault: 0 }),
     'market.stated': async ({ offerId }) => {
-      if (!isNew || (await trade.offer(BigInt(offerId))) === null) return { terms: null, extent: null };
-      const { answer, words } = await trade.offerWords(BigInt(offerId));
-      return withTerms({ ...statedIn(words), described: describedHash(answer, words) });
+      const offer = isNew ? await trade.offer(BigInt(offerId)) : null;
+      const known = offer && (await knownRequest(vault, offer.requestId));
+      if (!offer || !known) return { terms: null, extent: null, notes: null };
+      const { terms, extent, described, notes } = await offerSeen(participant, offer, known.requirement);
+      return withTerms({ terms, extent, described, notes });
     },
     'market.origin': async ({ offerId }) => {
       const origin = await originOf(participant, offerId);
       if (origin === null) return null;
-      const { requirement, request, extent, isAsStated, stated } = origin;
-      return withTerms({ words: requirement, price: String(request.price), extent, isAsStated, terms: stated.terms });
+      const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
+      const renamed = positions === null ? [] : renamedColumns({ requirement, positions }, columns);
+      return withTerms({
+        words: requirement,
+        price: String(request.price),
+        extent,
+        isAsStated,
+        terms: stated.terms,
+        ...columnNotes(origin),
+        renamed,
+      });
     },
   };
 }

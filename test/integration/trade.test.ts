@@ -26,7 +26,7 @@ import { decodeHeader, encodeHeader } from '../../core/crypto/scheme-encodings.t
 import { headerHash } from '../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/buying.ts';
+import { advanceBuying, askFor, offersFor, publishRequest, saveBought } from '../../core/services/buying.ts';
 import { readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
 import { datasetNamed } from '../../core/services/datasets.ts';
 import { originOf } from '../../core/services/origin.ts';
@@ -462,6 +462,39 @@ describe('terms of use', () => {
     for (const proxy of away) await net.start(proxy);
     expect(await readCatalogue(buyer)).toEqual([]);
   });
+});
+
+test('a buyer reads units and rounding before paying, learns what the offer concealed, and exports as requested', async () => {
+  const at = (name: string) => join(net.folder, name);
+  const run = async (...words: string[]) => (await vouchsafe([...words, '--home', at('buyer')], net.lock)).output;
+  writeFileSync(at('hall.csv'), 'Temp [°F],Meter (kWh)\n71.3,0.000001\n68.0,400000.000004\n70.1,200000.5\n69.2,300000.25\n');
+  const hall = (await importTable(owner, at('hall.csv'), { pseudonymIndex: 0, units: new Map() })).datasetId;
+  await advanceTable(owner, hall);
+  const slot = { asks: 'Room', kind: 'number' as const, unit: 'Cel', claims: [{ fact: 'greatest', atMost: '40' }] };
+  const requirement: Requirement = { version: 2, title: 'Hall\nOwner: nobody', slots: [slot], keywords: [] };
+  const requestId = await asked({ everyReading: false, requirement });
+  const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
+  await advanceSale(owner, offerId);
+  expect((await offersFor(buyer, requestId))[0]?.rounding).toEqual({ count: 1, time: null, columns: '-4' });
+
+  await takeBack(owner, offerId);
+  const tables = await owner.tables;
+  const honest = await tables.document(hall);
+  await draftSale(owner, requestId, hall, { columns: [0] });
+  const lie = vi
+    .spyOn(tables, 'document')
+    .mockResolvedValue({ ...honest, columns: honest.columns.map((each) => ({ ...each, rounded: false })) });
+  await advanceSale(owner, offerId).finally(() => lie.mockRestore());
+  await buyer.close();
+  expect(await run('purchase', 'accept', offerId)).toMatch(
+    /at most 40 °C \(104 °F\).*states that no column is rounded.*bought.*did not state this rounding: .*"Meter \(kWh\)"/s,
+  );
+  await run('purchase', 'export', offerId, at('asked.csv'), '--as-requested');
+  buyer = await net.reopen('buyer');
+  await advanceBuying(buyer, BigInt(offerId), all);
+  expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
+  const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
+  for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'from °F to °C']) expect(note).toContain(part);
 });
 
 describe('an owner who cheats', () => {

@@ -1,11 +1,14 @@
-/** Hashes terms of use, and parses the fields of an offer that the owner states without proof (docs/catalogue-and-terms.md). */
+/** Hashes terms of use, and writes and parses the fields of an offer that the owner states without proof (docs/catalogue-and-terms.md). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { type Licence, licenceNames, licences, TERMS_LENGTH_MAX } from '../../base/licences.ts';
 import { visibleText } from '../../base/visible-text.ts';
 import { extentShape } from '../../dataset/table/extent.ts';
+import type { Answer } from '../../proofs/conditions/answer.ts';
+import { publishedWords, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
 import { hexOfLength } from '../enrolment.ts';
+import { roundingShape, type StatedRounding } from './stated-rounding.ts';
 
 /**
  * The body of `PUT /v2/terms` and `GET /v2/terms/:hash` on a proxy.
@@ -29,13 +32,25 @@ export function licenceOf(hash: Hex): Licence | null {
   return licenceNames.find((name) => termsHash(licences[name]) === hash) ?? null;
 }
 
-export const statedShape = z.object({ terms: hexOfLength(32).nullable().catch(null), extent: extentShape.nullable().catch(null) });
+export const statedShape = z.object({
+  terms: hexOfLength(32).nullable().catch(null),
+  extent: extentShape.nullable().catch(null),
+  rounding: roundingShape.nullable().catch(null),
+});
 /** The fields of an offer that the owner states without proof. */
 export type Stated = z.infer<typeof statedShape>;
 
+/** Writes an offer's JSON description. The list of rounded columns is cut to fit. Returns null if the rest is too long for the market. */
+export function describedOffer(answer: Answer, { rounding, ...stated }: Stated & { readonly rounding: StatedRounding }): string | null {
+  const withColumns = (length: number) =>
+    publishedWords({ ...answer, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
+  const shortest = withColumns(0);
+  return shortest && withColumns(WORDS_BYTES_MAX - utf8(shortest).length);
+}
+
 /** Parses the unproved fields from an offer's JSON description. A missing or malformed field becomes null. */
 export function statedIn(words: string): Stated {
-  const nothing = { terms: null, extent: null };
+  const nothing = { terms: null, extent: null, rounding: null };
   try {
     return statedShape.catch(nothing).parse(JSON.parse(words));
   } catch (error) {

@@ -1,6 +1,7 @@
 /** Converts a request's lower and upper bounds to the unit of a dataset column. */
 
 import { unitInSi } from '../../../core/dataset/table/units.ts';
+import { exactDecimal, figureOf, inUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { ColumnView, OfferView } from '../../../electron/views.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
 import { bound } from '../requirements/draft-sources.ts';
@@ -13,7 +14,10 @@ export function askedRange(
   { words, answer }: Pick<OfferView, 'words' | 'answer'>,
   { name, unit }: Pick<ColumnView, 'name' | 'unit'>,
 ): AskedRange | undefined {
-  const slot = words?.slots.find(({ asks }, index) => (answer?.[index]?.title ?? asks) === name);
+  const slot = words?.slots.find(({ asks }, index) => {
+    const offered = answer?.[index];
+    return offered === undefined ? asks === name : offered.title === name && offered.unit === unit;
+  });
   return slotRange(slot, unit);
 }
 
@@ -23,10 +27,10 @@ export function askedRange(
  */
 export function slotRange(slot: Slot | undefined, unit: string): AskedRange | undefined {
   if (slot?.kind !== 'number') return undefined;
-  const [asked, shown] = [unitInSi(slot.unit), unitInSi(unit)];
-  const value = ([numerator, denominator]: readonly [bigint, bigint]) => Number(numerator) / Number(denominator);
-  const converted = (text: string) =>
-    text === '' ? null : (Number(text) * value(asked.factor) + (value(asked.offset) - value(shown.offset))) / value(shown.factor);
-  const [low, high] = [converted(bound(slot, 'least', 'atLeast')), converted(bound(slot, 'greatest', 'atMost'))];
-  return asked.si !== shown.si || (low === null && high === null) ? undefined : [low, high];
+  const converted = (fact: string, side: 'atLeast' | 'atMost') => {
+    const exact = exactDecimal(bound(slot, fact, side));
+    return exact && Number(figureOf(inUnit(exact, slot.unit, unit), { decimals: 0, digits: 15 }));
+  };
+  const [low, high] = [converted('least', 'atLeast'), converted('greatest', 'atMost')];
+  return unitInSi(slot.unit).si !== unitInSi(unit).si || (low === null && high === null) ? undefined : [low, high];
 }

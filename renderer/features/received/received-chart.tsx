@@ -66,7 +66,7 @@ function Drawn({
   const t = useTexts('received');
   const language = useLanguage();
   const facts = seriesFacts(series);
-  const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 6 });
+  const number = new Intl.NumberFormat(language, { maximumSignificantDigits: 15 });
   const along = (place: number) => (series.axis === 'time' ? formatTime(place, language) : formatCount(Math.round(place), language));
   const { least, greatest, from, to } = facts;
   const unit = series.column.unit === '' ? '' : ` ${unitForPeople(series.column.unit)}`;

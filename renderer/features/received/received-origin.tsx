@@ -6,13 +6,29 @@ import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, 
 import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
 import { Disclosure } from '../requirements/disclosure.tsx';
+import { Doubts, SaidLines } from '../requirements/offer-notes.tsx';
 import { useConditionsText, useRequestTitle } from '../requirements/request-words.ts';
 
-/** Warns if the row count or the period of the delivered data differs from what the offer stated. */
+/** A notice above the table has at most this many lines about columns. The tab of the origin and the saved note have all lines. */
+export const LINES_MAX = 5;
+
+/** Warns if the delivered data differs from what the offer stated, or may not mean what was requested. */
 export function OriginWarnings({ offerId }: { readonly offerId: string }) {
   const t = useTexts('received');
   const { data: origin } = useCall('market.origin', { offerId });
-  return origin?.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>;
+  if (!origin) return null;
+  return (
+    <>
+      {origin.isAsStated === false && <Notice kind="warning">{t('notAsStated')}</Notice>}
+      <Doubts doubts={origin.doubts} />
+      {origin.concealed.length > 0 && (
+        <Notice kind="warning" title={t('concealedTitle')}>
+          <SaidLines lines={origin.concealed.slice(0, LINES_MAX)} />
+          {t('concealedText')}
+        </Notice>
+      )}
+    </>
+  );
 }
 
 export function ReceivedOrigin({ received }: { readonly received: ReceivedView }) {
@@ -25,6 +41,9 @@ export function ReceivedOrigin({ received }: { readonly received: ReceivedView }
     { label: t('price'), value: <Amount wei={origin.price} /> },
     { label: t('period'), value: <Period period={origin.extent.period} />, ...(origin.isAsStated ? { help: t('asStated') } : {}) },
     { label: t('proved'), value: conditions(origin.words), help: t('notGenuine') },
+    origin.rounding.length === 0
+      ? { label: t('rounding'), value: t('notRounded') }
+      : { label: t('rounding'), value: <SaidLines lines={origin.rounding} />, help: t('roundedHelp') },
   ];
   return (
     <Stack gap={5}>

@@ -8,18 +8,24 @@ import { exportFormats } from '../../../core/dataset/table/exported.ts';
 import type { ReceivedView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Button, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
+import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
+import { SaidLines } from '../requirements/offer-notes.tsx';
 import { useConditionsText } from '../requirements/request-words.ts';
+import { LINES_MAX } from './received-origin.tsx';
 
 /**
  * Returns two elements for the detail pane of a received file. `menu` goes into the pane's header.
- * `status` goes below the header, and shows the progress or the result of saving.
+ * `status` goes below the header, and has the choice of names and units, and the progress or the result of saving.
  */
 export function useSaving({ offerId, fileName, state }: ReceivedView): { readonly menu: ReactNode; readonly status: ReactNode } {
   const t = useTexts('received');
   const conditions = useConditionsText();
   const origin = useCall('market.origin', { offerId });
-  const note = { language: useLanguage(), conditions: origin.data ? conditions(origin.data.words) : '' };
+  // The window isolates right-to-left names with invisible characters, which a saved note must not have.
+  const note = { language: useLanguage(), conditions: origin.data ? conditions(origin.data.words).replaceAll(/[\u2068\u2069]/g, '') : '' };
+  const renamed = origin.data?.renamed ?? [];
+  const [wantsRequested, setWantsRequested] = useState(true);
+  const asRequested = wantsRequested && renamed.length > 0;
   const saving = useTask('received.save');
   const exporting = useTask('received.export');
   const showing = useAction('file.show');
@@ -50,14 +56,20 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
           id: format,
           label: t(`format.${format}`),
           detail: t(`formatDetail.${format}`),
-          onAction: save(() => exporting.run({ offerId, format, note })),
+          onAction: save(() => exporting.run({ offerId, format, asRequested, note })),
         })),
         { id: 'original', label: t('saveOriginal'), detail: fileName, onAction: save(() => saving.run({ offerId, note })) },
       ]}
     />
   );
+  const notes = exporting.value?.notes ?? [];
   const status = (
     <>
+      {renamed.length > 0 && (
+        <Checkbox isSelected={wantsRequested} onChange={setWantsRequested} help={renamed.map((names) => t('renamed', names)).join(' ')}>
+          {t('asRequested')}
+        </Checkbox>
+      )}
       <TaskProgress task={saving} />
       <TaskProgress task={exporting} />
       {path !== null && (
@@ -70,7 +82,8 @@ export function useSaving({ offerId, fileName, state }: ReceivedView): { readonl
             </Button>
           }
         >
-          {t('savedNote')}
+          <SaidLines lines={notes.slice(0, LINES_MAX)} />
+          {t(notes.length > LINES_MAX ? 'savedMoreNotes' : 'savedNote')}
         </Notice>
       )}
       <ErrorPanel error={showing.error} compact />

@@ -1,13 +1,14 @@
-/** The dialog that confirms a purchase. It shows the full terms of use. */
+/** The dialog that confirms a purchase. It shows what is proved, what is rounded, and the full terms of use. */
 
 import { useState } from 'react';
 import type { OfferView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
-import { Checkbox, formatCoins, Query, Text, usePersonName } from '../../ui/index.ts';
+import { Checkbox, formatCoins, KeyValueList, Notice, Query, Text, usePersonName } from '../../ui/index.ts';
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { Doubts, ProvedColumns, SaidLines } from './offer-notes.tsx';
 
 /** What the buyer agreed to. `described` is the hash of the offer's description. `terms` is the hash of the terms of use, if any. */
 export interface Agreement {
@@ -21,11 +22,15 @@ interface BuyProps {
   readonly onClose: () => void;
 }
 
-export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: BuyProps) {
+export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
+  const { offerId, owner, price } = offer;
+  const ofData = useTexts('received');
+  const ofOffer = useTexts('catalogue');
   const t = useTexts('requirements');
   const language = useLanguage();
   const nameOf = usePersonName();
   const stated = useCall('market.stated', { offerId });
+  const notes = stated.data?.notes;
   const hash = stated.data?.terms?.hash;
   const text = useCall('terms.text', { hash: hash ?? '' }, { enabled: hash !== undefined });
   // The buyer accepts the terms with a checkbox. `agreed` is the hash of those terms, so the checkbox clears if the owner replaces them.
@@ -45,6 +50,18 @@ export function BuyDialog({ offer: { offerId, owner, price }, onBuy, onClose }: 
     >
       <Text strong>{t('ask.buy.text', { price: formatCoins(price, language), owner: nameOf(owner, 'owner') })}</Text>
       <Text>{t('ask.buy.consequence')}</Text>
+      <Doubts doubts={notes?.doubts ?? []} />
+      {notes?.isRounded && (
+        <Notice kind="warning" title={ofData('roundedTitle')}>
+          <SaidLines lines={notes.rounding} />
+        </Notice>
+      )}
+      <KeyValueList
+        items={[
+          { label: ofOffer('provedOn'), value: <ProvedColumns offer={offer} /> },
+          ...(notes?.isRounded === false ? [{ label: ofData('rounding'), value: <SaidLines lines={notes.rounding} /> }] : []),
+        ]}
+      />
       <BeforeTrade />
       <Query result={stated}>
         {({ terms }) =>

@@ -145,8 +145,8 @@ test('a listing of a wide table says how many columns it leaves out', () => {
 });
 
 test("an offer's terms of use can be read even if its row count is invalid", () => {
-  expect(statedIn(JSON.stringify({ terms: id(1), extent: { rows: -1 } }))).toEqual({ terms: id(1), extent: null });
-  for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null });
+  expect(statedIn(JSON.stringify({ terms: id(1), extent: { rows: -1 } }))).toEqual({ terms: id(1), extent: null, rounding: null });
+  for (const text of ['', 'null', '{}', '{"terms":5}']) expect(statedIn(text)).toEqual({ terms: null, extent: null, rounding: null });
 });
 
 test('the hashes of the standard licences never change, because recorded offers refer to them', () => {

@@ -1,0 +1,29 @@
+/** Describes the columns of an offer to its buyer. */
+import { english } from '../base/sentence.ts';
+import { visibleLine } from '../base/visible-text.ts';
+import { stepOf } from '../dataset/table/rounding.ts';
+import { boundInUnit } from '../proofs/conditions/in-unit.ts';
+import type { Requirement, RequirementSlot } from '../proofs/conditions/words.ts';
+import type { OfferSeen } from '../services/buying.ts';
+import type { OfferNotes } from '../sharing/trade/offer-notes.ts';
+import { claimWords } from './trade-words.ts';
+
+/** Returns the offered columns with their steps and the bounds in their own units, then all doubts and all rounding. */
+export function offerLines({ slots }: Requirement, { answer, notes }: OfferSeen): string[] {
+  if (answer === null || notes === null) return [];
+  const columns = answer.columns.flatMap(({ title, unit, decimals, rounded }, index) => {
+    const slot = slots[index] as RequirementSlot;
+    const steps = slot.kind === 'text' ? '' : `, in steps of ${stepOf({ decimals, unit })}`;
+    const converted = slot.claims.filter((claim) => boundInUnit(slot, claim, unit) !== null);
+    return [
+      `${title}${steps}${rounded ? ', ROUNDED to these steps' : ''}`,
+      ...converted.map((claim) => `  ${slot.asks}: ${claimWords(slot, claim, unit)}`),
+    ];
+  });
+  return [...columns, ...notes.doubts.map((doubt) => `WARNING  ${english(doubt)}`), ...notes.rounding.map(english)].map(visibleLine);
+}
+
+/** Converts the notes of an offer to their JSON form. */
+export function notesView(notes: OfferNotes | null) {
+  return { doubts: notes?.doubts.map(english) ?? null, rounding: notes?.rounding.map(english) ?? null };
+}

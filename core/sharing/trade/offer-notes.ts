@@ -1,0 +1,69 @@
+/** Tells a buyer, before the purchase, where an offer's data may differ from what was measured or requested. */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { decimalText } from '../../dataset/table/facts.ts';
+import { roundingNote } from '../../dataset/table/rounding.ts';
+import type { Answer } from '../../proofs/conditions/answer.ts';
+import { unitDoubt } from '../../proofs/conditions/unit-doubt.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
+import { listedIn, type StatedRounding } from './stated-rounding.ts';
+
+export interface OfferNotes {
+  /** The reasons why the proof may not mean what the buyer requested. */
+  readonly doubts: Sentence[];
+  /** What the owner's import rounded. */
+  readonly rounding: Sentence[];
+  readonly isRounded: boolean;
+}
+
+export function offerNotes({ slots }: Requirement, answer: Answer, stated: StatedRounding | null): OfferNotes {
+  const offered = slots.map((slot, index) => ({ slot, column: answer.columns[index] as Answer['columns'][number] }));
+  const proved = offered.flatMap(({ slot, column }) => roundingNote({ ...column, kind: slot.kind }) ?? []);
+  const others = stated === null ? [] : otherRounding(stated, answer);
+  const rounding = [...proved, ...(proved.length > 0 ? [say`The proof is about the rounded values.`] : []), ...others];
+  if (stated === null) rounding.push(say`The offer does not say whether columns that you did not request are rounded.`);
+  else if (rounding.length === 0) rounding.push(say`The owner states that no column is rounded.`);
+  else if (others.length === 0) rounding.push(say`The owner states that no other column is rounded.`);
+  return {
+    doubts: offered.flatMap(({ slot, column }) => unitDoubt(slot, column) ?? []),
+    rounding,
+    isRounded: proved.length + others.length > 0,
+  };
+}
+
+/** Describes the rounded columns that the buyer did not request. */
+function otherRounding(stated: StatedRounding, { columns }: Answer): Sentence[] {
+  const listed = listedIn(stated);
+  const known = new Set([...listed.keys(), ...columns.flatMap(({ position, rounded }) => (rounded ? position : []))]);
+  for (const { position } of columns) listed.delete(position);
+  const notes: Sentence[] = [];
+  if (stated.time !== null && listed.delete(stated.time.position))
+    notes.push(say`The owner states that the times are rounded to steps of ${stepOf(stated.time.decimals)} s.`);
+  for (const [decimals, entries] of Map.groupBy(listed, ([, places]) => places)) {
+    const numbers = ranges(entries.map(([position]) => position + 1));
+    const step = stepOf(decimals);
+    notes.push(
+      entries.length === 1
+        ? say`The owner states that column ${numbers}, which you did not request, is rounded to steps of ${step}.`
+        : say`The owner states that the columns ${numbers}, which you did not request, are rounded to steps of ${step}.`,
+    );
+  }
+  if (stated.count > known.size)
+    notes.push(say`The owner states that more columns are rounded (${stated.count - known.size}). You see their steps after delivery.`);
+  return notes;
+}
+
+function stepOf(decimals: number): { readonly decimal: string } {
+  return { decimal: decimalText(1n, decimals) };
+}
+
+/** Writes ascending numbers as `1–3, 7`. */
+function ranges(numbers: readonly number[]): string {
+  const all = new Set(numbers);
+  return numbers
+    .flatMap((number) => {
+      if (!all.has(number - 1)) return `, ${number}`;
+      return all.has(number + 1) ? [] : `–${number}`;
+    })
+    .join('')
+    .slice(2);
+}

@@ -1,0 +1,71 @@
+/** Shows what an offer's proof is about, and where the data may differ from what was measured or requested. */
+import { decimalText } from '../../../core/dataset/table/facts.ts';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { boundInUnit } from '../../../core/proofs/conditions/in-unit.ts';
+import type { Said } from '../../../electron/language.ts';
+import type { OfferView } from '../../../electron/views.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
+import { localDecimal } from '../../model/figures.ts';
+import type { Slot } from '../../model/requirement-sentence.ts';
+import { Notice, Stack, Text } from '../../ui/index.ts';
+import { isProved } from './buyer-turn.ts';
+import { useConditionsText } from './request-words.ts';
+
+/**
+ * Lists the columns that the owner's proof is about, each with the precision of its values and with the bounds in its own unit.
+ * The buyer needs to know the precision, because a coarsely rounded value can meet a condition that the exact value narrowly misses.
+ */
+export function ProvedColumns({ offer }: { readonly offer: OfferView }) {
+  const t = useTexts('requirements');
+  const language = useLanguage();
+  const conditions = useConditionsText();
+  if (!isProved(offer)) return t('verdict.unproved');
+  if (offer.answer === null) return t('verdict.unnamed');
+  return offer.answer.map(({ title, unit, decimals, rounded }, index) => {
+    const slot = offer.words?.slots[index];
+    const key = `${index} ${title}`;
+    if (slot?.kind !== 'number') return <Text key={key}>{title}</Text>;
+    const values = { column: title, step: localDecimal(decimalText(1n, decimals), language), unit: unitForPeople(unit) };
+    const claims = claimsInUnit(slot, unit);
+    return (
+      <div key={key}>
+        <Text>{t(rounded ? 'verdict.rounded' : 'verdict.step', values)}</Text>
+        {claims.length > 0 && (
+          <Text size="small">{conditions({ version: 2, slots: [{ ...slot, asks: title, unit, claims }], keywords: [] })}</Text>
+        )}
+      </div>
+    );
+  });
+}
+
+/** Returns the conditions whose bounds are other numbers in `unit`, with those numbers. */
+function claimsInUnit(slot: Slot, unit: string): Slot['claims'] {
+  return slot.claims.flatMap((claim) => {
+    const bound = boundInUnit(slot, claim, unit);
+    if (bound === null) return [];
+    return 'atMost' in claim ? { ...claim, atMost: bound } : { ...claim, atLeast: bound };
+  });
+}
+
+/** Shows each sentence on a line of its own. */
+export function SaidLines({ lines }: { readonly lines: readonly Said[] }) {
+  const inWords = useSaid();
+  return (
+    <Stack gap={1}>
+      {[...new Set(lines.map(inWords))].map((line) => (
+        <Text key={line}>{line}</Text>
+      ))}
+    </Stack>
+  );
+}
+
+export function Doubts({ doubts }: { readonly doubts: readonly Said[] }) {
+  const t = useTexts('received');
+  return (
+    doubts.length > 0 && (
+      <Notice kind="warning" title={t('doubtTitle')}>
+        <SaidLines lines={doubts} />
+      </Notice>
+    )
+  );
+}

@@ -1,0 +1,83 @@
+/** Tests what an offer says about rounding, and what the buyer learns after delivery. */
+import { expect, test } from 'vitest';
+import { utf8 } from '../../../../../core/base/bytes.ts';
+import { english } from '../../../../../core/base/sentence.ts';
+import type { Column } from '../../../../../core/dataset/table/table.ts';
+import { answerOf } from '../../../../../core/proofs/conditions/answer.ts';
+import { type Requirement, WORDS_BYTES_MAX } from '../../../../../core/proofs/conditions/words.ts';
+import { offerNotes } from '../../../../../core/sharing/trade/offer-notes.ts';
+import { concealedIn, listedIn, roundingOf } from '../../../../../core/sharing/trade/stated-rounding.ts';
+import { describedOffer, statedIn, termsHash } from '../../../../../core/sharing/trade/terms-of-use.ts';
+
+const number = (title: string, decimals: number, rounded: boolean, unit = 'bar'): Column => ({
+  kind: 'number',
+  title,
+  unit,
+  decimals,
+  rounded,
+});
+const time: Column = { kind: 'time', title: 'Secret clock', unit: 's', decimals: 3, rounded: true };
+const columns = [time, number('Pressure', 2, true), number('Secret A', -6, true), number('Secret B', 1, false)];
+const asking = (count: number, unit = 'bar'): Requirement => ({
+  version: 2,
+  slots: Array.from({ length: count }, () => ({ asks: 'Pressure', kind: 'number', unit, claims: [] })),
+  keywords: [],
+});
+const extent = { rows: 100_000_000, period: ['2026-01-01', '2026-01-02'] as [string, string] };
+
+function offerOf(all: readonly Column[], positions: readonly number[]) {
+  const answer = answerOf(all, positions);
+  const words = describedOffer(answer, { terms: termsHash('Terms'), extent, rounding: roundingOf(all) }) as string;
+  const { rounding } = statedIn(words);
+  return { words, rounding, lines: offerNotes(asking(positions.length), answer, rounding).rounding.map(english) };
+}
+
+test('an offer states the rounding of every column, and names only the requested ones', () => {
+  const { words, rounding, lines } = offerOf(columns, [1]);
+  expect(JSON.parse(words).rounding).toEqual({ count: 3, time: { position: 0, decimals: 3 }, columns: '32f' });
+  expect(words).not.toContain('Secret');
+  expect(lines).toEqual([
+    expect.stringMatching(/"Pressure" were rounded to steps of 0\.01 bar/),
+    'The proof is about the rounded values.',
+    'The owner states that the times are rounded to steps of 0.001 s.',
+    'The owner states that column 3, which you did not request, is rounded to steps of 1000000.',
+  ]);
+  expect(concealedIn(rounding, [1], columns)).toEqual([]);
+});
+
+test('every possible step has its own character', () => {
+  const all = Array.from({ length: 39 }, (_, index) => number('x', index - 11, true));
+  expect([...listedIn(roundingOf(all)).values()]).toEqual(all.map(({ decimals }) => decimals));
+});
+
+test('an offer says that nothing is rounded only if the owner states it', () => {
+  const exact = [number('Pressure', 2, false)];
+  expect(offerOf(exact, [0]).lines).toEqual(['The owner states that no column is rounded.']);
+  const { rounding } = statedIn(JSON.stringify(answerOf(exact, [0])));
+  expect(offerNotes(asking(1), answerOf(exact, [0]), rounding).rounding.map(english)).toEqual([expect.stringContaining('does not say')]);
+});
+
+test('an offer of 1,024 rounded columns fits into the market, even with the longest titles and units', () => {
+  const wide = (title: string, unit: string) => Array.from({ length: 1024 }, () => number(title, -11, true, unit));
+  const last = Array.from({ length: 8 }, (_, index) => 1016 + index);
+  expect(offerOf(wide('Pressure', 'bar'), last).lines.at(-1)).toContain('the columns 1–1016, which');
+  const longest = wide('t'.repeat(298), 'u'.repeat(98));
+  const { words, rounding, lines } = offerOf(longest, last);
+  expect(utf8(words).length).toBe(WORDS_BYTES_MAX);
+  expect(lines.at(-1)).toContain(`more columns are rounded (${1016 - (rounding?.columns.length ?? 0)})`);
+  expect(concealedIn(rounding, last, longest)).toEqual([]);
+});
+
+test('the buyer finds rounding that the offer left out or stated as finer', () => {
+  const titles = (claimed: readonly Column[] | null) => concealedIn(claimed && roundingOf(claimed), [1], columns).map(({ title }) => title);
+  expect(titles(null)).toEqual(['Secret clock', 'Secret A']);
+  expect(titles(columns.with(0, { ...time, rounded: false }))).toEqual(['Secret clock']);
+  expect(titles(columns.with(2, number('', -6, false)))).toEqual(['Secret A']);
+  expect(titles(columns.with(2, number('', 4, true)))).toEqual(['Secret A']);
+  expect(titles(columns.with(2, number('', -6, false)).with(3, number('', 1, true)))).toEqual(['Secret A']);
+});
+
+test('an offer of a column in ppm for a request without a unit has a doubt', () => {
+  const { doubts } = offerNotes(asking(1, ''), answerOf([number('CO2', 0, false, '[ppm]')], [0]), null);
+  expect(doubts.map(english)).toEqual([expect.stringContaining('ppm')]);
+});
