@@ -1,15 +1,16 @@
 /**
  * Finds conflicts between a new offer and the user's earlier offers. Two offers of one dataset conflict if either offer is exclusive.
- * Datasets that were imported from the same file count as one dataset.
+ * Datasets that have rows in common count as one dataset.
  */
 import type { Hex } from '../base/bytes.ts';
 import { tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { type ExclusiveConflict, exclusiveConflict } from '../sharing/trade/exclusivity.ts';
 import type { DatasetUse, TradeRequest } from '../sharing/trade/market.ts';
 import { jointUse } from '../sharing/trade/markets.ts';
-import { datasets } from './datasets.ts';
+import type { DatasetMatch } from './matcher.ts';
 import type { Participant } from './participant.ts';
 import { sales } from './selling.ts';
+import { fileDatasets, sharedRowsFinder } from './shared-rows.ts';
 
 /** Returns the conflict that prevents offering the dataset at time `now`, or null. An offer does not conflict with itself. */
 export type ConflictFinder = (request: TradeRequest, datasetId: Hex, now: bigint) => ExclusiveConflict | null;
@@ -22,24 +23,27 @@ export async function conflictFinder(participant: Participant): Promise<Conflict
   const all = await sales(participant);
   const offered = new Set(all.map(({ datasetId }) => datasetId));
   const made = new Set(all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold').map(({ offerId }) => offerId));
-  const uses = new Map<Hex, DatasetUse>();
-  for (const copies of offered.size === 0 ? [] : await datasetsByFile(participant)) {
-    const use = jointUse(await Promise.all(copies.filter((copy) => offered.has(copy)).map((copy) => participant.trade.usageOf(copy))));
-    for (const copy of copies) uses.set(copy, use);
-  }
+  if (offered.size === 0) return () => null;
+  const uses = new Map<Hex, DatasetUse>(
+    await Promise.all([...offered].map(async (id) => [id, await participant.trade.usageOf(id)] as const)),
+  );
+  const sharingRows = await sharedRowsFinder(participant);
   return (request, datasetId, now) => {
-    const use = uses.get(datasetId);
-    const conflict = use === undefined ? null : exclusiveConflict(use, request, now);
-    return conflict === null || made.has(String(tradeOfferId(request.requestId, datasetId))) ? null : conflict;
+    const conflict = exclusiveConflict(jointUse(sharingRows(datasetId).flatMap((each) => uses.get(each) ?? [])), request, now);
+    return made.has(String(tradeOfferId(request.requestId, datasetId))) ? null : conflict;
   };
 }
 
-async function datasetsByFile(participant: Participant): Promise<Hex[][]> {
-  const tables = await participant.tables;
-  const ids = (await datasets(participant)).filter(({ version }) => version === 2).map(({ datasetId }) => datasetId);
-  // Datasets are grouped by their source file. A damaged dataset forms its own group, because its source file is unknown.
-  // The matcher (matcher.ts) reports such a dataset as unreadable.
-  const documents = await Promise.allSettled(ids.map((datasetId) => tables.document(datasetId)));
-  const files = documents.map((document) => (document.status === 'fulfilled' ? document.value.original?.sha256 : undefined));
-  return [...Map.groupBy(ids, (datasetId, place) => files[place] ?? datasetId).values()];
+/**
+ * Returns a function that says whether a match needs no further offer. That is so if the dataset is offered or sold for the request.
+ * It is also so if the dataset lacks a unit, and its copy is offered or sold instead. Works offline.
+ */
+export async function answerFinder(participant: Participant): Promise<(requestId: Hex, match: DatasetMatch) => boolean> {
+  const made = (await sales(participant)).filter((sale) => (sale.state === 'ended' ? sale.outcome !== 'unsold' : sale.state === 'offered'));
+  const files = new Map((made.length === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
+  return (requestId, { datasetId, verdict }) => {
+    const file = verdict === 'no-unit' ? files.get(datasetId) : undefined;
+    const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && files.get(offered) === file);
+    return made.some((sale) => sale.requestId === requestId && isSame(sale.datasetId));
+  };
 }

@@ -4,7 +4,7 @@ import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Said } from '../../core/base/sentence.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../../core/services/buying.ts';
-import { conflictFinder } from '../../core/services/dataset-uses.ts';
+import { answerFinder, conflictFinder } from '../../core/services/dataset-uses.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { closeRequest } from '../../core/services/request-closing.ts';
 import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/selling.ts';
@@ -57,8 +57,10 @@ export async function openRequests(vault: Vault): Promise<{ requirement: Require
   const now = await timeNow(vault);
   const own = await datasets(participant);
   const conflictOf = online && (await whileOnline(() => chain.once('conflicts', () => conflictFinder(participant)), undefined));
+  const isAnswered = await answerFinder(participant);
   const matchesOf = async (known: KnownRequest): Promise<MatchView[]> =>
     (await vault.matcher.matches(known, isOwn(vault, known.request.buyer) ? [] : own)).map((match) => {
+      if (isAnswered(known.request.requestId, match)) return { ...match, verdict: 'answered' };
       const conflict = matchingVerdicts.includes(match.verdict) ? conflictOf?.(known.request, match.datasetId, now) : null;
       return { ...match, verdict: conflict ?? match.verdict };
     });

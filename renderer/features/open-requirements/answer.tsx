@@ -134,7 +134,7 @@ function NextStep({
   const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
   // The owner's consent is tied to the words that were shown, so another choice of columns asks again.
   const [accepted, setAccepted] = useState('');
-  if (verdict === 'reserved' || verdict === 'sold' || verdict === 'offered') {
+  if (verdict === 'answered' || verdict === 'reserved' || verdict === 'sold' || verdict === 'offered') {
     return (
       <Step kind="info" title={t('conflict.title')} text={t(`conflict.${verdict}`)}>
         {verdict === 'sold' ? (

@@ -30,20 +30,24 @@ const order: readonly Fit[] = ['fits', 'nearly', 'no'];
 const rankOf = ({ verdict, ready }: MatchView) => 2 * matchView.shape.verdict.options.indexOf(verdict) + (ready ? 0 : 1);
 
 /**
- * Returns the ids of requests for which the user has made an offer.
+ * Returns the ids of requests for which the user has made an offer, of any dataset or of `datasetId`.
  * An offer does not count if it ended unsold, because the user can make that offer again.
  */
-export function offeredRequests(offers: readonly OfferView[]): ReadonlySet<string> {
-  return new Set(offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold').map(({ requestId }) => requestId));
+export function offeredRequests(offers: readonly OfferView[], datasetId: string | null): ReadonlySet<string> {
+  const own = offers.filter(({ side, chainState }) => side === 'owner' && chainState !== 'unsold');
+  return new Set(own.filter((offer) => datasetId === null || offer.datasetId === datasetId).map(({ requestId }) => requestId));
 }
 
 /**
  * Returns the requests for which the user has a suitable dataset: one whose `Fit` is `fits` or `nearly`.
- * Leaves out requests for which the user has already made an offer.
+ * A dataset does not count for a request for which it is already offered.
  */
 export function matchingRequests(all: readonly OpenRequirement[], offers: readonly OfferView[]): readonly OpenRequirement[] {
-  const offered = offeredRequests(offers);
-  return listed(all, 'can-meet', offered).filter(({ requirement }) => !offered.has(requirement.requestId));
+  const left = all.map(({ requirement, matches }) => {
+    const made = offers.filter(({ requestId }) => requestId === requirement.requestId);
+    return { requirement, matches: matches.filter(({ datasetId }) => offeredRequests(made, datasetId).size === 0) };
+  });
+  return listed(left, 'can-meet', new Set());
 }
 
 /** Returns all requests. Each request keeps only its match result for the dataset `datasetId`. */

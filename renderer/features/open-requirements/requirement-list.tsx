@@ -37,7 +37,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
   const offers = useCall('offer.list', {});
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<RequirementFilter>(datasetId === null ? 'all' : 'can-meet');
-  const offered = offeredRequests((offers.data ?? []).filter((offer) => datasetId === null || offer.datasetId === datasetId));
+  const offered = offeredRequests(offers.data ?? [], datasetId);
   const columns = useColumns(offered, selected === null);
   const text = useRequirementText();
   const base = datasetId === null ? '/open-requirements' : `/open-requirements/for/${datasetId}`;
@@ -132,7 +132,9 @@ function useColumns(offered: ReadonlySet<string>, isWide: boolean): readonly Dat
       header: t('column.fit'),
       width: '6rem',
       cell: (entry) => {
-        const fit = offered.has(entry.requirement.requestId) ? 'offered' : bestFit(entry.matches);
+        const best = bestFit(entry.matches);
+        const isAnswered = offered.has(entry.requirement.requestId) || entry.matches.some(({ verdict }) => verdict === 'answered');
+        const fit = isAnswered && best === 'no' ? 'offered' : best;
         return <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>;
       },
     },

@@ -15,7 +15,14 @@ import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/feat
 import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/grants/offer-turn.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { bestFit, closedBecause, fitOf, listed, rankedMatches } from '../../../../renderer/features/open-requirements/matching.ts';
+import {
+  bestFit,
+  closedBecause,
+  fitOf,
+  listed,
+  matchingRequests,
+  rankedMatches,
+} from '../../../../renderer/features/open-requirements/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
 const obstacle = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
@@ -117,6 +124,13 @@ describe('open requirements', () => {
     expect(ids('all')).toEqual(['9', '8', '7']);
     expect(ids('can-meet')).toEqual(['9', '8']);
     expect(ids('offered')).toEqual(['7']);
+  });
+
+  test('still match a new dataset after another dataset was offered for them', () => {
+    const [sold, fresh] = [match({ verdict: 'answered' }), match({ datasetId: id32('c') })];
+    const drafted = [{ side: 'owner', chainState: 'none', requestId: requirement().requestId, datasetId: sold.datasetId } as OfferView];
+    const count = (...matches: MatchView[]) => matchingRequests([{ requirement: requirement(), matches }], drafted).length;
+    expect([count(sold), count(match()), count(sold, fresh), fitOf(sold)]).toEqual([0, 0, 1, 'no']);
   });
 
   test('give the reason if the owner cannot make an offer', () => {
