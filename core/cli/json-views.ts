@@ -4,6 +4,7 @@
  */
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
+import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
@@ -59,11 +60,12 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
 export function trialView(tried: readonly TriedSlot[], unitsAccepted = false) {
   return tried.map(({ slot, position, unit, fits, doubt, claims }) => {
     const counts = doubt === null || unitsAccepted;
+    const reason = fits ? doubt : misreadUnit(slot);
     return {
       asks: slot.asks,
       column: position === null ? null : position + 1,
       fits: fits && counts,
-      doubt: doubt && english(doubt),
+      doubt: reason && english(reason),
       conditions: claims.map(({ claim, holds, found, own }) => ({
         ...claim,
         holds: holds && counts,

@@ -1,12 +1,39 @@
-/** Turns the options of `vouchsafe requirement publish` into a requirement. */
-import { parseRequirement, type Requirement } from '../proofs/conditions/words.ts';
+/** Turns the options of `vouchsafe requirement publish` into a requirement and its terms, and repeats them in words. */
+import { english } from '../base/sentence.ts';
+import { askedUnit } from '../proofs/conditions/asked-unit.ts';
+import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
+import type { StoredTerms } from '../sharing/trade/request-workflow.ts';
 import { parseRequirementDocument } from '../version-1/requirement-document.ts';
 import { numberSlot, requirementOfDocument, timeSlot } from '../version-1/requirement-words.ts';
-import { argumentInvalid, jsonFile, wholeNumber } from './arguments.ts';
-import { warn, warnIgnored } from './output.ts';
+import { argumentInvalid, formatCoins, jsonFile, numberArgument, parseCoins, timeArgument, timeInWords, wholeNumber } from './arguments.ts';
+import { tell, warn, warnIgnored } from './output.ts';
 import type { PublishOptions } from './requirement-actions.ts';
+import { claimWords, DAY_SECONDS, slotName } from './trade-words.ts';
 
-export const DAY_SECONDS = 24 * 3600;
+/** The market refuses a deadline that is further away. */
+const DAYS_MAX = 366;
+
+/** Reads the price and the deadlines. `now` is in Unix seconds. */
+export function termsAsked(options: PublishOptions, now: number): StoredTerms {
+  const deadline = now + wholeNumber(options.days, '--days', 1, DAYS_MAX) * DAY_SECONDS;
+  const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
+  const exclusiveUntil = Math.floor((exclusive?.atMs ?? 0) / 1000);
+  if (exclusive !== null && exclusiveUntil <= deadline)
+    throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${timeInWords(deadline * 1000)}`);
+  return { price: parseCoins(options.price, '--price').toString(), deadline, exclusiveUntil, everyReading: true };
+}
+
+/** Says how the options were understood. A published request cannot be changed. */
+export function tellRequest({ title, slots, keywords }: Requirement, { price, deadline, exclusiveUntil }: StoredTerms): void {
+  tell(`You ask for${title ? ` "${title}"` : ''}:`);
+  for (const slot of slots) {
+    tell(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
+    for (const claim of slot.claims) tell(`    ${claimWords(slot, claim)}`);
+  }
+  if (keywords.length > 0) tell(`  Keywords: ${keywords.join(', ')}`);
+  tell(`You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${timeInWords(deadline * 1000)}.`);
+  if (exclusiveUntil > 0) tell(`Data that you buy may be sold to nobody else until ${timeInWords(exclusiveUntil * 1000)}.`);
+}
 
 /**
  * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
@@ -18,25 +45,52 @@ export async function requirementAsked(options: PublishOptions): Promise<Require
   warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
   for (const step of ['grant', 'deliver', 'confirm'] as const)
     warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');
-  const requirement = checked({ ...(await conditionsAsked(options)), ...(options.title ? { title: options.title } : {}) });
+  const asked = await conditionsAsked(options);
+  const requirement = checked({ ...asked, slots: asked.slots.map(understood), ...(options.title ? { title: options.title } : {}) });
   if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');
   return requirement;
 }
 
+/** Reads the unit and the times of a slot as the app's form does. */
+function understood(slot: RequirementSlot): RequirementSlot {
+  if (slot.kind !== 'number') return { ...slot, claims: slot.claims.map(withExactTime) };
+  const { unit, choices, note } = askedUnit(slot.asks, slot.unit);
+  if (choices.length > 0)
+    throw argumentInvalid(`the unit of "${slot.asks}" has more than one meaning. Give one of these units: "${choices.join('", "')}"`);
+  if (note !== null) warn(english(note));
+  return { ...slot, unit };
+}
+
+function withExactTime(claim: Claim): Claim {
+  const { fact } = claim;
+  if (fact !== 'earliest' && fact !== 'latest') return claim;
+  const { text } = timeArgument(boundOf(claim), `the condition "${fact}"`, 'atMost' in claim ? 'end' : 'start');
+  return 'atMost' in claim ? { fact, atMost: text } : { fact, atLeast: text };
+}
+
 async function conditionsAsked(options: PublishOptions): Promise<Requirement> {
+  const { column, unit, between, mean, timeFrom, timeTo, minRows, minDays } = options;
   if (options.file !== undefined) {
+    const others = { column, unit: unit || undefined, between, mean, 'time-from': timeFrom, 'time-to': timeTo };
+    for (const [name, value] of Object.entries(others)) warnIgnored(`--${name}`, value, 'the conditions come from --file');
     const content = await jsonFile(options.file, 'a request');
     if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
     return checked(content);
   }
-  const { column, between, mean, timeFrom, timeTo, minRows, minDays } = options;
   if (column === undefined || between?.length !== 2)
     throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
   if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
   if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to must be used together');
   const days = wholeNumber(minDays, '--min-days');
-  const time = timeSlot(timeFrom, timeTo, days * DAY_SECONDS);
-  const number = numberSlot({ name: column, unit: options.unit, between, mean }, wholeNumber(minRows, '--min-rows'));
+  const from = timeFrom === undefined ? undefined : timeArgument(timeFrom, '--time-from', 'start');
+  const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');
+  if (from && to && from.atMs > to.atMs) throw argumentInvalid('--time-from must not be after --time-to');
+  const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS);
+  const bounds = {
+    between: between.map((bound) => numberArgument(bound, '--between')),
+    mean: mean?.map((bound) => numberArgument(bound, '--mean')),
+  };
+  const number = numberSlot({ name: column, unit, ...bounds }, wholeNumber(minRows, '--min-rows'));
   return checked({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
 }
 

@@ -5,15 +5,17 @@ import { english } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
 import { FIRST_MEASURE, placeOfFact } from '../dataset/table/facts.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
-import { unitAsked } from '../proofs/conditions/encoding.ts';
+import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
+import { timeOfBound } from '../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../proofs/conditions/in-unit.ts';
 import { isMet, type TriedSlot } from '../proofs/conditions/trial.ts';
-import { boundOf, type Claim, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../proofs/conditions/words.ts';
 import type { Participant } from '../services/participant.ts';
 import { requireUpgraded, tradesByVersion2 } from '../services/trade-tools.ts';
 import type { Network } from '../sharing/network-file.ts';
 import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
 import { type TradeSide, turnOf } from '../sharing/trade/turn.ts';
+import { timeInWords } from './arguments.ts';
 import { addResult, formatSeconds, print, tell } from './output.ts';
 import { checkClause, judgesClause } from './trust-words.ts';
 import { command } from './turns.ts';
@@ -106,7 +108,8 @@ export function endWords(state: SaleState, side: TradeSide): string {
 
 /** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
 export function turnWords(network: Network, offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
-  if (offer === null) return `Not on the chain yet. Your turn: ${command(`offer continue ${offerId}`, home)}`;
+  if (offer === null)
+    return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${command(`offer continue ${offerId}`, home)}` : "The owner's turn."}`;
   const { actions, until } = turnOf(side, offer, now);
   const [action] = actions;
   const by = until === null ? '' : `, until ${formatSeconds(until)}`;
@@ -114,13 +117,23 @@ export function turnWords(network: Network, offer: TradeOffer | null, offerId: s
     return `The offer has timed out. Settle it with: ${command(`${side === 'owner' ? 'offer continue' : 'purchase receive'} ${offerId}`, home)}`;
   if (action === 'buy') return `Your turn${by}: ${command(`purchase accept ${offerId}`, home)}`;
   if (action === 'receive')
-    return `Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, ${checkClause(network, offer.market)}.`;
+    return `If you do nothing, ${checkClause(network, offer.market)}. Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}`;
   if (action === 'take-back')
     return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${command(`offer revoke ${offerId}`, home)}`;
   if (until !== null)
     return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(network, offer.market) ?? 'the operator checks the data'}.`;
-  return `${offer.state === 'paid' ? 'Paid.' : endWords(offer.state, side)} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
+  const end = offer.state === 'paid' ? 'Paid.' : endWords(offer.state, side);
+  if (repaid[side].includes(offer.state)) return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
+  return offer.state === 'paid' ? `${end} Get the data with: ${command(`purchase receive ${offerId}`, home)}` : end;
 }
+
+/** The outcomes in which the market credits coins to each side. */
+const repaid: Readonly<Record<TradeSide, readonly SaleState[]>> = {
+  owner: ['paid', 'no-verdict', 'unsold'],
+  buyer: ['at-fault', 'no-verdict'],
+};
+
+export const DAY_SECONDS = 24 * 3600;
 
 const factWords: Readonly<Record<string, string>> = {
   values: 'values',
@@ -146,29 +159,38 @@ const factWords: Readonly<Record<string, string>> = {
   share: 'rows per million with the most frequent text',
 };
 
-/** Appends the unit to a figure, if the claim is about a measurement. */
-function withUnit(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
-  const isMeasure = (placeOfFact(kind, fact) ?? 0) >= FIRST_MEASURE && fact !== 'earliest' && fact !== 'latest';
-  return isMeasure && unit !== '' ? `${figure} ${unitForPeople(unit)}` : figure;
+/** Formats a figure of a claim. A time gets its zone, and a measurement gets `unit`. */
+function figureWords(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
+  if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : timeInWords(timeOfBound(figure));
+  if ((placeOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
+  const days = kind === 'time' ? Number(figure) / DAY_SECONDS : 0;
+  return Number.isInteger(days) && days > 0 ? `${days} ${days === 1 ? 'day' : 'days'}` : `${figure} ${unitForPeople(unit)}`;
 }
 
 /** Describes one condition. If the column's `unit` gives another number, adds that number: "at most 3 bar (43.51 psi)". */
 export function claimWords(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
-  const bound = withUnit(boundOf(claim), slot, claim, unitAsked(slot));
-  const converted = own === null ? '' : ` (${withUnit(own, slot, claim, unit)})`;
+  const bound = figureWords(boundOf(claim), slot, claim, unitAsked(slot));
+  const converted = own === null ? '' : ` (${figureWords(own, slot, claim, unit)})`;
   return `${factWords[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
+}
+
+/** Names a requested column, with its unit. */
+export function slotName(slot: RequirementSlot): string {
+  const unit = slot.kind === 'number' && slot.unit !== '' ? ` (${unitForPeople(slot.unit)})` : '';
+  return `${slot.asks || slot.kind}${slot.asks.endsWith(unit) ? '' : unit}`;
 }
 
 /** Describes a requirement in one line. */
 export function requirementLine({ title, slots, keywords }: Requirement): string {
-  const lines = slots.map((slot) => {
-    const claims = slot.claims.map((claim) => claimWords(slot, claim));
-    const unit = slot.kind === 'number' && slot.unit !== '' ? ` (${unitForPeople(slot.unit)})` : '';
-    return `${slot.asks || slot.kind}${slot.asks.endsWith(unit) ? '' : unit}: ${claims.join(', ') || 'any'}`;
-  });
+  const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ') || 'any'}`);
   return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
     .map(visibleLine)
     .join('; ');
+}
+
+/** Warns about a published request whose units keep the right data from fitting. */
+export function printMisread({ slots }: Requirement): void {
+  for (const sentence of slots.flatMap((slot) => misreadUnit(slot) ?? [])) print(`  ${visibleLine(english(sentence))}`);
 }
 
 /**
@@ -179,7 +201,9 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): 
   const line = (mark: string, text: string) => print(`  ${mark}  ${visibleLine(text)}`);
   for (const { slot, position, unit, fits, doubt, claims } of tried) {
     const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
-    if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
+    const misread = misreadUnit(slot);
+    if (!fits && misread !== null) line('FAILS', english(misread));
+    else if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
     else if (!fits)
       line(
         'FAILS',
@@ -187,8 +211,8 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): 
       );
     if (doubt !== null) line('DOUBT', english(doubt));
     for (const { claim, holds, found, own } of fits ? claims : []) {
-      const asked = found === null ? null : withUnit(found, slot, claim, unitAsked(slot));
-      const recorded = own === null ? null : withUnit(own.found, slot, claim, unit);
+      const asked = found === null ? null : figureWords(found, slot, claim, unitAsked(slot));
+      const recorded = own === null ? null : figureWords(own.found, slot, claim, unit);
       const value = recorded === null ? asked : doubt === null ? `${asked} (${recorded})` : recorded;
       const mark = !holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT';
       line(mark, `${slot.asks}: ${claimWords(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);

@@ -17,10 +17,11 @@ import { type Hex, toHex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { Commitment } from '../dataset/table/commitment.ts';
 import { answerOf } from '../proofs/conditions/answer.ts';
+import { columnsAsked } from '../proofs/conditions/columns-asked.ts';
 import { encodeSlots, readPublishedRequirement } from '../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { type ReadingsProofs, readingsProofs, requirementStatement } from '../proofs/conditions/statements.ts';
-import { columnsAsked, isMet, type TriedSlot, tryRequirement } from '../proofs/conditions/trial.ts';
+import { isMet, type TriedSlot, tryColumns } from '../proofs/conditions/trial.ts';
 import { publishedWords, type Requirement } from '../proofs/conditions/words.ts';
 import { datasetIdOf } from '../proofs/identifiers.ts';
 import type { ProvedStatement } from '../proofs/proof.ts';
@@ -311,13 +312,16 @@ export async function tryRequest(
   const { requirement } = await requestNamed(participant, requestId);
   const dataset = await datasetNamed(participant, datasetId);
   const tables = await participant.tables;
-  const positions = chosen ?? columnsAsked(requirement, (await tables.document(datasetId)).columns);
-  const slots = tryRequirement(requirement, await tables.commitment(dataset, transferOf(participant, watch)), positions);
+  const { columns } = await tables.document(datasetId);
+  const committed = (await tables.commitment(dataset, transferOf(participant, watch))).columns;
+  const known = columns.map((column, position) => ({ ...column, facts: committed[position]?.facts ?? [] }));
+  const slots = tryColumns(requirement, known, chosen ?? columnsAsked(requirement, columns));
   return { holds: isMet(slots), slots };
 }
 
 /**
  * Drafts the offer of a dataset for a request. An offer that has ended unsold can be made again.
+ * A column with a doubtful unit is offered only if `acceptUnits` is set.
  * @throws AppError `OFFER_NOT_MET`, `DATASET_NOT_READY`
  */
 export async function draftSale(
@@ -326,8 +330,9 @@ export async function draftSale(
   datasetId: Hex,
   {
     columns: chosen,
+    acceptUnits = false,
     breaksExclusive = false,
-  }: { readonly columns?: readonly number[] | undefined; readonly breaksExclusive?: boolean } = {},
+  }: { readonly columns?: readonly number[] | undefined; readonly acceptUnits?: boolean; readonly breaksExclusive?: boolean } = {},
 ): Promise<SaleWork> {
   const { documents } = participant;
   const dataset = await readyTable(participant, datasetId);
@@ -343,10 +348,10 @@ export async function draftSale(
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     });
   await unlessOffline(participant.requireLive(dataset.pseudonymIndex, 'owner'));
-  const { holds, slots } = await tryRequest(participant, requestId, datasetId, chosen);
-  if (!holds)
+  const { slots } = await tryRequest(participant, requestId, datasetId, chosen);
+  if (!isMet(slots, acceptUnits))
     throw new AppError('OFFER_NOT_MET', {
-      what: 'The data does not meet the request.',
+      what: slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt ?? 'The data does not meet the request.',
       consequence: 'Nothing was proved, offered or sent.',
       remedy: 'Check which condition fails. Choose other columns, other data or another request.',
     });

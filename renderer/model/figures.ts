@@ -3,11 +3,11 @@ import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 
 /** Formats a decimal string such as `-1234.50` with the language's separators, without rounding. */
 export function localDecimal(text: string, language: string): string {
-  const match = /^(-?)(\d+)(?:\.(\d+))?$/.exec(text);
+  const match = /^(-?)(\d+)(?:\.(\d+))?(e[+-]?\d+)?$/i.exec(text);
   if (match === null) return text;
-  const [, minus = '', whole = '', fraction] = match;
+  const [, minus = '', whole = '', fraction, exponent = ''] = match;
   const grouped = new Intl.NumberFormat(language).format(BigInt(whole));
-  return `${minus === '' ? '' : '−'}${grouped}${fraction === undefined ? '' : `${decimalMark(language)}${fraction}`}`;
+  return `${minus === '' ? '' : '−'}${grouped}${fraction === undefined ? '' : `${decimalMark(language)}${fraction}`}${exponent}`;
 }
 
 /** Formats an integer with the language's thousands separators. */
@@ -45,17 +45,17 @@ const units = [
   ['millisecond', 1],
 ] as const;
 
-/** Formats a duration in its two largest units, such as "2 days 3 hours". */
-export function localDuration(milliseconds: number, language: string): string {
+/** Formats a duration in its largest units, such as "2 days 3 hours". Pass `Infinity` as `unitsMax` to leave nothing out. */
+export function localDuration(milliseconds: number, language: string, unitsMax = 2): string {
   const start = units.findIndex(([, size]) => milliseconds >= size);
   const first = start < 0 ? units.length - 1 : start;
   let rest = milliseconds;
   const words: string[] = [];
-  for (const [unit, size] of units.slice(first, first + 2)) {
-    const count = Math.floor(rest / size);
+  for (const [unit, size] of units.slice(first, first + unitsMax)) {
+    const count = size === 1 ? rest : Math.floor(rest / size);
     rest -= count * size;
     if (count === 0 && words.length > 0) continue;
-    words.push(new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long' }).format(count));
+    words.push(new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long', maximumFractionDigits: 6 }).format(count));
   }
   return words.join(' ');
 }

@@ -133,9 +133,9 @@ export function figureText(claim: Claim, unit: string, language: string, text = 
   if (['values', 'empty', 'different', 'hours'].includes(fact)) return /^\d+$/.test(text) ? localInteger(BigInt(text), language) : text;
   if (fact === 'emptyPerMillion' || fact === 'share')
     return new Intl.NumberFormat(language, { style: 'percent', maximumFractionDigits: 4 }).format(Number(text) / 1e6);
-  if (text.endsWith(fact === 'latest' ? 'T23:59:59.999Z' : 'T00:00:00Z')) return utcDay(text, language);
+  if (text.endsWith('atMost' in claim ? 'T23:59:59.999Z' : 'T00:00:00Z')) return utcDay(text, language);
   if (fact === 'earliest' || fact === 'latest') return utcTime(text, language);
-  if (fact === 'longestGap' || fact === 'span') return localDuration(Math.round(Number(text) * 1000), language);
+  if (fact === 'longestGap' || fact === 'span') return localDuration(Number(`${text}e3`), language, Infinity);
   return unit === '' ? localDecimal(text, language) : `${localDecimal(text, language)} ${unit}`;
 }
 

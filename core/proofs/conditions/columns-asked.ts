@@ -1,25 +1,35 @@
 /** Finds the columns that a requirement asks for by their titles. */
 import type { Column } from '../../dataset/table/table.ts';
-import type { Requirement } from './words.ts';
+import { unitInSi } from '../../dataset/table/units.ts';
+import { titleWithoutUnit } from '../../dataset/units/titles.ts';
+import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
-/** Returns, for each slot, the position of the column with the requested title, or null if there is no such column. */
-export function columnsAsked(
-  { slots }: Requirement,
-  columns: readonly Pick<Column, 'kind' | 'title' | 'unit'>[],
-): readonly (number | null)[] {
-  const taken = new Set<number>();
-  return slots.map(({ asks, kind }) => {
-    const found = columns.findIndex((column, position) => column.kind === kind && !taken.has(position) && isSameTitle(column.title, asks));
-    if (found === -1 && kind !== 'time') return null;
-    // A table has at most one time column, so that column matches even if its title differs.
-    const position = found === -1 ? columns.findIndex((column) => column.kind === 'time') : found;
-    if (position === -1 || taken.has(position)) return null;
-    taken.add(position);
-    return position;
-  });
-}
+type Titled = Pick<Column, 'kind' | 'title' | 'unit'>;
 
-function isSameTitle(title: string, asked: string): boolean {
-  const plain = (text: string) => text.normalize('NFC').trim().toLowerCase();
-  return plain(title) === plain(asked);
+const plain = (text: string) => text.normalize('NFC').trim().toLowerCase();
+const isNamed = ({ asks }: RequirementSlot, { title }: Titled) => plain(titleWithoutUnit(title)) === plain(titleWithoutUnit(asks));
+
+/** The ways in which a column can be the requested one, best first. */
+const rules: readonly ((slot: RequirementSlot, column: Titled) => boolean)[] = [
+  ({ asks }, { title }) => plain(title) === plain(asks),
+  (slot, column) => isNamed(slot, column) && column.unit === unitAsked(slot),
+  (slot, column) => isNamed(slot, column) && unitInSi(column.unit).si === unitInSi(unitAsked(slot)).si,
+  isNamed,
+  // A table has at most one time column, so that column matches even if its title differs.
+  ({ kind }) => kind === 'time',
+];
+
+/**
+ * Returns, for each slot, the position of the column with the requested title, or null if there is no such column.
+ * A unit in either title is ignored, so `Pressure` finds `Pressure [bar]`.
+ */
+export function columnsAsked({ slots }: Requirement, columns: readonly Titled[]): readonly (number | null)[] {
+  const chosen: (number | null)[] = slots.map(() => null);
+  for (const rule of rules)
+    for (const [index, slot] of slots.entries()) {
+      if (chosen[index] !== null) continue;
+      const found = columns.findIndex((column, position) => column.kind === slot.kind && !chosen.includes(position) && rule(slot, column));
+      if (found !== -1) chosen[index] = found;
+    }
+  return chosen;
 }

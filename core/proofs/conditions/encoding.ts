@@ -10,7 +10,7 @@ import { quantityOf, SI_DECIMALS } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE, placeOfFact, textNumber } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
-import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX } from './words.ts';
+import { CLAIMS_MAX, type Claim, parseRequirement, type Requirement, type RequirementSlot, SLOTS_MAX, unitAsked } from './words.ts';
 
 /** One claim. `most` is true for an upper bound. All fields of an unused claim are zero. */
 export interface EncodedClaim {
@@ -60,11 +60,6 @@ function filled(claims: readonly EncodedClaim[]): readonly EncodedClaim[] {
   return Array.from({ length: CLAIMS_MAX }, (_, index) => claims[index] ?? unusedClaim);
 }
 
-/** Returns the unit in which the buyer wrote the bounds of a slot. */
-export function unitAsked(slot: RequirementSlot): string {
-  return slot.kind === 'number' ? slot.unit : 's';
-}
-
 function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
   const fact = placeOfFact(slot.kind, claim.fact) as number;
   const most = 'atMost' in claim;
@@ -81,8 +76,7 @@ function encodeClaim(slot: RequirementSlot, claim: Claim): EncodedClaim {
 function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, text: string, most: boolean): bigint | null {
   if (name === 'mostFrequent') return textNumber(text.normalize('NFC').trim());
   if (name === 'earliest' || name === 'latest') {
-    const [, day, clock = '00:00', zone = 'Z'] = timePattern.exec(text) ?? [];
-    const time = day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${zone}`);
+    const time = timeOfBound(text);
     return Number.isNaN(time) ? null : BigInt(time) * powerOfTen(SI_DECIMALS - 3);
   }
   const [, sign = '', whole, decimals = ''] = decimalPattern.exec(text) ?? [];
@@ -97,6 +91,12 @@ function boundOf(slot: RequirementSlot, { fact: name }: Claim, fact: number, tex
   const bound = (most ? ceilDivide : floorDivide)(numerator, denominator);
   const moved = (bound * denominator - numerator) * PARTS;
   return moved * moved > numerator * numerator ? null : bound;
+}
+
+/** Returns the time that a proof uses for a bound, in Unix milliseconds, or NaN. A date alone means the start of that day. */
+export function timeOfBound(text: string): number {
+  const [, day, clock = '00:00', zone = 'Z'] = timePattern.exec(text) ?? [];
+  return day === undefined ? Number.NaN : Date.parse(`${day}T${clock}${zone}`);
 }
 
 /** Computes the hash that identifies a requirement in contracts and proofs. The `requirement` circuit and the docs call this hash `h`. */

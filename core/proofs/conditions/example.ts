@@ -22,8 +22,8 @@ import { FIRST_MEASURE } from '../../dataset/table/facts.ts';
 import { ceilDivide, floorDivide, greater, lesser } from '../../dataset/table/integers.ts';
 import { decimalsOf, INTEGER_END } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
-import { type EncodedSlot, encodeSlots, unitAsked } from './encoding.ts';
-import type { Requirement, RequirementSlot } from './words.ts';
+import { type EncodedSlot, encodeSlots } from './encoding.ts';
+import { type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
 const MILLION = 1_000_000n;
 /**

@@ -2,6 +2,7 @@
 import { decimalText, FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
 import { floorDivide, powerOfTen } from '../../dataset/table/integers.ts';
 import { type Fraction, unitInSi } from '../../dataset/table/units.ts';
+import { isSameUnit } from '../../dataset/units/spelling.ts';
 import { boundOf, type Claim, type RequirementSlot } from './words.ts';
 
 /** The least number of decimal places and of significant digits that a figure keeps. */
@@ -19,15 +20,14 @@ const boundPrecision: Precision = { decimals: 2, digits: 4 };
  */
 export function boundInUnit(slot: RequirementSlot, claim: Claim, unit: string, found?: Fraction): string | null {
   const bound = exactDecimal(boundOf(claim));
-  if (slot.kind !== 'number' || bound === null || (placeOfFact('number', claim.fact) ?? 0) < FIRST_MEASURE) return null;
-  if (unitInSi(slot.unit).si !== unitInSi(unit).si || isSameScale(slot.unit, unit)) return null;
+  if (slot.kind !== 'number' || bound === null || !isMeasurement(claim)) return null;
+  if (unitInSi(slot.unit).si !== unitInSi(unit).si || isSameUnit(slot.unit, unit)) return null;
   return figureOf(inUnit(bound, slot.unit, unit), boundPrecision, found);
 }
 
-/** Returns whether a number means the same to a proof in both units. */
-export function isSameScale(left: string, right: string): boolean {
-  const [a, b] = [unitInSi(left), unitInSi(right)];
-  return a.si === b.si && order(a.factor, b.factor) === 0 && order(a.offset, b.offset) === 0;
+/** Returns whether a claim about a number column has its bound in the column's unit. */
+export function isMeasurement({ fact }: Claim): boolean {
+  return (placeOfFact('number', fact) ?? 0) >= FIRST_MEASURE;
 }
 
 /** Converts a value exactly. Both units must have the same SI unit. */

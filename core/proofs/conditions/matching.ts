@@ -4,6 +4,7 @@
  */
 import { columnsAsked } from './columns-asked.ts';
 import { isMet, type KnownColumn, tryColumns } from './trial.ts';
+import { titleAllows } from './unit-doubt.ts';
 import type { Requirement } from './words.ts';
 
 /**
@@ -31,7 +32,8 @@ export function matchOf(requirement: Requirement, columns: readonly KnownColumn[
     columns.map((column, position): Match['verdict'] => {
       const isNamed = named[index] === position;
       if (column.kind !== slot.kind || (!isNamed && (named[index] !== null || named.includes(position)))) return 'no-column';
-      const unit = isNamed && slot.kind === 'number' && column.unit === '' ? slot.unit : column.unit;
+      const unit =
+        isNamed && slot.kind === 'number' && column.unit === '' && titleAllows(column.title, slot.unit) ? slot.unit : column.unit;
       const [tried] = tryColumns({ ...requirement, slots: [slot] }, [{ ...column, unit }], [0]);
       if (tried?.fits !== true) return 'no-column';
       if (!isMet([tried])) return isMet([tried], true) ? 'doubt' : 'fails';

@@ -8,7 +8,7 @@ import type { Requirement } from './words.ts';
 
 /**
  * Returns all columns, with the missing units filled in. Returns null in these cases:
- * - No unit is missing.
+ * - No unit is missing, or a column's title says another unit.
  * - The columns would not meet the requirement even with the requested units.
  * - A requested unit would break a limit of the table format, for example because the column's values would be too large in SI units.
  */

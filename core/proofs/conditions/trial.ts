@@ -4,14 +4,14 @@
  */
 import type { Sentence } from '../../base/sentence.ts';
 import { describe } from '../../dataset/table/commitment.ts';
-import { FIRST_MEASURE } from '../../dataset/table/facts.ts';
+import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { Fraction } from '../../dataset/table/units.ts';
-import { type EncodedClaim, type EncodedSlot, encodeSlots, unitAsked } from './encoding.ts';
+import { type EncodedClaim, type EncodedSlot, encodeSlots } from './encoding.ts';
 import { boundInUnit, exactDecimal, figureOf, inUnit, type Precision } from './in-unit.ts';
 import { unitDoubt } from './unit-doubt.ts';
-import { boundOf, type Claim, type Requirement, type RequirementSlot } from './words.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from './words.ts';
 
 /** A column with its statistics (facts). */
 export type KnownColumn = Column & { readonly facts: readonly bigint[] };
@@ -62,13 +62,17 @@ export function tryColumns(
       const limit = bound * denominator;
       return { claim, holds: most ? scaled <= limit : scaled >= limit, ...figuresOf(slot, claim, column, fact) };
     });
-    return { slot, position, unit: column.unit, fits, doubt: fits ? unitDoubt(slot, column) : null, claims };
+    return { slot, position, unit: column.unit, fits, doubt: fits ? unitDoubt(slot, column, greatestOf(column)) : null, claims };
   });
 }
 
 /** Returns whether all claims hold. A column with a doubtful unit counts only if the owner has accepted the conversion. */
 export function isMet(tried: readonly TriedSlot[], unitsAccepted = false): boolean {
   return tried.every(({ fits, doubt, claims }) => fits && (doubt === null || unitsAccepted) && claims.every(({ holds }) => holds));
+}
+
+function greatestOf({ facts, decimals }: KnownColumn): number {
+  return Number(facts[placeOfFact('number', 'greatest') as number]) / 10 ** decimals;
 }
 
 const foundPrecision: Precision = { decimals: 6, digits: 6 };

@@ -5,16 +5,33 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { unitInSi } from '../../dataset/table/units.ts';
+import { differenceIn } from '../../dataset/units/differences.ts';
 import { unitForPeople } from '../../dataset/units/for-people.ts';
-import type { RequirementSlot } from './words.ts';
+import { isConverted, isSameUnit, readUnit } from '../../dataset/units/spelling.ts';
+import { unitInName } from '../../dataset/units/titles.ts';
+import { isMeasurement } from './in-unit.ts';
+import { boundOf, type RequirementSlot } from './words.ts';
+
+type Titled = Pick<Column, 'title' | 'unit'>;
+
+/** Few sensors measure temperatures below this many kelvins, so smaller figures are probably differences. */
+const COLDEST = 150;
 
 /**
  * Says why a proof about this column may not mean what the buyer asked for. The words suit both the owner and the buyer.
  * Returns null if there is no doubt, or if the units cannot be converted at all.
+ * @param greatest the column's greatest value, which only the owner knows
  */
-export function unitDoubt(slot: RequirementSlot, { title, unit }: Pick<Column, 'title' | 'unit'>): Sentence | null {
+export function unitDoubt(slot: RequirementSlot, { title, unit }: Titled, greatest?: number): Sentence | null {
   if (slot.kind !== 'number' || unitInSi(slot.unit).si !== unitInSi(unit).si) return null;
   const [asked, own] = [unitForPeople(slot.unit), unitForPeople(unit)];
+  const [inTitle, inRequest] = [unitInName(title), unitInName(slot.asks)];
+  if (inTitle !== null && isConverted(unit) && unit !== '' && !isMeant(inTitle, title, unit, slot.unit))
+    return say`The title of the column "${title}" says ${inTitle}, but the column is recorded in ${own}. A proof uses the recorded unit.`;
+  if (slot.unit === '' && unit === '' && inTitle !== null && inRequest !== null)
+    return isSameUnit(readUnit(inTitle, title).recorded, readUnit(inRequest, slot.asks).recorded)
+      ? null
+      : say`The names "${slot.asks}" and "${title}" say different units, but neither unit is recorded. A proof compares the numbers without converting them.`;
   if (slot.unit === unit) return null;
   if (slot.unit === '')
     return say`The request gives no unit for "${slot.asks}", but the column "${title}" is in ${own}. A proof reads the bounds as fractions, where 1 means 100%.`;
@@ -22,7 +39,31 @@ export function unitDoubt(slot: RequirementSlot, { title, unit }: Pick<Column, '
     return say`The request asks for "${slot.asks}" in ${asked}, but the column "${title}" has no unit. A proof reads its values as fractions, where 1 means 100%.`;
   if (quantityMeant(slot.unit) !== quantityMeant(unit))
     return say`The request asks for "${slot.asks}" in ${asked}, but the column "${title}" is in ${own}. A proof converts between these units, although they can measure different things.`;
-  return null;
+  if (unitInSi(unit).si !== 'K' || (!hasOffset(slot.unit) && !hasOffset(unit))) return null;
+  const bounds = slot.claims.filter(isMeasurement).map((claim) => Number(boundOf(claim)));
+  const isCold = slot.unit === 'K' ? bounds.length > 0 && Math.max(...bounds) < COLDEST : unit === 'K' && (greatest ?? COLDEST) < COLDEST;
+  return isCold || [slot.asks, title].some((name) => differenceIn(name) !== 'no')
+    ? say`"${slot.asks}" in ${asked} or the column "${title}" in ${own} seems to be a temperature difference. A proof converts temperatures, where 0 °C is 32 °F and 273.15 K. That is wrong for a difference.`
+    : null;
+}
+
+/** Returns whether a column that has no unit may be given `unit`, without overruling its title. */
+export function titleAllows(title: string, unit: string): boolean {
+  const inTitle = unitInName(title);
+  if (inTitle === null) return !hasOffset(unit) || differenceIn(title) !== 'yes';
+  return readUnit(inTitle, title).meanings.some((code) => isSameUnit(code, unit));
+}
+
+function hasOffset(unit: string): boolean {
+  return unitInSi(unit).offset[0] !== 0n;
+}
+
+/** Returns whether the spelling in a title means the recorded unit. If a proof converts, only the likeliest meaning counts. */
+function isMeant(spelling: string, title: string, unit: string, asked: string): boolean {
+  const meanings = [...readUnit(spelling, title).meanings, ...readUnit(spelling).meanings];
+  // Whether a temperature is a difference is a doubt of its own.
+  const counted = unit === asked || unitInSi(unit).si === 'K' ? meanings : meanings.slice(0, 1);
+  return meanings.length === 0 || counted.some((code) => isSameUnit(code, unit));
 }
 
 /**

@@ -73,6 +73,11 @@ export function boundOf(claim: Claim): string {
   return 'atMost' in claim ? claim.atMost : claim.atLeast;
 }
 
+/** Returns the unit in which the buyer wrote the bounds of a slot. */
+export function unitAsked(slot: RequirementSlot): string {
+  return slot.kind === 'number' ? slot.unit : 's';
+}
+
 /** Validates a requirement. Returns the requirement, or a description of the first problem. */
 export function parseRequirement(value: unknown): { readonly requirement: Requirement } | { readonly problem: string } {
   const read = shape.safeParse(value);

@@ -1,6 +1,7 @@
 /** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
 import { Check, CircleHelp, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
@@ -89,10 +90,19 @@ function SlotRow({
         <p className={styles.missing}>
           {column === null
             ? t('dry-run.choose', { column: slot.asks })
-            : t(unit === '' ? 'dry-run.none-asked' : ownUnit === '' ? 'dry-run.no-unit' : 'dry-run.other-quantity', {
-                unit,
-                own: unitForPeople(ownUnit),
-              })}
+            : t(
+                misreadUnit(slot) !== null
+                  ? 'dry-run.misread'
+                  : unit === ''
+                    ? 'dry-run.none-asked'
+                    : ownUnit === ''
+                      ? 'dry-run.no-unit'
+                      : 'dry-run.other-quantity',
+                {
+                  unit,
+                  own: unitForPeople(ownUnit),
+                },
+              )}
         </p>
       )}
     </li>

@@ -1,8 +1,9 @@
 /** Shows a request's conditions as a sentence. */
+import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import type { RequirementWordsView } from '../../../electron/views.ts';
-import { useLanguage, useTexts } from '../../app/texts.ts';
+import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { requirementSentence, sentencePieces, sentenceText } from '../../model/requirement-sentence.ts';
-import { Sentence, Slot } from '../../ui/index.ts';
+import { Notice, Sentence, Slot } from '../../ui/index.ts';
 
 /**
  * Returns a function that formats a request's description (`words`) as plain text.
@@ -35,4 +36,11 @@ export function RequirementWords({ words }: { readonly words: RequirementWordsVi
       })}
     </Sentence>
   );
+}
+
+/** Warns about a published request whose units keep the right data from fitting. */
+export function MisreadUnits({ words }: { readonly words: RequirementWordsView | null }) {
+  const inWords = useSaid();
+  const sentences = words?.slots.flatMap((slot) => misreadUnit(slot) ?? []) ?? [];
+  return sentences.length > 0 && <Notice kind="warning">{sentences.map((sentence) => inWords(sentence)).join(' ')}</Notice>;
 }

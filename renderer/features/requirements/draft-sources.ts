@@ -2,6 +2,8 @@
 import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { sureSpelling } from '../../../core/dataset/units/spelling.ts';
+import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { InspectionView, ListedView, ListingView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
@@ -44,8 +46,8 @@ export function startFromRequest(
     title: words.title ?? '',
     minRows: bound(others[0], 'values', 'atLeast') || '1',
     timeUsed: time !== undefined,
-    from: bound(time, 'earliest', 'atLeast').slice(0, 10),
-    to: bound(time, 'latest', 'atMost').slice(0, 10),
+    from: bound(time, 'earliest', 'atLeast').replace(/T00:00:00Z$/, ''),
+    to: bound(time, 'latest', 'atMost').replace(/T23:59:59\.999Z$/, ''),
     minSpanDays: divided(bound(time, 'span', 'atLeast'), DAY_SECONDS, mark),
     longestGapMinutes: divided(bound(time, 'longestGap', 'atMost'), 60, mark),
     keywords: words.keywords.join(', '),
@@ -62,7 +64,7 @@ export function startFromRequest(
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const draft: RequirementDraft = {
-    ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: unitForPeople(unit), gapsAllowed: true }))),
+    ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: sureSpelling(unit, name), gapsAllowed: true }))),
     ...(period === null ? {} : { timeUsed: true, from: period[0], to: period[1] }),
     title,
     minRows: String(Math.ceil(rows / 2)),
@@ -83,7 +85,7 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
     ...withNumbers(
       numbers.map(({ name, unit, least, greatest, missing }) => ({
         name,
-        unit: unitForPeople(unit),
+        unit: sureSpelling(unit, name),
         low: rounded(least, 'floor', mark),
         high: rounded(greatest, 'ceil', mark),
         gapsAllowed: missing > 0,
@@ -121,7 +123,8 @@ function columnOf(slot: Slot, key: number, mark: DecimalMark): ColumnDraft {
     key,
     type: 'number',
     name,
-    unit: unitForPeople(slot.unit),
+    // A copy is how a buyer corrects a misread unit, so such a unit is read again.
+    unit: misreadUnit(slot) === null ? sureSpelling(slot.unit, name) : unitForPeople(slot.unit),
     low: typed('least', 'atLeast'),
     high: typed('greatest', 'atMost'),
     meanUsed: meanLow !== '' || meanHigh !== '',

@@ -1,8 +1,10 @@
 /** The fields of a request: columns, rows and time, keywords, price. */
 import { Plus, Trash2 } from 'lucide-react';
+import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.ts';
 import { useCall } from '../../api/client.ts';
-import { useTexts } from '../../app/texts.ts';
+import { useSaid, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
 import styles from './requirement-builder.module.css';
 import {
@@ -118,6 +120,8 @@ function Column({
 
 function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
   const t = useTexts('requirements');
+  const inWords = useSaid();
+  const { unit, choices, note } = askedUnit(column.name.trim(), column.unit);
   const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
     <TextField
       label={t(name)}
@@ -125,14 +129,23 @@ function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnD
       onChange={(value) => onChange({ ...column, [name]: value })}
       problem={problemAt(name)}
       {...(help === undefined ? {} : { help })}
-      {...(column.unit !== '' && name !== 'unit' ? { suffix: column.unit } : {})}
+      {...(unit !== '' && name !== 'unit' ? { suffix: unitForPeople(unit) } : {})}
     />
   );
   return (
     <>
       {field('low')}
       {field('high')}
-      {field('unit', t('unitHelp'))}
+      {field('unit', note === null ? t('unitHelp') : inWords(note))}
+      {choices.length > 0 && (
+        <Select
+          label={t('unitMeant')}
+          value={null}
+          placeholder={t('unitChoose')}
+          onChange={(chosen) => onChange({ ...column, unit: chosen })}
+          options={choices.map((id) => ({ id, label: id }))}
+        />
+      )}
       <div className={styles.whole}>
         <Switch isSelected={column.gapsAllowed} onChange={(gapsAllowed) => onChange({ ...column, gapsAllowed })}>
           {t('gapsAllowed')}

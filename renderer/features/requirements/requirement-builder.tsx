@@ -29,14 +29,7 @@ import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
 import { Columns, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
 import styles from './requirement-builder.module.css';
-import {
-  type DraftProblem,
-  type DraftReading,
-  emptyDraft,
-  type PublishRequest,
-  type RequirementDraft,
-  readDraft,
-} from './requirement-draft.ts';
+import { type DraftReading, emptyDraft, type PublishRequest, type RequirementDraft, readDraft } from './requirement-draft.ts';
 import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';
@@ -44,7 +37,8 @@ import { StartFrom } from './start-from.tsx';
 /** The page under /requirements/new. */
 export function RequirementBuilder({ first }: { readonly first: Start | null }) {
   const t = useTexts('requirements');
-  const mark = decimalMarkOf(useLanguage());
+  const language = useLanguage();
+  const mark = decimalMarkOf(language);
   const inWords = useSaid();
   const [draft, setDraft] = useState<RequirementDraft>(first?.draft ?? emptyDraft);
   const [start, setStart] = useState(first);
@@ -64,7 +58,11 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
   // Empty fields are marked as invalid only after the user has tried to publish.
   const problemAt: ProblemAt = (path) => {
     const problem = reading.problems.get(path);
-    return problem === undefined || (isMissing(problem, path, draft) && !wasTried) ? null : t(`problem.${problem}`);
+    if (problem === undefined || (problem === 'empty' && !wasTried)) return null;
+    const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(
+      (reading.suggestions.get(path) ?? []).map((text) => t('open-requirements:sentence.quoted', { text })),
+    );
+    return spellings === '' ? t(`problem.${problem}`) : `${t(`problem.${problem}`)} ${t('suggestion', { spellings })}`;
   };
   const change = (part: Partial<RequirementDraft>) => setDraft({ ...draft, ...part });
   const tryToPublish = () => {
@@ -114,11 +112,6 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
       )}
     </Page>
   );
-}
-
-/** Returns whether the field's only problem is that it is empty. */
-function isMissing(problem: DraftProblem, path: string, draft: RequirementDraft): boolean {
-  return problem === 'empty' || (problem === 'date' && draft[path as 'from' | 'to'] === '');
 }
 
 /** Asks the vault process whether the conditions can be met at all. The hook waits for a pause in the user's typing before it asks. */
@@ -220,6 +213,7 @@ function AskToPublish({
   const language = useLanguage();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
+      <RequirementWords words={request.words} />
       <p>{t('askText', { price: formatCoins(request.price, language) })}</p>
       <p>{t('askPublic')}</p>
     </ConfirmDialog>

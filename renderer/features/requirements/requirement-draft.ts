@@ -3,14 +3,16 @@
  * This file does not check whether the conditions can be met at all. The call `requirement.check` does that.
  */
 import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/dataset/decimal.ts';
-import { parseTimestamp } from '../../../core/dataset/timestamp.ts';
-import { readUnit } from '../../../core/dataset/units/spelling.ts';
+import { readCoins, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
+import { readTime } from '../../../core/dataset/typed/times.ts';
+import type { Typed } from '../../../core/dataset/typed/typed.ts';
+import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
+import { exactDecimal, figureOf } from '../../../core/proofs/conditions/in-unit.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/words.ts';
 import { publicationLimits, type RequestOf } from '../../../electron/ipc-contract.ts';
 import { type RequirementWordsView, titleLengthMax, unitLengthMax } from '../../../electron/views.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
-import { readCoins, readNumber, readWhole } from './decimal-input.ts';
 
 const DAY_SECONDS = 24 * 3600;
 const ROWS_MAX = 100_000_000;
@@ -47,7 +49,7 @@ export interface RequirementDraft {
   readonly columns: readonly ColumnDraft[];
   readonly minRows: string;
   readonly timeUsed: boolean;
-  /** `from` and `to` are UTC dates in the form YYYY-MM-DD. Either may be empty. */
+  /** `from` and `to` are dates or times, by default in UTC. Either may be empty. */
   readonly from: string;
   readonly to: string;
   readonly minSpanDays: string;
@@ -72,6 +74,7 @@ export type DraftProblem =
   | 'coins'
   | 'zero'
   | 'date'
+  | 'nonexistent'
   | 'tooManyKeywords'
   | 'range'
   | 'share';
@@ -82,6 +85,8 @@ export type PublishRequest = RequestOf<'requirement.publish'>;
 export interface DraftReading {
   /** Maps the path of each invalid field, such as `columns.0.low` or `price`, to the field's error. */
   readonly problems: ReadonlyMap<string, DraftProblem>;
+  /** Maps the path of an invalid field to the spellings that the user probably meant. */
+  readonly suggestions: ReadonlyMap<string, readonly string[]>;
   /** The request's description for the preview, with `…` for missing or invalid values. */
   readonly sketch: RequirementWordsView;
   /** The request's description. Null while a condition or keyword is invalid. */
@@ -131,28 +136,36 @@ export function withColumn(draft: RequirementDraft, column: ColumnDraft): Requir
   return { ...draft, columns };
 }
 
-type Note = (path: string, problem: DraftProblem | undefined) => void;
+type Note = (path: string, problem: DraftProblem | undefined, suggested?: readonly string[]) => void;
+
+/** Returns the value that was read. Otherwise notes the problem and returns null. `invalid` is the field's own error for bad input. */
+function noted<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, note: Note): Value | null {
+  if (read.ok) return read.value;
+  const { problem, suggestions } = read;
+  note(path, problem === 'empty' || problem === 'ambiguous' || problem === 'nonexistent' ? problem : invalid, suggestions);
+  return null;
+}
 
 /** Parses and validates a draft. `mark` is the decimal separator of the user's language. */
 export function readDraft(draft: RequirementDraft, mark: DecimalMark): DraftReading {
   const problems = new Map<string, DraftProblem>();
-  const note: Note = (path, problem) => {
-    if (problem !== undefined && !problems.has(path)) problems.set(path, problem);
+  const suggestions = new Map<string, readonly string[]>();
+  const note: Note = (path, problem, suggested = []) => {
+    if (problem === undefined || problems.has(path)) return;
+    problems.set(path, problem);
+    suggestions.set(path, suggested);
   };
   const words = readWords(draft, mark, note);
   const areWhole = problems.size === 0;
-  const price = readCoins(draft.price, mark);
-  note('price', draft.price.trim() === '' ? 'empty' : price === null ? 'coins' : price === 0n ? 'zero' : undefined);
-  const whole = (path: 'days' | 'exclusiveDays', most: number): number => {
-    const value = readWhole(draft[path], 1, most);
-    note(path, value === null ? 'range' : undefined);
-    return value ?? 1;
-  };
+  const price = noted(readCoins(draft.price, mark), 'price', 'coins', note);
+  note('price', price === 0n ? 'zero' : undefined);
+  const whole = (path: 'days' | 'exclusiveDays', most: number) => noted(readWhole(draft[path], 1, most), path, 'range', note) ?? 1;
   const days = whole('days', publicationLimits.days);
   const exclusiveDays = draft.exclusive ? whole('exclusiveDays', publicationLimits.exclusiveDays) : 0;
   const { pseudonymIndex } = draft;
   return {
     problems,
+    suggestions,
     sketch: words,
     words: areWhole ? words : null,
     request: problems.size === 0 && price !== null ? { words, price: price.toString(), days, exclusiveDays, pseudonymIndex } : null,
@@ -161,8 +174,7 @@ export function readDraft(draft: RequirementDraft, mark: DecimalMark): DraftRead
 }
 
 function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): RequirementWordsView {
-  const minRows = readWhole(draft.minRows, 1, ROWS_MAX);
-  note('minRows', minRows === null ? 'whole' : undefined);
+  const minRows = noted(readWhole(draft.minRows, 1, ROWS_MAX), 'minRows', 'whole', note);
   const rows: Claim[] = minRows === null || minRows === 1 ? [] : [{ fact: 'values', atLeast: String(minRows) }];
   const known = new Set<string>();
   const slots = draft.columns.map((column, index): Slot => {
@@ -172,11 +184,11 @@ function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): Requ
     known.add(name);
     const asks = name || MISSING;
     if (column.type === 'text') return { asks, kind: 'text', claims: [...readText(column, path, mark, note), ...rows] };
-    const unit = column.unit.trim();
-    note(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : undefined);
-    return { asks, kind: 'number', unit: readUnit(unit, asks).recorded, claims: [...readNumbers(column, path, mark, note), ...rows] };
+    const { unit, choices } = askedUnit(name, column.unit);
+    note(`${path}.unit`, unit.length > unitLengthMax ? 'tooLong' : choices.length > 0 ? 'ambiguous' : undefined);
+    return { asks, kind: 'number', unit, claims: [...readNumbers(column, path, mark, note), ...rows] };
   });
-  const times = draft.timeUsed ? readTime(draft, mark, note) : [];
+  const times = draft.timeUsed ? readPeriod(draft, mark, note) : [];
   const keywords = keywordsOf(draft.keywords);
   const isLong = keywords.some((keyword) => keyword.length > KEYWORD_LENGTH_MAX);
   note('keywords', keywords.length > KEYWORDS_MAX ? 'tooManyKeywords' : isLong ? 'tooLong' : undefined);
@@ -199,9 +211,7 @@ function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark,
     const isOpen = low === 'meanLow' && column[low].trim() === '' && column[high].trim() === '';
     const bound = (field: typeof low | typeof high): string | null => {
       if (!isOpen && column[field].trim() === '') return null;
-      const reading = readNumber(column[field], mark);
-      note(`${path}.${field}`, reading.ok ? undefined : reading.problem);
-      return reading.ok ? reading.text : MISSING;
+      return noted(readNumber(column[field], mark), `${path}.${field}`, 'notNumber', note) ?? MISSING;
     };
     const [least, most] = [bound(low), bound(high)];
     if (least !== null) claims.push({ fact: lower, atLeast: least });
@@ -218,8 +228,7 @@ function readNumbers(column: NumberColumnDraft, path: string, mark: DecimalMark,
 function readText({ equals, share }: TextColumnDraft, path: string, mark: DecimalMark, note: Note): Claim[] {
   const text = equals.trim().normalize('NFC');
   note(`${path}.equals`, text === '' ? 'empty' : text.length > TEXT_LENGTH_MAX ? 'tooLong' : undefined);
-  const reading = readNumber(share, mark);
-  const percent = reading.ok ? Number(reading.text) : Number.NaN;
+  const percent = Number(noted(readNumber(share, mark), `${path}.share`, 'share', note));
   note(`${path}.share`, percent > 0 && percent <= 100 ? undefined : 'share');
   const bound = text || MISSING;
   return [
@@ -229,31 +238,23 @@ function readText({ equals, share }: TextColumnDraft, path: string, mark: Decima
   ];
 }
 
-function readTime({ from, to, minSpanDays, longestGapMinutes }: RequirementDraft, mark: DecimalMark, note: Note): Claim[] {
+function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequirementDraft, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];
-  const day = (path: 'from' | 'to', text: string, time: string): string | null => {
-    if (text.trim() === '') return null;
-    note(path, isDay(text) ? undefined : 'date');
-    return isDay(text) ? `${text}T${time}Z` : MISSING;
-  };
-  const [first, last] = [day('from', from, '00:00:00'), day('to', to, '23:59:59.999')];
-  if (first !== null) claims.push({ fact: 'earliest', atLeast: first });
-  if (last !== null) claims.push({ fact: 'latest', atMost: last });
-  if (isDay(from) && isDay(to) && from > to) note('to', 'order');
+  const time = (path: 'from' | 'to', text: string, edge: 'start' | 'end') =>
+    text.trim() === '' ? undefined : noted(readTime(text, edge), path, 'date', note);
+  const [first, last] = [time('from', from, 'start'), time('to', to, 'end')];
+  if (first !== undefined) claims.push({ fact: 'earliest', atLeast: first?.text ?? MISSING });
+  if (last !== undefined) claims.push({ fact: 'latest', atMost: last?.text ?? MISSING });
+  if (first && last && first.atMs > last.atMs) note('to', 'order');
   const length = (path: 'minSpanDays' | 'longestGapMinutes', text: string, seconds: number): string | null => {
     if (text.trim() === '') return null;
-    const reading = readNumber(text, mark);
-    const count = reading.ok ? Number(reading.text) : Number.NaN;
-    note(path, count > 0 ? undefined : 'notNumber');
-    return count > 0 ? String(Math.round(count * seconds)) : MISSING;
+    const [count, scale] = exactDecimal(noted(readNumber(text, mark), path, 'notNumber', note) ?? '') ?? [0n, 1n];
+    note(path, count > 0n ? undefined : 'zero');
+    return count > 0n ? figureOf([count * BigInt(seconds), scale], { decimals: 3, digits: 1 }) : MISSING;
   };
   const span = length('minSpanDays', minSpanDays, DAY_SECONDS);
   if (span !== null) claims.push({ fact: 'span', atLeast: span });
   const gap = length('longestGapMinutes', longestGapMinutes, 60);
   if (gap !== null) claims.push({ fact: 'longestGap', atMost: gap });
   return claims;
-}
-
-function isDay(text: string): boolean {
-  return /^\d{4}-\d\d-\d\d$/.test(text) && parseTimestamp(text, { format: 'calendar', zoneOffsetMinutes: 0 }, '.') !== null;
 }

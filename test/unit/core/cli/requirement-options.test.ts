@@ -1,7 +1,11 @@
 /** Tests the options of `requirement publish`. */
-import { afterEach, assert, expect, test, vi } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, assert, expect, onTestFinished, test, vi } from 'vitest';
 import { consumerCommands } from '../../../../core/cli/consumer-commands.ts';
-import { requirementAsked } from '../../../../core/cli/requirement-options.ts';
+import type { PublishOptions } from '../../../../core/cli/requirement-actions.ts';
+import { requirementAsked, tellRequest, termsAsked } from '../../../../core/cli/requirement-options.ts';
 import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -13,7 +17,7 @@ async function asked(options: string) {
   expect(publish.parseOptions(`--column level --between -5 9 ${options}`.split(' ')).unknown).toEqual([]);
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true).mockClear();
   const requirement = await requirementAsked(publish.opts());
-  return { requirement, warnings: write.mock.calls.map(([text]) => text).join('') };
+  return { requirement, options: publish.opts<PublishOptions>(), warnings: write.mock.calls.map(([text]) => text).join('') };
 }
 
 test('turns the mean and the period into conditions, without a warning', async () => {
@@ -24,7 +28,7 @@ test('turns the mean and the period into conditions, without a warning', async (
     { fact: 'empty', atMost: '0' },
     { fact: 'meanDown', atLeast: '1' },
     { fact: 'meanUp', atMost: '2.5' },
-    { fact: 'earliest', atLeast: '2026-01-01' },
+    { fact: 'earliest', atLeast: '2026-01-01T00:00:00Z' },
     { fact: 'latest', atMost: '2026-02-01T00:00:00Z' },
     { fact: 'span', atLeast: '172800' },
   ]);
@@ -52,6 +56,52 @@ test('keeps keywords, and warns that they are not checked', async () => {
   });
 });
 
-test.each(['--mean 1', '--time-from 2026-01-01', '--min-days 1.5'])('refuses %s', async (options) => {
+test.each([
+  '--mean 1',
+  '--time-from 2026-01-01',
+  '--min-days 1.5',
+  '--mean 1,000 2',
+  '--time-from 2026-02-30 --time-to 2026-03-31',
+  '--time-from 2026-03-02 --time-to 2026-03-01',
+])('refuses %s', async (options) => {
   await expect(asked(options)).rejects.toMatchObject({ code: 'ARGUMENT_INVALID' });
+});
+
+test('refuses an ambiguous unit, and names its choices', async () => {
+  await expect(asked('--unit g')).rejects.toMatchObject({ code: 'ARGUMENT_INVALID', message: expect.stringContaining('"gram"') });
+});
+
+test('reads the units and the days in a file like those in options', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'request-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const slots = [
+    { asks: 'Flow', kind: 'number', unit: 'm³/h', claims: [] },
+    { asks: 'time', kind: 'time', claims: [{ fact: 'latest', atMost: '2024-03-31' }] },
+  ];
+  const file = join(folder, 'request.json');
+  writeFileSync(file, JSON.stringify({ version: 2, slots, keywords: [] }));
+  const requirement = await requirementAsked({ ...(await asked('--min-rows 1')).options, file });
+  expect(requirement.slots).toMatchObject([{ unit: 'm3/h' }, { claims: [{ atMost: '2024-03-31T23:59:59.999Z' }] }]);
+});
+
+test('repeats the request in words, and includes the last day', async () => {
+  const { requirement, options } = await asked(
+    '--unit kWh --time-from 2024-03-01 --time-to 2024-03-31 --min-days 2 --price 2.5 --exclusive-until 2027-01-31',
+  );
+  expect(requirement.slots[0]).toMatchObject({ unit: 'kW.h' });
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  tellRequest(requirement, termsAsked(options, Date.UTC(2027, 0, 1) / 1000));
+  expect(write.mock.calls.join('')).toBe(`You ask for:
+  level (kWh)
+    the least value at least -5 kWh
+    the greatest value at most 9 kWh
+    empty cells at most 0
+  time
+    the earliest time at least 1 March 2024, 00:00:00 UTC
+    the latest time at most 31 March 2024, 23:59:59.999 UTC
+    the time from first to last row at least 2 days
+You offer 2.5 coins for one dataset. The request is open until 8 January 2027, 00:00:00 UTC.
+Data that you buy may be sold to nobody else until 31 January 2027, 23:59:59 UTC.
+`);
+  expect(() => termsAsked(options, Date.UTC(2027, 0, 30) / 1000)).toThrow(/after the request's deadline/);
 });

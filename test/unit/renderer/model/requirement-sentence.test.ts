@@ -148,6 +148,9 @@ describe('the formatters', () => {
 
   test('show the two largest units of a duration', () => {
     expect(plain(localDuration(90_061_000, 'en'))).toBe('1 day 1 hour');
+    expect(plain(localDuration(90_061_000, 'en', Infinity))).toBe('1 day 1 hour 1 minute 1 second');
+    expect(plain(localDuration(0.1, 'de'))).toBe('0,1 Millisekunden');
+    expect(localDecimal('7.8e-8', 'de')).toBe('7,8e-8');
     expect(plain(localDuration(7 * 86_400_000, 'de'))).toBe('7 Tage');
     expect(plain(localDuration(0, 'en'))).toBe('0 milliseconds');
   });

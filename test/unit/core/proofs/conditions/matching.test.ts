@@ -14,7 +14,13 @@ const slot = (asks: string, unit: string, atMost: string): RequirementSlot => ({
   unit,
   claims: [{ fact: 'greatest', atMost }],
 });
-const table = tableOf([column('inside', 'Cel', 20n), column('oven', '[degF]', 212n), column('level', '', 3n)]);
+const table = tableOf([
+  column('inside', 'Cel', 20n),
+  column('oven', '[degF]', 212n),
+  column('level', '', 3n),
+  column('tank [psi]', '', 3n),
+  column('Delta T', '', 3n),
+]);
 
 test.each([
   ['chooses the column with the requested title, even in another unit', [slot('Oven', 'Cel', '100')], 'meets', [1]],
@@ -39,9 +45,11 @@ test.each([
   [
     'gives the requested unit to a column without a unit, and keeps other units',
     [slot('oven', 'Cel', '100'), slot('level', 'm', '3')],
-    ['Cel', '[degF]', 'm'],
+    ['Cel', '[degF]', 'm', '', ''],
   ],
   ['adds no unit if a condition would fail even with that unit', [slot('level', 'm', '2')], undefined],
+  ['does not overrule the unit in a title', [slot('tank', 'bar', '3')], undefined],
+  ['does not make a temperature of a difference', [slot('Delta T', 'Cel', '3')], undefined],
   ['adds no unit whose name is too long to store in a table', [slot('level', 'ü'.repeat(90), '3')], undefined],
 ])('%s', async (_, slots, units) => {
   expect(withAskedUnits({ version: 2, slots, keywords: [] }, await sampleColumns(table))?.map(({ unit }) => unit)).toEqual(units);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
 import { contract } from '../../../../../electron/ipc-contract.ts';
-import { decimalMarkOf, readCoins, readNumber } from '../../../../../renderer/features/requirements/decimal-input.ts';
+import { decimalMarkOf } from '../../../../../renderer/features/requirements/decimal-input.ts';
 import {
   emptyDraft,
   emptyNumberColumn,
@@ -15,43 +15,8 @@ import {
 const pressure: NumberColumnDraft = { ...emptyNumberColumn(0), name: 'Pressure', unit: 'bar', low: '0', high: '3.5' };
 const complete: RequirementDraft = { ...emptyDraft(), columns: [pressure], price: '5' };
 
-describe('numbers', () => {
-  test.each([
-    ['3.5', '.', '3.5'],
-    ['3,5', ',', '3.5'],
-    ['3,5', '.', '3.5'],
-    ['-0.25', '.', '-0.25'],
-    ['−7', '.', '-7'],
-    ['1 000', '.', '1000'],
-    ['007', '.', '7'],
-    ['1,000', ',', '1.000'],
-    ['0.001', ',', '0.001'],
-  ] as const)('"%s" with the decimal mark %s is %s', (typed, mark, text) => {
-    expect(readNumber(typed, mark)).toEqual({ ok: true, text });
-  });
-
-  test.each([
-    ['1,000', '.', 'ambiguous'],
-    ['1.000', ',', 'ambiguous'],
-    ['1.000,5', ',', 'ambiguous'],
-    ['', '.', 'empty'],
-    ['abc', '.', 'notNumber'],
-    ['1e3', '.', 'notNumber'],
-    ['.5', '.', 'notNumber'],
-  ] as const)('"%s" with the decimal mark %s is refused as %s', (typed, mark, problem) => {
-    expect(readNumber(typed, mark)).toEqual({ ok: false, problem });
-  });
-
-  test('coins are exact to one wei, and negative amounts or fractions of a wei are refused', () => {
-    expect(readCoins('0.000000000000000001', '.')).toBe(1n);
-    expect(readCoins('12345678901234567890', '.')).toBe(12345678901234567890n * 10n ** 18n);
-    expect(readCoins('0.0000000000000000001', '.')).toBeNull();
-    expect(readCoins('-1', '.')).toBeNull();
-  });
-
-  test('the decimal mark depends on the language', () => {
-    expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
-  });
+test('the decimal mark depends on the language', () => {
+  expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
 });
 
 describe('a draft', () => {
@@ -99,9 +64,13 @@ describe('a draft', () => {
     [{ minRows: '0' }, 'minRows', 'whole'],
     [{ price: '0' }, 'price', 'zero'],
     [{ keywords: Array.from({ length: 17 }, (_, index) => `k${index}`).join() }, 'keywords', 'tooManyKeywords'],
-    [{ timeUsed: true, from: '2026-02-30' }, 'from', 'date'],
+    [{ timeUsed: true, from: '2026-02-30' }, 'from', 'nonexistent'],
+    [{ timeUsed: true, from: 'soon' }, 'from', 'date'],
+    [{ timeUsed: true, to: '03/04/2026' }, 'to', 'ambiguous'],
+    [{ columns: [{ ...pressure, high: '1 5' }] }, 'columns.0.high', 'notNumber'],
+    [{ price: '1,000' }, 'price', 'ambiguous'],
     [{ timeUsed: true, from: '2026-03-02', to: '2026-03-01' }, 'to', 'order'],
-    [{ timeUsed: true, longestGapMinutes: '0' }, 'longestGapMinutes', 'notNumber'],
+    [{ timeUsed: true, longestGapMinutes: '0' }, 'longestGapMinutes', 'zero'],
     [{ exclusive: true, exclusiveDays: '4000' }, 'exclusiveDays', 'range'],
   ])('a draft with %j has an error in the field %s: %s', (change, path, problem) => {
     const { problems, request } = readDraft({ ...complete, ...change }, '.');
@@ -134,6 +103,12 @@ describe('a draft', () => {
       },
     ]);
     expect(() => encodeSlots(words as Requirement)).not.toThrow();
+  });
+
+  test('offers both meanings of an ambiguous date, and keeps fractions of a second', () => {
+    const { suggestions, sketch } = readDraft({ ...complete, timeUsed: true, to: '03/04/2026', longestGapMinutes: '0,005' }, ',');
+    expect(suggestions.get('to')).toEqual(['2026-04-03', '2026-03-04']);
+    expect(sketch.slots[1]?.claims).toContainEqual({ fact: 'longestGap', atMost: '0.3' });
   });
 
   test('trims and deduplicates keywords', () => {

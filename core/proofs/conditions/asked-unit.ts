@@ -1,0 +1,54 @@
+/** Reads the unit of a requested column, for the app's form and the command line. */
+import { type Sentence, say } from '../../base/sentence.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import { isConverted, isSameUnit, readUnit, sureSpelling } from '../../dataset/units/spelling.ts';
+import { unitInName } from '../../dataset/units/titles.ts';
+import type { RequirementSlot } from './words.ts';
+
+export interface AskedUnit {
+  /** The unit to publish. */
+  readonly unit: string;
+  /** Has a spelling for each meaning if the unit is ambiguous. The buyer must then choose before publishing. */
+  readonly choices: readonly string[];
+  /** What the buyer should know about the unit before publishing. */
+  readonly note: Sentence | null;
+}
+
+/** Reads the unit that the buyer typed for the column `name`. If none was typed, takes the unit from the name. */
+export function askedUnit(name: string, typed: string): AskedUnit {
+  const inName = unitInName(name);
+  const spelling = typed.trim() || inName || '';
+  const { recorded: unit, meanings } = readUnit(spelling, name);
+  if (meanings.length > 1) return { unit, choices: meanings.map((code) => sureSpelling(code, name)), note: null };
+  return { unit, choices: [], note: noteOn(name, spelling, unit, inName) };
+}
+
+function noteOn(name: string, spelling: string, unit: string, inName: string | null): Sentence | null {
+  const shown = unitForPeople(unit);
+  if (unit === '') return null;
+  if (unit === 'K' && readUnit(spelling).recorded === 'Cel')
+    return say`"${name}" is read as a temperature difference, so its bounds are in K. A difference of 1 °C is 1 K.`;
+  if (inName !== null && inName !== spelling && !readUnit(inName, name).meanings.some((code) => isSameUnit(code, unit)))
+    return say`The name "${name}" says ${inName}, but the bounds are in ${shown}.`;
+  return isConverted(unit) ? null : say`The unit "${shown}" is not converted. Only columns with exactly this unit fit.`;
+}
+
+/**
+ * Says why columns in the unit that a published request names do not fit it. Returns null if nothing is wrong.
+ * Some programs publish a unit as it was typed. The unit is part of the request's hash, so it cannot be corrected.
+ */
+export function misreadUnit(slot: RequirementSlot): Sentence | null {
+  if (slot.kind !== 'number') return null;
+  const { asks, unit } = slot;
+  if (unit === '') {
+    const inName = unitInName(asks);
+    return inName === null
+      ? null
+      : say`"${asks}" was published without a unit, so columns in ${inName} do not fit it. Only a new request can correct this.`;
+  }
+  const { meanings } = readUnit(unit, asks);
+  if (meanings.length === 0 || meanings.some((code) => isSameUnit(code, unit))) return null;
+  return unit === 'Cel' || unit === '[degF]'
+    ? say`"${asks}" was published as a temperature in ${unitForPeople(unit)}, so temperature differences do not fit it. Only a new request can correct this.`
+    : say`"${asks}" was published with the unit "${unit}" in a spelling that proofs cannot read, so columns in that unit do not fit it. Only a new request can correct this.`;
+}
