@@ -28,15 +28,15 @@ import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
 import { askingOthers } from './answers.ts';
-import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
+import { hexArgument, id32, offerIdArgument } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
 import { errorView, isoTime, offerView, purchaseView } from './json-views.ts';
 import { notesView, offerLines } from './offer-words.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
-import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
-import { endWords, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { requirementAsked, tellRequest, termsAsked } from './requirement-options.ts';
+import { endWords, printMisread, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { checkClause, judgedMarket, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
 
@@ -46,16 +46,9 @@ const closedWords = 'This request gets no more offers, because its market closed
 export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
   const requirement = await requirementAsked(options);
   const pseudonym = ownPseudonym(participant, options.pseudonym);
-  const price = parseCoins(options.price);
-  const now = Number(await participant.trade.timeSeconds());
-  const exclusive = options.exclusiveUntil === undefined ? 0 : Math.floor(Date.parse(options.exclusiveUntil) / 1000);
-  if (Number.isNaN(exclusive)) throw argumentInvalid(`--exclusive-until takes a date such as 2027-01-31, not "${options.exclusiveUntil}"`);
-  const terms = {
-    price: price.toString(),
-    deadline: now + wholeNumber(options.days, '--days') * DAY_SECONDS,
-    exclusiveUntil: exclusive,
-    everyReading: true,
-  };
+  const terms = termsAsked(options, Number(await participant.trade.timeSeconds()));
+  const price = BigInt(terms.price);
+  tellRequest(requirement, terms);
   const { requestId } = await askFor(participant, requirement, terms, pseudonym);
   addResult({ requestId });
   print(`requirement ${requestId}`);
@@ -88,8 +81,13 @@ export async function list(participant: Participant, home: string): Promise<void
     const marketClosed = isMarketClosed(participant, work);
     addEntries([{ requestId: work.requestId, state: work.state, requirement: requirementOf(work), ...(marketClosed && { marketClosed }) }]);
     print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
+    printMisread(requirementOf(work));
     if (marketClosed) print(`  ${closedWords}`);
   }
+}
+
+function isOwn({ pseudonyms }: Participant, member: Hex): boolean {
+  return pseudonyms.some(({ address }) => address === member);
 }
 
 /** Shows the open requests on the chain. */
@@ -123,7 +121,10 @@ export async function listOpen(participant: Participant, home: string): Promise<
       const exclusive = request.exclusiveUntil === 0n ? '' : `, exclusive until ${formatSeconds(request.exclusiveUntil)}`;
       print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
       print(`  ${requirementLine(requirement)}`);
-      print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
+      printMisread(requirement);
+      if (isOwn(participant, request.buyer))
+        print(`  This is your request. See its offers with: ${command(`requirement offers ${requestId}`, home)}`);
+      else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       shown++;
     }
   });
@@ -136,6 +137,7 @@ export async function listOffers(participant: Participant, requestId: string, ho
   const found = await offersFor(participant, id32(requestId, 'request'));
   addEntries([]);
   const { request, requirement } = await requestNamed(participant, id32(requestId, 'request'));
+  printMisread(requirement);
   if (isEarlierMarket(participant.network, request.market)) tell(closedWords);
   else if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
@@ -163,8 +165,10 @@ export async function listOffers(participant: Participant, requestId: string, ho
     ]);
     print(`  Sales under this pseudonym: ${paid} paid, ${atFault} in which the data differed from its record`);
     print(`  ${termsWords(offer.terms, home)}`);
-    if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
-    print(`  ${turnWords(participant.network, offer, String(offer.offerId), 'buyer', now, home)}`);
+    // Only the two sides of an offer have a next step.
+    const side = isOwn(participant, offer.buyer) ? 'buyer' : isOwn(participant, offer.owner) ? 'owner' : null;
+    if (side === 'buyer' && offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
+    if (side !== null) print(`  ${turnWords(participant.network, offer, String(offer.offerId), side, now, home)}`);
   }
   if (found.length > 0) await tellBeforeFirstTrade(participant);
 }
