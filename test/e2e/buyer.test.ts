@@ -11,7 +11,7 @@ import { handsAt } from './hands.ts';
 import { lookAt } from './look.ts';
 import { trySample } from './sample-trade.ts';
 import { importFewRows, offered, record } from './small-trade.ts';
-import { willChoose, willSaveTo } from './system-dialogs.ts';
+import { chooseFile, willChoose, willSaveTo } from './system-dialogs.ts';
 
 const PATIENCE_MS = 600_000;
 const TERMS = 'For use inside your company only.\n<b>Do not</b> pass the data on.';
@@ -203,6 +203,62 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   await sees('No dataset is listed yet');
   expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
 });
+
+test(
+  'the buyer sees rounding and the bounds in the offered unit before buying, and saves the data as requested',
+  async () => {
+    const { app, window } = running;
+    const [file, path] = [join(newFolder(), 'hall.csv'), join(newFolder(), 'room.csv')];
+    writeFileSync(
+      file,
+      'Temp [°F],CO2 (ppm),Meter (kWh)\n71.3,400,0.000001\n68.0,2400,400000.000004\n70.1,900,200000.5\n69.2,800,300000.25\n',
+    );
+    const slot = (asks: string, unit: string, atMost: string) => ({
+      asks,
+      kind: 'number' as const,
+      unit,
+      claims: [{ fact: 'greatest', atMost }],
+    });
+    const words = { version: 2 as const, title: 'Hall', slots: [slot('Room', 'Cel', '40'), slot('CO2', '', '1000')], keywords: [] };
+    const { requestId } = await ask(window, 'requirement.publish', {
+      words,
+      price: String(10n ** 18n),
+      days: 7,
+      exclusiveDays: 0,
+      pseudonymIndex: 0,
+    });
+    await hands.become('Ada');
+    const { token } = await chooseFile(app, window, 'data', file);
+    const { datasetId } = await ask(window, 'dataset.import', { file: token, name: 'Hall', columns: null, pseudonymIndex: 0 });
+    await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: [0, 1], acceptUnits: true })).offerId);
+    await hands.become('Carl');
+    await hands.open('My requests');
+    await hands.choose(/Hall/);
+    await sees('column 3, which you did not request, is rounded to steps of 0.0001');
+    await look('rounded-offer');
+    await hands.press('Buy');
+    for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])
+      await window.getByRole('dialog').getByText(text).waitFor();
+    await look('rounded-buy');
+    await hands.agree('Buy');
+    await sees('Temp [°F] becomes Room (°C).', PATIENCE_MS);
+    const saveCsv = async () => {
+      await willSaveTo(app, path);
+      await hands.press('Save…');
+      await window.getByRole('menuitem', { name: /^CSV/ }).first().click();
+    };
+    const saved = () => readFileSync(path, 'utf8').split('\n', 2);
+    await tab('Origin & terms');
+    await saveCsv();
+    await sees('is converted from °F to °C');
+    await look('converted');
+    expect(saved()).toEqual(['Room (°C),CO2 (ppm),Meter (kWh)', '21.8333,400,0.0000']);
+    await window.getByText('with the names and units of my request').click();
+    await saveCsv();
+    await expect.poll(saved, { timeout: 60_000 }).toEqual(['Temp [°F],CO2 (ppm),Meter (kWh)', '71.3,400,0.0000']);
+  },
+  PATIENCE_MS,
+);
 
 test('all visited screens pass the accessibility checks of axe-core, and have no overflowing content', () => {
   expect(faults).toEqual([]);
