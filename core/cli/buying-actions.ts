@@ -5,7 +5,6 @@ import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
-import { visibleLine } from '../base/visible-text.ts';
 import {
   advanceBuying,
   askFor,
@@ -192,7 +191,7 @@ async function tellDifferences(participant: Participant, offerId: string): Promi
     ...columnNotes(origin).concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
   ];
   addResult({ warnings });
-  for (const warning of warnings) tell(`WARNING  ${visibleLine(warning)}`);
+  for (const warning of warnings) tell(`WARNING  ${warning}`);
 }
 
 /** Runs the next steps of a purchase. Buys only if `decided.buy` is set, and confirms only if `decided.confirm` is set. */
@@ -273,7 +272,7 @@ export async function listBought(participant: Participant, home: string): Promis
 export async function save(participant: Participant, offerId: string, file: string): Promise<void> {
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   addResult({ file, name, bytes, sha256: sha256.slice(2) });
-  print(`${visibleLine(name)}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+  print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
   await saveNote(participant, offerId, { path: file });
 }
 

@@ -1,6 +1,5 @@
 /** Describes the columns of an offer to its buyer. */
 import { english } from '../base/sentence.ts';
-import { visibleLine } from '../base/visible-text.ts';
 import { stepOf } from '../dataset/table/rounding.ts';
 import { boundInUnit } from '../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../proofs/conditions/words.ts';
@@ -20,7 +19,7 @@ export function offerLines({ slots }: Requirement, { answer, notes }: OfferSeen)
       ...converted.map((claim) => `  ${slot.asks}: ${claimWords(slot, claim, unit)}`),
     ];
   });
-  return [...columns, ...notes.doubts.map((doubt) => `WARNING  ${english(doubt)}`), ...notes.rounding.map(english)].map(visibleLine);
+  return [...columns, ...notes.doubts.map((doubt) => `WARNING  ${english(doubt)}`), ...notes.rounding.map(english)];
 }
 
 /** Converts the notes of an offer to their JSON form. */

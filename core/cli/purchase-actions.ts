@@ -3,7 +3,6 @@
 import { exportFormatOf } from '../adapters/export/export-table.ts';
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
-import { visibleLine } from '../base/visible-text.ts';
 import { exportReceived } from '../services/buying.ts';
 import type { Participant } from '../services/participant.ts';
 import { advancePurchase, purchases, saveReceivedFile } from '../version-1/buying.ts';
@@ -44,7 +43,7 @@ export async function save(offerId: string, file: string, options: HomeOptions):
   const first = async (participant: Participant) => {
     const { sha256, bytes, name } = await saveReceivedFile(participant, String(offerIdArgument(offerId)), file);
     addResult({ file, name, bytes, sha256: sha256.slice(2) });
-    print(`${visibleLine(name)}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+    print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
   };
   await byVersion(options, first, async (participant) => (await version2()).save(participant, offerId, file), {
     kind: 'offer',
@@ -68,7 +67,7 @@ export async function exportTo(
     });
     addResult({ file, bytes, description, notes: notes.map(english) });
     print(`${bytes} bytes, saved as ${file}`);
-    for (const note of notes) print(`  ${visibleLine(english(note))}`);
+    for (const note of notes) print(`  ${english(note)}`);
     if (description !== null) print(`Its columns are described in ${description}`);
     await (await version2()).saveNote(participant, offerId, { path: file, notes });
   });

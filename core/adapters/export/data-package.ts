@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
-import { visibleLine } from '../../base/visible-text.ts';
+import { visibleJson, visibleLine } from '../../base/visible-text.ts';
 import { type ExportPlan, fractionText, type PlannedColumn } from '../../dataset/table/export-plan.ts';
 import { plainText, uniqueNames, zoneName } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';
@@ -58,7 +58,7 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
     resources: withUniqueNames([...others, own]),
   };
   const place = known === undefined ? `${file.path}.datapackage.json` : common;
-  await writeFileAtomically(place, utf8(`${JSON.stringify(content, null, 2)}\n`));
+  await writeFileAtomically(place, utf8(`${visibleJson(JSON.stringify(content, null, 2))}\n`));
   return place;
 }
 

@@ -43,7 +43,7 @@ async function timeLimits(table: Table, position: number, name: string, format: 
   if (format === 'xlsx' && decimals > EXCEL_TIME_DECIMALS)
     return { isLong: true, notes: [say`"${name}" is saved as text, because Excel keeps times only to the millisecond.`] };
   const zone = zoneOf(table.columns);
-  if (zone === null || format === 'csv' || format === 'parquet') return none;
+  if (zone === null || zone.isFixed || format === 'csv' || format === 'parquet') return none;
   const repeated = await count(table.integers(position), (integer) => integer !== EMPTY && isRepeated(integer, decimals, zone));
   if (repeated === 0) return none;
   const note = say`"${name}" has local times in the hour that repeats when summer time ends (rows: ${repeated}). Only the order of the rows tells the two hours apart. Parquet and CSV with a decimal point keep the exact times.`;

@@ -1,12 +1,22 @@
 /** Prepares a table for an export: names its columns, converts the requested ones, and notes every change and loss. */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
+import { zoneNote } from '../import/doubtful-zone.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit } from '../units/spelling.ts';
+import { unitInName } from '../units/titles.ts';
 import { type UnitChange, unitChange } from './converted.ts';
 import { startsLikeFormula } from './csv.ts';
 import { limitsOf } from './export-limits.ts';
-import { type ExportedTable, type ExportFormat, exportedNames, nameForPeople, nameWithCode, uniqueNames } from './exported.ts';
+import {
+  type ExportedTable,
+  type ExportFormat,
+  exportedNames,
+  nameForPeople,
+  nameWithCode,
+  titleNamesUnit,
+  uniqueNames,
+} from './exported.ts';
 import { decimalText } from './facts.ts';
 import type { Column, Table } from './table.ts';
 import type { Fraction } from './units.ts';
@@ -66,7 +76,11 @@ export async function planExport(source: Table, { format, forPeople, asked }: Ex
   for (const [position, each] of changed.entries()) {
     const name = names[position] as string;
     const { isLong, notes } = await limitsOf(table, position, name, format);
-    planned.push({ ...each, isLong, notes: [...each.notes, ...nameNotes(name, wanted[position] as string, format), ...notes] });
+    planned.push({
+      ...each,
+      isLong,
+      notes: [...each.notes, ...recordNotes(each.recorded), ...nameNotes(name, wanted[position] as string, format), ...notes],
+    });
   }
   return { ...table, names, long: planned.map(({ isLong }) => isLong), planned };
 }
@@ -100,6 +114,15 @@ function changeNote(name: string, recorded: Column, { unit, decimals }: Column, 
 
 export function fractionText([numerator, denominator]: Fraction): string {
   return denominator === 1n ? String(numerator) : `${numerator}/${denominator}`;
+}
+
+/** Warns if the owner's record of a column contradicts itself or has several meanings. */
+function recordNotes(column: Column): Sentence[] {
+  const { kind, title, unit, zone } = column;
+  if (kind === 'time') return [zoneNote(zone) ?? []].flat();
+  const written = unitInName(title);
+  if (written === null || unit === '' || titleNamesUnit(column)) return [];
+  return [say`The owner's title "${title}" says ${written}, but the column is recorded in ${unitForPeople(unit)}.`];
 }
 
 function nameNotes(name: string, wanted: string, format: ExportFormat): Sentence[] {

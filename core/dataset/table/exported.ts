@@ -42,11 +42,13 @@ export function nameWithCode({ title, unit }: Pick<Column, 'title' | 'unit'>): s
 
 /** Appends the unit as people write it, unless the title already names that unit. */
 export function nameForPeople({ kind, title, unit }: Pick<Column, 'title' | 'unit'> & Partial<Column>): string {
-  if (kind === 'time') return title;
+  return kind === 'time' || unit === '' || titleNamesUnit({ title, unit }) ? title : `${title} (${unitForPeople(unit)})`;
+}
+
+export function titleNamesUnit({ title, unit }: Pick<Column, 'title' | 'unit'>): boolean {
   const written = unitInName(title);
-  const isNamed = written !== null && readUnit(written, title).meanings.some((meaning) => isSameUnit(meaning, unit));
-  const shown = unitForPeople(unit);
-  return isNamed || shown === '' || written === shown ? title : `${title} (${shown})`;
+  if (written === null) return false;
+  return written === unitForPeople(unit) || readUnit(written, title).meanings.some((meaning) => isSameUnit(meaning, unit));
 }
 
 /** Replaces the characters that could command a terminal or reverse the direction of a line. Tabs and line breaks stay. */

@@ -126,6 +126,11 @@ test('the description states the rounding of each column', async () => {
   expect(Object.keys(fields[2])).toEqual(['name', 'title', 'type']);
 });
 
+test('an export warns of a title that contradicts the recorded unit, and of a zone with several meanings', async () => {
+  const { notes } = await saved([{ ...times(0, 0n), zone: 'BST' }, number('Flow (ML/d)', 'mL/d', 0, 5000n)]);
+  expect(notes).toEqual([expect.stringContaining('Asia/Dhaka'), expect.stringContaining('says ML/d, but the column is recorded in mL/d')]);
+});
+
 describe('the limits of a format', () => {
   test.each([
     ['csv', 'spreadsheets keep only 15'],
