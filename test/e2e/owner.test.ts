@@ -224,3 +224,54 @@ test('after an exclusive sale, datasets with the sold data cannot match another 
   expect(await hands.button('Encrypt & record').count()).toBe(0);
   await look('reserved');
 });
+
+test('a request without a unit does not fit a column in ppm unless the owner accepts that, and a second dataset still matches', async () => {
+  const path = join(newFolder(), 'Office air.csv');
+  writeFileSync(path, 'time,CO2 (ppm),Pressure [psi]\n2026-01-01T00:00Z,2400,30\n2026-01-01T01:00Z,800,31\n');
+  await hands.open('My data');
+  await hands.press('Import');
+  await willChoose(running.app, path);
+  await hands.press('Choose files');
+  await hands.press('Import 2 rows');
+  await hands.press('Encrypt & record');
+  await hands.become('Carl');
+  await publish('Fresh air', 'CO2', '', '1000');
+  await publish('As typed', 'Energy', 'kWh', '1000');
+  await hands.become('Ada');
+  await hands.button('Matching requests 1').waitFor();
+  await hands.open('Requests');
+  await hands.choose(/Water pressure.*Fits/);
+  await see('at most 400 kPa (58.02 psi)');
+  await see('Already offered or sold for this request.');
+  await look('second-dataset');
+  await hands.choose(/As typed.*Does not fit/);
+  await see(/spelling that proofs cannot read/);
+  await look('misread');
+  await hands.choose(/Fresh air.*Does not fit/);
+  await window.getByText('Office air').click();
+  await see('at most 1,000 (1,000,000,000 ppm)');
+  await see('Yours: 2,400 ppm');
+  expect(await hands.button('Offer').count()).toBe(0);
+  await look('doubt');
+  await hands.press('The buyer means this');
+  await hands.press('Offer');
+  await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
+});
+
+test('the request form asks what an ambiguous unit means, and repeats the request before it is published', async () => {
+  await hands.become('Carl');
+  await hands.open('My requests');
+  await hands.press('New request');
+  await window.getByRole('textbox', { name: 'What it measures' }).fill('Gas');
+  await window.getByRole('textbox', { name: 'At most' }).fill('3');
+  await window.getByRole('textbox', { name: 'Unit' }).fill('Mm3');
+  await window.getByRole('textbox', { name: 'Price' }).fill('1,000');
+  await see('Write “1000” or “1”.');
+  await look('ambiguous-unit');
+  await window.getByRole('button', { name: /Which unit do you mean/ }).click();
+  await window.getByRole('option', { name: 'mm³' }).click();
+  await window.getByRole('textbox', { name: 'Price' }).fill('1');
+  await hands.press('Publish');
+  await window.getByRole('alertdialog').or(window.getByRole('dialog')).getByText('Gas (mm³)').waitFor();
+  await look('publish');
+});
