@@ -10,13 +10,14 @@ import {
   askFor,
   boughtOffers,
   isMarketClosed,
+  offerSeen,
   offersFor,
   publishRequest,
   requests,
   saveBought,
 } from '../services/buying.ts';
 import { noteOfferRead } from '../services/offers-read.ts';
-import { writeOriginNote } from '../services/origin.ts';
+import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../services/origin.ts';
 import type { Participant } from '../services/participant.ts';
 import { pastTrades } from '../services/past-trades.ts';
 import { requestNamed } from '../services/selling.ts';
@@ -26,14 +27,15 @@ import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';
 import { askingOthers } from './answers.ts';
-import { argumentInvalid, hexArgument, id32, offerIdArgument, parseCoins, wholeNumber } from './arguments.ts';
+import { hexArgument, id32, offerIdArgument } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
 import { errorView, isoTime, offerView, purchaseView } from './json-views.ts';
+import { notesView, offerLines } from './offer-words.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import type { PublishOptions } from './requirement-actions.ts';
-import { DAY_SECONDS, requirementAsked } from './requirement-options.ts';
-import { endWords, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { requirementAsked, tellRequest, termsAsked } from './requirement-options.ts';
+import { endWords, printMisread, reportFaultyProxy, requirementLine, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { checkClause, judgedMarket, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
 
@@ -43,16 +45,9 @@ const closedWords = 'This request gets no more offers, because its market closed
 export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
   const requirement = await requirementAsked(options);
   const pseudonym = ownPseudonym(participant, options.pseudonym);
-  const price = parseCoins(options.price);
-  const now = Number(await participant.trade.timeSeconds());
-  const exclusive = options.exclusiveUntil === undefined ? 0 : Math.floor(Date.parse(options.exclusiveUntil) / 1000);
-  if (Number.isNaN(exclusive)) throw argumentInvalid(`--exclusive-until takes a date such as 2027-01-31, not "${options.exclusiveUntil}"`);
-  const terms = {
-    price: price.toString(),
-    deadline: now + wholeNumber(options.days, '--days') * DAY_SECONDS,
-    exclusiveUntil: exclusive,
-    everyReading: true,
-  };
+  const terms = termsAsked(options, Number(await participant.trade.timeSeconds()));
+  const price = BigInt(terms.price);
+  tellRequest(requirement, terms);
   const { requestId } = await askFor(participant, requirement, terms, pseudonym);
   addResult({ requestId });
   print(`requirement ${requestId}`);
@@ -85,8 +80,13 @@ export async function list(participant: Participant, home: string): Promise<void
     const marketClosed = isMarketClosed(participant, work);
     addEntries([{ requestId: work.requestId, state: work.state, requirement: requirementOf(work), ...(marketClosed && { marketClosed }) }]);
     print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
+    printMisread(requirementOf(work));
     if (marketClosed) print(`  ${closedWords}`);
   }
+}
+
+function isOwn({ pseudonyms }: Participant, member: Hex): boolean {
+  return pseudonyms.some(({ address }) => address === member);
 }
 
 /** Shows the open requests on the chain. */
@@ -120,7 +120,10 @@ export async function listOpen(participant: Participant, home: string): Promise<
       const exclusive = request.exclusiveUntil === 0n ? '' : `, exclusive until ${formatSeconds(request.exclusiveUntil)}`;
       print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
       print(`  ${requirementLine(requirement)}`);
-      print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
+      printMisread(requirement);
+      if (isOwn(participant, request.buyer))
+        print(`  This is your request. See its offers with: ${command(`requirement offers ${requestId}`, home)}`);
+      else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
       shown++;
     }
   });
@@ -132,34 +135,63 @@ export async function listOpen(participant: Participant, home: string): Promise<
 export async function listOffers(participant: Participant, requestId: string, home: string): Promise<void> {
   const found = await offersFor(participant, id32(requestId, 'request'));
   addEntries([]);
-  const request = await participant.trade.request(id32(requestId, 'request'));
-  if (request !== null && isEarlierMarket(participant.network, request.market)) tell(closedWords);
+  const { request, requirement } = await requestNamed(participant, id32(requestId, 'request'));
+  printMisread(requirement);
+  if (isEarlierMarket(participant.network, request.market)) tell(closedWords);
   else if (found.length === 0) print('No offer yet: waiting for owners.');
   const now = await participant.trade.timeSeconds();
   for (const offer of found) {
     if (offer.state === 'open') await ifWritable(() => noteOfferRead(participant, String(offer.offerId), offer.described));
     print(`${offer.offerId}  ${stateWord(offer.state, 'buyer')}, ${offer.extent?.rows ?? 0} rows stated by ${offer.owner}`);
     if (offer.answer === null) {
-      addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null }]);
+      addEntries([{ ...offerView(offer.offerId, offer), columns: null, extent: null, terms: null, sales: null, ...notesView(null) }]);
       print('  Do not buy this offer. Its description does not match the proved columns.');
       continue;
     }
-    for (const { title, unit, decimals, rounded } of offer.answer.columns)
-      print(`  ${title}${unit === '' ? '' : `, in steps of ${stepOf(decimals)} ${unit}`}${rounded ? ', ROUNDED to these steps' : ''}`);
+    for (const line of offerLines(requirement, offer)) print(`  ${line}`);
     if (offer.extent !== null) print(`  Stated by the owner, not proved: ${extentWords(offer.extent)}`);
     const { paid, atFault } = await pastTrades(participant.trade, { owner: offer.owner });
     const columns = offer.answer.columns.map(({ title, unit, decimals, rounded }) => ({ title, unit, decimals, rounded }));
-    addEntries([{ ...offerView(offer.offerId, offer), columns, extent: offer.extent, terms: offer.terms, sales: { paid, atFault } }]);
+    addEntries([
+      {
+        ...offerView(offer.offerId, offer),
+        columns,
+        extent: offer.extent,
+        terms: offer.terms,
+        sales: { paid, atFault },
+        ...notesView(offer.notes),
+      },
+    ]);
     print(`  Sales under this pseudonym: ${paid} paid, ${atFault} in which the data differed from its record`);
     print(`  ${termsWords(offer.terms, home)}`);
-    if (offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
-    print(`  ${turnWords(participant.network, offer, String(offer.offerId), 'buyer', now, home)}`);
+    // Only the two sides of an offer have a next step.
+    const side = isOwn(participant, offer.buyer) ? 'buyer' : isOwn(participant, offer.owner) ? 'owner' : null;
+    if (side === 'buyer' && offer.terms !== null && offer.state === 'open') print(`  To agree to them, buy with: --terms ${offer.terms}`);
+    if (side !== null) print(`  ${turnWords(participant.network, offer, String(offer.offerId), side, now, home)}`);
   }
   if (found.length > 0) await tellBeforeFirstTrade(participant);
 }
 
-function stepOf(decimals: number): string {
-  return decimals <= 0 ? `1${'0'.repeat(-decimals)}` : `0.${'0'.repeat(decimals - 1)}1`;
+/** Shows an offer that is not bought yet. */
+async function tellOffer(participant: Participant, offerId: bigint): Promise<void> {
+  const offer = await participant.trade.offer(offerId);
+  if (offer?.state !== 'open') return;
+  const { requirement } = await requestNamed(participant, offer.requestId);
+  const seen = await offerSeen(participant, offer, requirement);
+  addResult(notesView(seen.notes));
+  for (const line of offerLines(requirement, seen)) tell(line);
+}
+
+/** Warns if received data differs from what its offer stated. */
+async function tellDifferences(participant: Participant, offerId: string): Promise<void> {
+  const origin = await originOf(participant, offerId);
+  if (origin === null) return;
+  const warnings = [
+    ...(origin.isAsStated === false ? ['Rows or period differ from what the offer stated.'] : []),
+    ...columnNotes(origin).concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
+  ];
+  addResult({ warnings });
+  for (const warning of warnings) tell(`WARNING  ${warning}`);
 }
 
 /** Runs the next steps of a purchase. Buys only if `decided.buy` is set, and confirms only if `decided.confirm` is set. */
@@ -172,10 +204,13 @@ export async function goOn(
   const offerId = offerIdArgument(offer);
   await tellBeforeFirstTrade(participant);
   if (terms !== undefined) await agreeToTerms(participant, String(offerId), hexArgument(terms, 32, 'the hash of terms of use'));
+  await tellOffer(participant, offerId);
   const work = await advanceBuying(participant, offerId, decided, { onState: tell, onFaultyProxy: reportFaultyProxy }).catch(
     (error: unknown) => {
-      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
-        tell(`${termsWords(error.data.terms as Hex, home)}\nTo agree to them, buy with: --terms ${error.data.terms}`);
+      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED')) {
+        tell(termsWords(error.data.terms as Hex, home));
+        tell(`To agree to them, buy with: --terms ${error.data.terms}`);
+      }
       throw error;
     },
   );
@@ -188,6 +223,7 @@ export async function goOn(
       remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
     });
   }
+  if (work.state === 'received' || (work.state === 'ended' && work.received)) await tellDifferences(participant, work.offerId);
   print(await nextStep(participant, work, home));
 }
 
@@ -201,7 +237,7 @@ async function nextStep({ trade, network }: Participant, work: BoughtWork, home:
   const market = await judgedMarket({ trade, network }, offerId);
   const judges = judgesClause(network, market);
   if (work.state === 'received')
-    return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}\n  If you do nothing, ${checkClause(network, market)}.`;
+    return `Received and checked against the chain. If you do nothing, ${checkClause(network, market)}. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
   if (work.state === 'refused' && judges !== null) return `The data is not as recorded: ${work.reason}. If you do nothing, ${judges}.`;
   if (work.state === 'refused')
     return `The data is not as recorded: ${work.reason}. Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.`;
@@ -237,11 +273,11 @@ export async function save(participant: Participant, offerId: string, file: stri
   const { sha256, bytes, name } = await saveBought(participant, String(offerIdArgument(offerId)), file);
   addResult({ file, name, bytes, sha256: sha256.slice(2) });
   print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
-  await saveNote(participant, offerId, file);
+  await saveNote(participant, offerId, { path: file });
 }
 
 /** Writes a note next to a saved file. The note states the data's origin and terms of use. */
-export async function saveNote(participant: Participant, offerId: string, file: string): Promise<void> {
+export async function saveNote(participant: Participant, offerId: string, file: SavedFile): Promise<void> {
   const path = await writeOriginNote(participant, String(offerIdArgument(offerId)), file, {
     spoken: english,
     conditions: ({ requirement: { version, slots } }) => requirementLine({ version, slots, keywords: [] }),
