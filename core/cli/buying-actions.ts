@@ -47,10 +47,10 @@ export async function publish(participant: Participant, options: PublishOptions)
   const pseudonym = ownPseudonym(participant, options.pseudonym);
   const terms = termsAsked(options, Number(await participant.trade.timeSeconds()));
   const price = BigInt(terms.price);
-  tellRequest(requirement, terms);
   const { requestId } = await askFor(participant, requirement, terms, pseudonym);
   addResult({ requestId });
   print(`requirement ${requestId}`);
+  tellRequest(requirement, terms);
   const { address } = participant.keysOf(pseudonym).account;
   if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
     tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(price)} coins to buy.`);

@@ -352,7 +352,7 @@ export async function draftSale(
   const { slots } = await tryRequest(participant, requestId, datasetId, chosen);
   if (!isMet(slots, acceptUnits))
     throw new AppError('OFFER_NOT_MET', {
-      what: slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt ?? 'The data does not meet the request.',
+      what: slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt ?? say`The data does not meet the request.`,
       consequence: 'Nothing was proved, offered or sent.',
       remedy: 'Check which condition fails. Choose other columns, other data or another request.',
     });

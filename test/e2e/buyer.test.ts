@@ -235,6 +235,7 @@ test(
     await hands.open('My requests');
     await hands.choose(/Hall/);
     await sees('column 3, which you did not request, is rounded to steps of 0.0001');
+    expect(await window.getByText(/^Proved: /).count()).toBe(0);
     await look('rounded-offer');
     await hands.press('Buy');
     for (const text of [/at most 104/, 'Check the units', 'Some values are rounded'])

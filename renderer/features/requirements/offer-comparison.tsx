@@ -1,9 +1,10 @@
 /** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
+import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
 import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
-import { EmptyState, Stack } from '../../ui/index.ts';
+import { EmptyState, Notice, Stack } from '../../ui/index.ts';
 import { isProved, leadingOffer } from './buyer-turn.ts';
 import { useNowSeconds } from './now.ts';
 import styles from './offer-card.module.css';
@@ -20,6 +21,7 @@ interface ComparisonProps {
 
 export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonProps) {
   const t = useTexts('requirements');
+  const ofData = useTexts('received');
   const conditions = useConditionsText();
   const now = useNowSeconds();
   if (offers.length === 0)
@@ -32,9 +34,13 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
     );
   const leading = leadingOffer(offers, offerId, now);
   const coverage = words && coverageOf(words);
+  const isDoubtful = offers.some(({ answer }) =>
+    words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
+  );
   return (
     <Stack gap={3}>
-      {coverage?.proved && offers.some(isProved) && (
+      {isDoubtful && <Notice kind="warning">{ofData('doubtfulOffer')}</Notice>}
+      {coverage?.proved && offers.some(isProved) && !isDoubtful && (
         <p className={styles.meets}>
           <BadgeCheck aria-hidden />
           {t('proved', { conditions: conditions(coverage.proved) })}
