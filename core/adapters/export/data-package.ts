@@ -7,7 +7,12 @@ import { readFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { type Hex, utf8 } from '../../base/bytes.ts';
-import { exportedNames, zoneName } from '../../dataset/table/exported.ts';
+import { english } from '../../base/sentence.ts';
+import { visibleJson, visibleLine } from '../../base/visible-text.ts';
+import { type ExportPlan, fractionText, type PlannedColumn } from '../../dataset/table/export-plan.ts';
+import { plainText, uniqueNames, zoneName } from '../../dataset/table/exported.ts';
+import { decimalText } from '../../dataset/table/facts.ts';
+import { roundingNote } from '../../dataset/table/rounding.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import { writeFileAtomically } from '../system/atomic-file.ts';
 
@@ -17,13 +22,16 @@ export interface ExportedFile {
   readonly decimalComma: boolean;
   readonly bytes: number;
   readonly sha256: Hex;
-  readonly columns: readonly Column[];
+  readonly plan: ExportPlan;
   /** A human-readable text that states where the data came from. */
   readonly source: string;
 }
 
 const PACKAGE_NAME = 'vouchsafe-exports';
-const packageShape = z.looseObject({ name: z.literal(PACKAGE_NAME), resources: z.array(z.looseObject({ path: z.unknown() })) });
+const packageShape = z.looseObject({
+  name: z.literal(PACKAGE_NAME),
+  resources: z.array(z.looseObject({ name: z.string(), path: z.unknown() })),
+});
 const mediaTypes = {
   csv: 'text/csv',
   xlsx: 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet',
@@ -41,15 +49,33 @@ export async function describeExport(file: ExportedFile): Promise<string | null>
   const known = existsSync(common)
     ? packageShape.safeParse(jsonOf(await readFile(common, 'utf8'))).data
     : { name: PACKAGE_NAME, resources: [] };
-  const others = (known?.resources ?? []).filter(({ path }) => path !== name);
+  const resources = known?.resources ?? [];
+  const others = resources.filter(({ path }) => path !== name);
+  const own = { name: resources.find(({ path }) => path === name)?.name ?? resourceName(name), ...resourceOf(file) };
   const content = {
     $schema: 'https://datapackage.org/profiles/2.0/datapackage.json',
     name: PACKAGE_NAME,
-    resources: [...others, resourceOf(file)],
+    resources: withUniqueNames([...others, own]),
   };
   const place = known === undefined ? `${file.path}.datapackage.json` : common;
-  await writeFileAtomically(place, utf8(`${JSON.stringify(content, null, 2)}\n`));
+  await writeFileAtomically(place, utf8(`${visibleJson(JSON.stringify(content, null, 2))}\n`));
   return place;
+}
+
+/** The standard allows only a few ASCII characters in the name of a resource. */
+function resourceName(fileName: string): string {
+  return fileName
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9._-]+/g, '-')
+    .replace(/^-(?=\.|$)/, 'table');
+}
+
+function withUniqueNames<Resource extends { readonly name: string }>(resources: readonly Resource[]): Resource[] {
+  const names = uniqueNames(
+    resources.map(({ name }) => name),
+    '-',
+  );
+  return resources.map((resource, index) => ({ ...resource, name: names[index] }));
 }
 
 function jsonOf(text: string): unknown {
@@ -60,11 +86,9 @@ function jsonOf(text: string): unknown {
   }
 }
 
-function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source }: ExportedFile) {
+function resourceOf({ path, format, decimalComma, bytes, sha256, plan, source }: ExportedFile) {
   const name = basename(path);
-  const names = exportedNames(columns, format === 'xlsx' || decimalComma);
   return {
-    name: name.toLowerCase().replaceAll(/[^a-z0-9._-]+/g, '-'),
     type: 'table',
     path: name,
     format,
@@ -75,7 +99,12 @@ function resourceOf({ path, format, decimalComma, bytes, sha256, columns, source
     sources: [{ title: source }],
     ...(decimalComma ? { dialect: { delimiter: ';' } } : {}),
     schema: {
-      fields: columns.map((column, position) => ({ name: names[position], title: column.title, ...typeOf(column, decimalComma) })),
+      fields: plan.planned.map((planned, position) => ({
+        name: plan.names[position],
+        title: plainText(planned.column.title),
+        ...typeOf(planned.column, decimalComma),
+        ...historyOf(planned),
+      })),
       missingValues: [''],
     },
   };
@@ -90,6 +119,27 @@ function typeOf(column: Column, decimalComma: boolean) {
   return {
     type: isWhole ? 'integer' : 'number',
     ...(decimalComma && !isWhole ? { decimalChar: ',' } : {}),
-    ...(unit === '' ? {} : { unit }),
+    ...(unit === '' ? {} : { unit: plainText(unit) }),
+  };
+}
+
+/**
+ * Says what happened to a column's values, in our own extensions of the standard.
+ * The notes are not in the standard's `description`, because programs render that field as Markdown.
+ */
+function historyOf({ recorded, change, notes }: PlannedColumn) {
+  const unit = plainText(recorded.unit);
+  const said = [roundingNote(recorded) ?? [], notes].flat();
+  return {
+    ...(recorded.rounded && { rounded: { step: decimalText(1n, recorded.decimals), unit } }),
+    ...(change && {
+      converted: {
+        from: unit,
+        factor: fractionText(change.factor),
+        offset: fractionText(change.offset),
+        roundedToStep: change.isExact ? null : decimalText(1n, change.decimals),
+      },
+    }),
+    ...(said.length > 0 && { notes: said.map((note) => visibleLine(english(note))) }),
   };
 }
