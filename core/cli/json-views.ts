@@ -4,7 +4,6 @@
  */
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
-import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
@@ -60,16 +59,15 @@ export function purchaseView(work: BoughtWork | PurchaseWork) {
 export function trialView(tried: readonly TriedSlot[], unitsAccepted = false) {
   return tried.map(({ slot, position, unit, fits, doubt, claims }) => {
     const counts = doubt === null || unitsAccepted;
-    const reason = fits ? doubt : misreadUnit(slot);
     return {
       asks: slot.asks,
       column: position === null ? null : position + 1,
       fits: fits && counts,
-      doubt: reason && english(reason),
+      doubt: doubt && english(doubt),
       conditions: claims.map(({ claim, holds, found, own }) => ({
         ...claim,
         holds: holds && counts,
-        found: counts ? found : null,
+        found: counts || own === null ? found : null,
         ...(own && { inColumnUnit: { unit, ...own } }),
       })),
     };

@@ -3,6 +3,7 @@
 import type { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
 import { visibleLine } from '../base/visible-text.ts';
+import { nameForPeople } from '../dataset/table/exported.ts';
 import { FIRST_MEASURE, placeOfFact } from '../dataset/table/facts.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
@@ -176,8 +177,7 @@ export function claimWords(slot: RequirementSlot, claim: Claim, unit = unitAsked
 
 /** Names a requested column, with its unit. */
 export function slotName(slot: RequirementSlot): string {
-  const unit = slot.kind === 'number' && slot.unit !== '' ? ` (${unitForPeople(slot.unit)})` : '';
-  return `${slot.asks || slot.kind}${slot.asks.endsWith(unit) ? '' : unit}`;
+  return nameForPeople({ title: slot.asks || slot.kind, unit: slot.kind === 'number' ? slot.unit : '' });
 }
 
 /** Describes a requirement in one line. */
@@ -190,7 +190,7 @@ export function requirementLine({ title, slots, keywords }: Requirement): string
 
 /** Warns about a published request whose units keep the right data from fitting. */
 export function printMisread({ slots }: Requirement): void {
-  for (const sentence of slots.flatMap((slot) => misreadUnit(slot) ?? [])) print(`  ${visibleLine(english(sentence))}`);
+  for (const sentence of slots.flatMap((slot) => misreadUnit(slot) ?? [])) print(`  ${english(sentence)}`);
 }
 
 /**
@@ -198,18 +198,16 @@ export function printMisread({ slots }: Requirement): void {
  * `unitsAccepted` says that the owner accepts how the proof converts doubtful units.
  */
 export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): void {
-  const line = (mark: string, text: string) => print(`  ${mark}  ${visibleLine(text)}`);
+  const line = (mark: string, text: string) => print(`  ${mark}  ${text}`);
   for (const { slot, position, unit, fits, doubt, claims } of tried) {
     const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
-    const misread = misreadUnit(slot);
-    if (!fits && misread !== null) line('FAILS', english(misread));
+    if (doubt !== null) line(fits ? 'DOUBT' : 'FAILS', english(doubt));
     else if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
     else if (!fits)
       line(
         'FAILS',
         `column ${position + 1} (${inWords(unit)}) does not measure what "${slot.asks}" (${inWords(unitAsked(slot))}) asks for`,
       );
-    if (doubt !== null) line('DOUBT', english(doubt));
     for (const { claim, holds, found, own } of fits ? claims : []) {
       const asked = found === null ? null : figureWords(found, slot, claim, unitAsked(slot));
       const recorded = own === null ? null : figureWords(own.found, slot, claim, unit);

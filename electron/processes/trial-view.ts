@@ -10,7 +10,8 @@ export function trialView(slots: readonly TriedSlot[], columns: readonly Column[
     slots: slots.map(({ position, fits, doubt, claims }) => ({
       column: position,
       fits,
-      doubt,
+      // The screen warns about a request with a misread unit above the dry run.
+      doubt: fits ? doubt : null,
       claims: claims.map(({ holds, found, own }) => ({
         holds,
         found: found && clipped(found, 400),

@@ -103,7 +103,7 @@ function slotClauses(
     return place < 0 ? undefined : figureText(left.splice(place, 1)[0] as Claim, '', language);
   };
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
-  const column = columnName({ title: slot.asks, unit });
+  const column = columnName({ title: slot.asks, unit: slot.kind === 'number' ? slot.unit : '' });
   const parts: SentencePart[] = [];
   for (const [lower, upper, key] of ranges) {
     const [low, high] = [take(lower, 'atLeast'), take(upper, 'atMost')];

@@ -8,6 +8,7 @@ import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import type { Column } from '../../dataset/table/table.ts';
 import type { Fraction } from '../../dataset/table/units.ts';
+import { misreadUnit } from './asked-unit.ts';
 import { type EncodedClaim, type EncodedSlot, encodeSlots } from './encoding.ts';
 import { boundInUnit, exactDecimal, figureOf, inUnit, type Precision } from './in-unit.ts';
 import { unitDoubt } from './unit-doubt.ts';
@@ -35,7 +36,7 @@ export interface TriedSlot {
   readonly unit: string;
   /** Whether the column has the requested kind (number, time or text) and measures the requested physical quantity, such as pressure. */
   readonly fits: boolean;
-  /** Says why a proof may not mean what the buyer asked for, although the column fits. */
+  /** Says why a proof may not mean what the buyer asked for. Without a fit, says if the request's unit is to blame. */
   readonly doubt: Sentence | null;
   readonly claims: readonly TriedClaim[];
 }
@@ -50,7 +51,7 @@ export function tryColumns(
   return requirement.slots.map((slot, index): TriedSlot => {
     const position = positions[index] ?? null;
     const column = position === null ? undefined : columns[position];
-    if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: null, claims: [] };
+    if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: misreadUnit(slot), claims: [] };
     const asked = encoded[index] as EncodedSlot;
     const { kind, quantity, numerator, denominator, shift } = describe(column);
     const fits = BigInt(asked.kind) === kind && asked.quantity === quantity;
@@ -62,7 +63,14 @@ export function tryColumns(
       const limit = bound * denominator;
       return { claim, holds: most ? scaled <= limit : scaled >= limit, ...figuresOf(slot, claim, column, fact) };
     });
-    return { slot, position, unit: column.unit, fits, doubt: fits ? unitDoubt(slot, column, greatestOf(column)) : null, claims };
+    return {
+      slot,
+      position,
+      unit: column.unit,
+      fits,
+      doubt: fits ? unitDoubt(slot, column, greatestOf(column)) : misreadUnit(slot),
+      claims,
+    };
   });
 }
 

@@ -119,7 +119,11 @@ function DatasetTable({
     {
       id: 'name',
       header: t('name'),
-      cell: ({ name, rows }) => <TitleCell title={name}>{t('rows.count', { count: rows, rows: formatCount(rows, language) })}</TitleCell>,
+      cell: ({ name, rows, misreadUnits }) => (
+        <TitleCell title={name}>
+          {misreadUnits.length > 0 ? t('misread.title', { name }) : t('rows.count', { count: rows, rows: formatCount(rows, language) })}
+        </TitleCell>
+      ),
     },
     { id: 'state', header: t('state'), width: '7rem', cell: ({ state }) => <StateBadge state={state} /> },
     {

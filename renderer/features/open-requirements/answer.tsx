@@ -25,6 +25,7 @@ import {
   Stack,
   TaskProgress,
 } from '../../ui/index.ts';
+import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { Conditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
 import { rankedMatches } from './matching.ts';
@@ -96,6 +97,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
   const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
+  const dataset = useCall('dataset.get', { datasetId }).data;
   const offer = useCall('offer.list', {}).data?.find(
     (each) => each.requestId === requestId && each.datasetId === datasetId && !['none', 'unsold'].includes(each.chainState),
   );
@@ -112,6 +114,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
     <Query result={trial}>
       {(result) => (
         <>
+          {dataset !== undefined && <MisreadUnits dataset={dataset} />}
           {!trial.isPlaceholderData && (
             <NextStep {...asked} match={match} result={result} onConfirm={chosen === null ? () => setChosen(match.columns) : null} />
           )}

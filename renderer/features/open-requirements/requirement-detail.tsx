@@ -19,7 +19,7 @@ import {
 import { useRequestTitle } from '../requirements/request-words.ts';
 import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
-import { MisreadUnits, RequirementWords } from './requirement-words.tsx';
+import { MisreadRequest, RequirementWords } from './requirement-words.tsx';
 
 /** The match result for each of the user's datasets. Undefined while loading, or if the request is not in the list of open requests. */
 type Matches = readonly MatchView[] | undefined;
@@ -61,7 +61,7 @@ function Requirement({ requirement, matches }: { readonly requirement: Requireme
   return (
     <>
       {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequirementWords words={words} />}
-      {closed === null && <MisreadUnits words={words} />}
+      {closed === null && <MisreadRequest words={words} />}
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
       {closed === null &&
         words !== null &&

@@ -39,7 +39,7 @@ export function RequirementWords({ words }: { readonly words: RequirementWordsVi
 }
 
 /** Warns about a published request whose units keep the right data from fitting. */
-export function MisreadUnits({ words }: { readonly words: RequirementWordsView | null }) {
+export function MisreadRequest({ words }: { readonly words: RequirementWordsView | null }) {
   const inWords = useSaid();
   const sentences = words?.slots.flatMap((slot) => misreadUnit(slot) ?? []) ?? [];
   return sentences.length > 0 && <Notice kind="warning">{sentences.map((sentence) => inWords(sentence)).join(' ')}</Notice>;

@@ -60,7 +60,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
     const problem = reading.problems.get(path);
     if (problem === undefined || (problem === 'empty' && !wasTried)) return null;
     const spellings = new Intl.ListFormat(language, { type: 'disjunction' }).format(
-      (reading.suggestions.get(path) ?? []).map((text) => t('open-requirements:sentence.quoted', { text })),
+      (reading.suggestions.get(path) ?? []).map((text) => t('quoted', { text })),
     );
     return spellings === '' ? t(`problem.${problem}`) : `${t(`problem.${problem}`)} ${t('suggestion', { spellings })}`;
   };

@@ -29,7 +29,7 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { MisreadUnits, RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { MisreadRequest, RequirementWords } from '../open-requirements/requirement-words.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -101,7 +101,7 @@ function Loaded({
         ) : (
           requirement.offers === 0 && <RequirementWords words={words} />
         )}
-        {!isOver && <MisreadUnits words={words} />}
+        {!isOver && <MisreadRequest words={words} />}
         <ErrorPanel error={obstacle} compact />
         {isDraft && <Draft requirement={requirement} onDiscarded={onClose} />}
         {!isDraft && <Offers requirement={requirement} offerId={offerId} isOpen={state === 'open' && !isOver && !marketClosed} />}
