@@ -225,7 +225,7 @@ test('after an exclusive sale, datasets with the sold data cannot match another 
   await look('reserved');
 });
 
-test('a request without a unit does not fit a column in ppm unless the owner accepts that, and a second dataset still matches', async () => {
+test('a request without a unit does not fit a column in ppm unless the owner accepts that', async () => {
   const path = join(newFolder(), 'Office air.csv');
   writeFileSync(path, 'time,CO2 (ppm),Pressure [psi]\n2026-01-01T00:00Z,2400,30\n2026-01-01T01:00Z,800,31\n');
   await hands.open('My data');
@@ -238,12 +238,7 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await publish('Fresh air', 'CO2', '', '1000');
   await publish('As typed', 'Energy', 'kWh', '1000');
   await hands.become('Ada');
-  await hands.button('Matching requests 1').waitFor();
   await hands.open('Requests');
-  await hands.choose(/Water pressure.*Fits/);
-  await see('at most 400 kPa (58.02 psi)');
-  await see('Already offered or sold for this request.');
-  await look('second-dataset');
   await hands.choose(/As typed.*Does not fit/);
   await see(/spelling that proofs cannot read/);
   await look('misread');
@@ -256,6 +251,15 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await hands.press('The buyer means this');
   await hands.press('Offer');
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
+});
+
+test('a new dataset matches a request for which another dataset was sold', async () => {
+  await hands.open('Home');
+  await hands.button('Matching requests 1').waitFor();
+  await hands.open('Requests');
+  await hands.choose(/Water pressure.*Fits/);
+  await see('at most 400 kPa (58.02 psi)');
+  await see('Already offered or sold for this request.');
 });
 
 test('the request form asks what an ambiguous unit means, and repeats the request before it is published', async () => {
