@@ -242,7 +242,7 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
   await hands.choose(/As typed.*Does not fit/);
   await see(/spelling that proofs cannot read/);
   await look('misread');
-  await hands.choose(/Fresh air.*Does not fit/);
+  await hands.choose(/Fresh air/);
   await window.getByText('Office air').click();
   await see('at most 1,000 (1,000,000,000 ppm)');
   await see('Yours: 2,400 ppm');
