@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { _electron, type ElectronApplication, type Page } from '@playwright/test';
 import { ask } from './bridge.ts';
+import { watchDocuments } from './document-scrolls.ts';
 import { inMain } from './in-main.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
@@ -96,6 +97,7 @@ export async function launch(options: LaunchOptions = {}): Promise<RunningApp> {
   app.process().stderr?.on('data', hear);
   const window = await app.firstWindow();
   await window.waitForLoadState('domcontentloaded');
+  await watchDocuments(app);
   // Turn off the auto-lock. The virtual desktop is always idle, so the app would lock during a long test.
   await ask(window, 'app.settings', { autoLockMinutes: 0 });
   return { app, window, userData, output: () => text, close: () => app.close() };

@@ -45,11 +45,11 @@ async function look({ app, window }: Seen, name: string, page: Page): Promise<st
     await ask(window, 'app.settings', { language });
     if (page === window) await page.locator(`html[lang="${language}"]`).waitFor({ state: 'attached' });
     await settled(page);
-    add(language, await overflows(page));
+    add(language, [...(await overflows(page)), ...(await strays(page)), ...(await cutNumbers(page))]);
     if (language === 'de') await picture(app, `${name}-de`, page);
     await zoom(app, page, 2);
     await settled(page);
-    add(`${language} at 200 %`, await overflows(page));
+    add(`${language} at 200 %`, [...(await overflows(page)), ...(await cutNumbers(page))]);
     await picture(app, language === 'de' ? `${name}-de-200` : `${name}-200`, page);
     await zoom(app, page, 1);
   }
@@ -147,4 +147,26 @@ function overflows(window: Page): Promise<string[]> {
     }
     return faults;
   });
+}
+
+/** Returns the elements that stay behind when their area scrolls. If such an element gets the focus, the browser scrolls the wrong area. */
+function strays(window: Page): Promise<string[]> {
+  return window.evaluate(() =>
+    [...document.querySelectorAll<HTMLElement>('body *')].flatMap((element) => {
+      if (getComputedStyle(element).position !== 'absolute' || !element.offsetParent) return [];
+      for (let area = element.parentElement; area !== null && area !== element.offsetParent; area = area.parentElement)
+        if (['auto', 'scroll'].includes(getComputedStyle(area).overflowY))
+          return [`${element.outerHTML.replaceAll(/ (class|style)="[^"]*"/g, '').slice(0, 140)} does not scroll with its area`];
+      return [];
+    }),
+  );
+}
+
+/** Returns the numbers that end in an ellipsis. */
+function cutNumbers(window: Page): Promise<string[]> {
+  return window.evaluate(() =>
+    [...document.querySelectorAll<HTMLElement>('body *')]
+      .filter((element) => getComputedStyle(element).textOverflow === 'ellipsis' && element.scrollWidth > element.clientWidth)
+      .flatMap(({ textContent }) => (/^[+−-]?\d/.test(textContent) ? [`"${textContent}" is cut`] : [])),
+  );
 }
