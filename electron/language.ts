@@ -29,7 +29,8 @@ export function inLanguage(said: Said, language: Language): string {
 }
 
 function speechOf(language: Language): Speech {
-  const numbers = new Intl.NumberFormat(localeOf[language], { useGrouping: 'min2' });
+  // By default, Intl keeps three decimals, and would show 0.0004 as 0.
+  const numbers = new Intl.NumberFormat(localeOf[language], { useGrouping: 'min2', maximumSignificantDigits: 17 });
   const moments = new Intl.DateTimeFormat(localeOf[language], { dateStyle: 'medium', timeStyle: 'medium' });
   return {
     template: (english) => (Object.hasOwn(catalogues[language], english) ? (catalogues[language][english] as string) : english),

@@ -11,6 +11,14 @@ export function timeLabels(ticks: readonly number[], step: number, locale: strin
   return ticks.map((tick, index) => `${first?.format(tick * 1000)}${below[index] === below[index - 1] ? '' : `\n${below[index]}`}`);
 }
 
+/** Formats the Unix time of one reading, given in seconds. Milliseconds are shown unless they are zero. */
+export function momentLabel(seconds: number, locale: string): string {
+  const at = Math.round(seconds * 1000);
+  const clock = { hour: '2-digit', minute: '2-digit', second: '2-digit' } as const;
+  const fraction = at % 1000 === 0 ? {} : ({ fractionalSecondDigits: 3 } as const);
+  return new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short', year: 'numeric', ...clock, ...fraction }).format(at);
+}
+
 function formatsFor(step: number): Intl.DateTimeFormatOptions[] {
   if (step >= 365 * DAY_SECONDS) return [{ year: 'numeric' }];
   if (step >= 28 * DAY_SECONDS) return [{ month: 'short' }, { year: 'numeric' }];

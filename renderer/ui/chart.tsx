@@ -8,12 +8,14 @@ import { useEffect, useRef, useState } from 'react';
 import uPlot from 'uplot';
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
 import { localeOf } from '../../electron/language.ts';
+import type { Language } from '../../electron/views.ts';
 import { columnName } from '../model/column-name.ts';
-import { timeLabels } from './chart-times.ts';
+import { momentLabel, timeLabels } from './chart-times.ts';
 import 'uplot/dist/uPlot.min.css';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { Button, IconButton } from './button.tsx';
 import styles from './chart.module.css';
+import { formatComputed, formatCount, formatNumber } from './format.ts';
 
 export interface ChartProps {
   readonly label: string;
@@ -33,8 +35,10 @@ export interface ChartProps {
 }
 
 type Range = readonly [from: number, to: number];
-/** The height in pixels that is reserved for the legend. In a narrow chart, the legend needs two lines. */
-const LEGEND_HEIGHT = 48;
+/** The width in pixels of the widest label of the x axis, which is a date or a row number. */
+const ALONG_LABEL_WIDTH = 80;
+/** The distance in pixels between the plot and a label of the y axis. */
+const TICK_AND_GAP = 10;
 
 /** The chart is as wide as its parent. Changing `label` resets the zoom history. */
 export function Chart(props: ChartProps) {
@@ -44,16 +48,17 @@ export function Chart(props: ChartProps) {
 function ZoomableChart(props: ChartProps & { readonly unit: string }) {
   const { label, description, at, unit, onRange, asked } = props;
   const t = useTexts('ui');
-  const number = new Intl.NumberFormat(useLanguage(), { maximumSignificantDigits: 6 });
+  const language = useLanguage();
   const [steps, setSteps] = useState<readonly Range[]>([]);
   const zoom = (next: readonly Range[]) => {
     setSteps(next);
     onRange?.(next.at(-1)?.[0] ?? null, next.at(-1)?.[1] ?? null);
   };
-  const place = usePlot(props, (range) => zoom([...steps, range]));
+  const { place, legend } = usePlot(props, (range) => zoom([...steps, range]));
   const [from, to] = steps.at(-1) ?? [at[0] ?? 0, at.at(-1) ?? 0];
   const quarter = (to - from) / 4;
-  const [low, high] = (asked ?? []).map((end) => (end === null ? null : `${number.format(end)} ${unit}`.trim()));
+  const spread = asked?.[0] == null || asked[1] === null ? 0 : asked[1] - asked[0];
+  const [low, high] = (asked ?? []).map((end) => (end === null ? null : `${formatComputed(end, language, spread)} ${unit}`.trim()));
   return (
     <figure className={styles.chart}>
       <figcaption className={styles.caption}>
@@ -87,16 +92,20 @@ function ZoomableChart(props: ChartProps & { readonly unit: string }) {
           </span>
         )}
       </figcaption>
-      <div ref={place} role="img" aria-label={description} className={styles.place} />
+      <div role="img" aria-label={description}>
+        <div ref={place} className={styles.place} />
+        <div ref={legend} className={styles.legend} />
+      </div>
     </figure>
   );
 }
 
-/** Returns a ref, and draws the chart into the element that has this ref. Redraws when the element's size or the theme changes. */
+/** Draws the chart and its legend into the elements that have the returned refs. Redraws when the size or the theme changes. */
 function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange }: ChartProps, onSelect: (range: Range) => void) {
   const t = useTexts('ui');
-  const locale = localeOf[useLanguage()];
+  const language = useLanguage();
   const place = useRef<HTMLDivElement>(null);
+  const legend = useRef<HTMLDivElement>(null);
   const select = useRef(onSelect);
   useEffect(() => {
     select.current = onSelect;
@@ -113,7 +122,7 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
     ];
     // A line cannot show a single value between two gaps. If most values are missing, the chart therefore also draws each value as a point.
     const isSparse = maximum.filter((value) => value !== null).length < maximum.length / 2;
-    const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight - LEGEND_HEIGHT) });
+    const size = () => ({ width: Math.max(1, element.clientWidth), height: Math.max(1, element.clientHeight) });
     const token = (name: string) => getComputedStyle(element).getPropertyValue(name).trim();
     const selected = (self: uPlot) => {
       const { left, width } = self.select;
@@ -125,7 +134,8 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       plot?.destroy();
       const options: uPlot.Options = {
         ...size(),
-        ...appearance({ isTime: axis === 'time', names, unit, locale, isSparse, token }),
+        ...appearance({ isTime: axis === 'time', names, unit, language, isSparse, token }),
+        legend: { mount: (_, table) => legend.current?.append(table) },
         cursor: { drag: { x: zooms, y: false, setScale: false }, points: { size: 6 } },
         scales: { x: { time: axis === 'time' }, y: { range: (_, least, greatest) => valuesShown(least, greatest, [low, high]) } },
         hooks: { setSelect: [selected], drawClear: [(self) => shade(self, low, high, token('--success-soft'))] },
@@ -146,8 +156,8 @@ function usePlot({ label, axis, at, minimum, maximum, unit = '', asked, onRange 
       theme.disconnect();
       plot?.destroy();
     };
-  }, [label, axis, at, minimum, maximum, unit, low, high, zooms, locale, t]);
-  return place;
+  }, [label, axis, at, minimum, maximum, unit, low, high, zooms, language, t]);
+  return { place, legend };
 }
 
 interface Appearance {
@@ -155,7 +165,7 @@ interface Appearance {
   /** The name of the x axis, followed by the name of each line. */
   readonly names: readonly string[];
   readonly unit: string;
-  readonly locale: string;
+  readonly language: Language;
   readonly isSparse: boolean;
   readonly token: (name: string) => string;
 }
@@ -164,13 +174,11 @@ function appearance({
   isTime,
   names: [along = '', ...lines],
   unit,
-  locale,
+  language,
   isSparse,
   token,
 }: Appearance): Omit<uPlot.Options, 'width' | 'height'> {
-  const number = new Intl.NumberFormat(locale, { maximumSignificantDigits: 6 });
-  const row = new Intl.NumberFormat(locale, { maximumFractionDigits: 0 });
-  const moment = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium' });
+  const locale = localeOf[language];
   const grid = { stroke: token('--chart-grid'), width: 1 };
   const axis = { stroke: token('--text-quiet'), grid, ticks: { ...grid, size: 4 }, font: `${token('--size-1')} ${token('--font-text')}` };
   const line = (label: string): uPlot.Series => ({
@@ -178,20 +186,40 @@ function appearance({
     stroke: token('--chart-line'),
     width: 1.25,
     points: { show: isSparse, size: 5 },
-    value: (_, shown) => (shown === null ? '–' : `${number.format(shown)} ${unit}`),
+    value: (_, shown) => (shown === null ? '–' : `${formatNumber(shown, language)} ${unit}`),
   });
   return {
-    padding: [12, 24, 0, 4],
+    // The last label of the x axis is centred on its tick, so half of the label may lie beyond the plot.
+    padding: [12, ALONG_LABEL_WIDTH / 2, 0, 4],
     axes: [
-      { ...axis, space: 72, values: (_, ticks, _axis, _space, step) => (isTime ? timeLabels(ticks, step, locale) : ticks.map(row.format)) },
-      { ...axis, size: 60, values: (_, ticks) => ticks.map(number.format) },
+      {
+        ...axis,
+        space: ALONG_LABEL_WIDTH,
+        values: (_, ticks, _axis, _space, step) =>
+          isTime ? timeLabels(ticks, step, locale) : ticks.map((tick) => (Number.isInteger(tick) ? formatCount(tick, language) : null)),
+      },
+      {
+        ...axis,
+        size: (plot, labels) => widthOf(plot, labels, axis.font),
+        values: (_, ticks) => ticks.map((tick) => formatNumber(tick, language)),
+      },
     ],
     series: [
-      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? moment.format(shown * 1000) : row.format(shown)) },
+      { label: along, value: (_, shown) => (shown === null ? '–' : isTime ? momentLabel(shown, locale) : formatCount(shown, language)) },
       ...lines.map(line),
     ],
     bands: lines.length === 1 ? [] : [{ series: [1, 2], fill: token('--chart-band') }],
   };
+}
+
+/** Returns the width that the y axis needs for its longest label. uPlot first asks without labels. */
+function widthOf({ ctx }: uPlot, labels: readonly string[] | null, font: string): number {
+  ctx.save();
+  ctx.font = font;
+  const longest = Math.max(0, ...(labels ?? []).map((label) => ctx.measureText(label).width));
+  ctx.restore();
+  // The first label of the x axis needs room below the y axis.
+  return Math.max(ALONG_LABEL_WIDTH / 2, Math.ceil(longest) + TICK_AND_GAP);
 }
 
 /**

@@ -14,6 +14,26 @@ export function formatCount(value: number | bigint, language: Language = 'en'): 
   return new Intl.NumberFormat(localeOf[language]).format(value);
 }
 
+/** Formats a reading with all its digits. Digits after the 15th are only the noise of floating point, unless the value is an integer. */
+export function formatNumber(value: number, language: Language): string {
+  const maximumSignificantDigits = Number.isSafeInteger(value) ? 16 : 15;
+  return new Intl.NumberFormat(localeOf[language], { maximumSignificantDigits, signDisplay: 'negative' }).format(value).replace('-', '−');
+}
+
+/**
+ * Formats a mean or a converted value, whose digits may never end. A rounded value begins with "≈".
+ * It keeps its whole part, and enough digits to place it within a range of the width `spread`.
+ */
+export function formatComputed(value: number, language: Language, spread = 0): string {
+  // Readings that cancel each other out leave only the noise of floating point.
+  if (Math.abs(value) < spread * 1e-14) return formatNumber(0, language);
+  const rounded = (digits: number) => Number(value.toPrecision(Math.min(15, digits)));
+  if (rounded(10) === rounded(14)) return formatNumber(rounded(14), language);
+  const digitsDownTo = (step: number) => Math.ceil(Math.log10(Math.abs(value) / step));
+  const shown = rounded(Math.max(5, digitsDownTo(1), spread > 0 ? digitsDownTo(spread / 1000) : 0));
+  return `${shown === rounded(15) ? '' : '≈\u00a0'}${formatNumber(shown, language)}`;
+}
+
 /** Formats a number of bytes, such as "1.5 MB". Uses the largest unit in which the number is at least 1. */
 export function formatBytes(value: number, language: Language = 'en'): string {
   const units = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'];

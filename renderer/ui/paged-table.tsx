@@ -16,6 +16,7 @@ import {
   type WheelEvent,
 } from 'react';
 import { useLanguage, useTexts } from '../app/texts.ts';
+import { decimalMark } from '../model/figures.ts';
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
 import { ErrorPanel } from './feedback.tsx';
@@ -25,6 +26,7 @@ import { rowOfKey } from './grid-keys.ts';
 export interface PagedHeader {
   readonly label: string;
   readonly detail?: string;
+  /** `end` marks a column of numbers. Its cells are written with a decimal point, and shown with the language's mark. */
   readonly align?: 'start' | 'end';
 }
 export interface PagedTableProps {
@@ -41,7 +43,7 @@ const rowHeight = 32;
 const pageRows = 200;
 const pagesKept = 40;
 const areaMax = 8_000_000;
-/** The minimum and maximum width of a column, in characters. */
+/** The minimum width of a column and the maximum width of a column of text, in characters. A number is never cut. */
 const charactersMin = 6;
 const charactersMax = 40;
 
@@ -158,10 +160,11 @@ function Pages({ label, headers, totalRows, loadPage, rowNumbers = true }: Paged
 }
 
 /** Computes each column's width from the length of its header and of its longest value. */
-function gridOf(headers: readonly PagedHeader[], longest: readonly number[] | null, ofNumbers: readonly number[]) {
-  const characters = headers.map(({ label: name, detail = '' }, column) =>
-    Math.min(charactersMax, Math.max(charactersMin, name.length + detail.length + 1, longest?.[column] ?? 0)),
-  );
+function gridOf(headers: readonly PagedHeader[], longest: readonly number[], ofNumbers: readonly number[]) {
+  const characters = headers.map(({ label: name, detail = '', align }, column) => {
+    const needed = Math.max(charactersMin, name.length + detail.length + 1, longest[column] ?? 0);
+    return align === 'end' ? needed : Math.min(charactersMax, needed);
+  });
   const width = (count: number) => `calc(${count} * var(--character))`;
   const template = {
     gridTemplateColumns: [...ofNumbers.map(width), ...characters.map((count) => `minmax(${width(count)}, ${count}fr)`)].join(' '),
@@ -187,6 +190,7 @@ function PagedRow({
   readonly style: CSSProperties;
 }) {
   const language = useLanguage();
+  const mark = decimalMark(language);
   return (
     // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: the virtualized grid takes the focus.
     <div role="row" aria-rowindex={index + 2} className={styles.row} style={style}>
@@ -199,11 +203,16 @@ function PagedRow({
       {headers.map((header, column) => (
         // biome-ignore lint/a11y/useSemanticElements lint/a11y/useFocusableInteractive: part of a virtualized grid.
         <div key={header.label} role="gridcell" className={classNames(styles.cell, styles.figure, header.align === 'end' && styles.end)}>
-          {row === undefined ? <span className={styles.waiting} /> : row[column]}
+          {row === undefined ? <span className={styles.waiting} /> : <Value text={row[column] ?? ''} header={header} mark={mark} />}
         </div>
       ))}
     </div>
   );
+}
+
+function Value({ text, header, mark }: { readonly text: string; readonly header: PagedHeader; readonly mark: string }) {
+  if (header.align === 'end') return text.replace('.', mark);
+  return text.length > charactersMax ? <span title={text}>{text}</span> : text;
 }
 
 /** Loads and caches the pages that contain the rendered rows. */
@@ -212,8 +221,8 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
   const asked = useRef(new Set<number>());
   const [, redraw] = useState(0);
   const [error, setError] = useState<Error | null>(null);
-  /** The length of each column's longest value in the first page that was loaded. Later pages are ignored, so the widths do not change. */
-  const [longest, setLongest] = useState<readonly number[] | null>(null);
+  /** The length of each column's longest value in the pages loaded so far. A column therefore grows, but never shrinks. */
+  const [longest, setLongest] = useState<readonly number[]>([]);
   const wanted = useMemo(() => {
     const numbers: number[] = [];
     for (let page = Math.floor(drawnFirst / pageRows); page * pageRows < drawnEnd; page += 1) numbers.push(page);
@@ -229,7 +238,7 @@ function usePages(loadPage: PagedTableProps['loadPage'], totalRows: number, draw
           (rows) => {
             asked.current.delete(page);
             pages.current.set(page, rows);
-            setLongest((known) => known ?? longestOf(rows));
+            setLongest((known) => longestOf(rows).map((length, column) => Math.max(length, known[column] ?? 0)));
             const oldest = pages.current.keys().next().value;
             if (pages.current.size > pagesKept && oldest !== undefined) pages.current.delete(oldest);
             setError(null);

@@ -56,6 +56,10 @@ describe('inLanguage', () => {
     );
   });
 
+  test('keeps all digits of a number', () => {
+    expect(inLanguage(say`${0.000000078} ${0.1} ${-42_400_000.125}`, 'de')).toBe('0,000000078 0,1 -42.400.000,125');
+  });
+
   test('formats times in the style of the chosen language', () => {
     const sentence = say`The other side still has time until ${new Date(Date.UTC(2030, 4, 17, 12))}.`;
     expect(inLanguage(sentence, 'de')).toMatch(/^Die andere Seite hat noch Zeit bis 17\.05\.2030, \d\d:00:00\.$/);
