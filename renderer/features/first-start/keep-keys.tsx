@@ -1,4 +1,4 @@
-/** Asks how to protect the key that encrypts the stored data: with the system keychain, a passphrase or both. */
+/** Asks how to protect the key that encrypts the keys and documents: with the system keychain, a passphrase or both. */
 import { KeyRound, LockKeyhole } from 'lucide-react';
 import { useState } from 'react';
 import { useAction } from '../../api/client.ts';
@@ -44,6 +44,7 @@ export function KeepKeys() {
             {t('keys.none.text', { backend: keychainName(keychain.backend) })}
           </Notice>
         )}
+        <Text tone="quiet">{t('keys.files')}</Text>
         <ErrorPanel error={begin.error} />
         <div className={styles.end}>
           <Button kind="primary" busy={begin.running} onPress={() => begin.start({ withPassphrase: keeper === 'passphrase' })}>
