@@ -16,6 +16,7 @@ const presetShape = z.strictObject({
   answers: readingAnswers,
   units: z.record(z.string(), z.string()),
   columns: z.array(z.string()).nullable(),
+  accepted: z.array(z.string()).exactOptional(),
 }) satisfies z.ZodType<Preset>;
 const documentShape = z.strictObject({ version: z.literal(1), presets: z.array(presetShape) });
 

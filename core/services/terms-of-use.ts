@@ -56,6 +56,14 @@ export async function termsOfDataset({ documents }: Participant, datasetId: Hex)
   return (await documents.load(attachedDocument(datasetId), termsChoiceSchema))?.terms ?? null;
 }
 
+/** Gives a dataset the terms of the first predecessor whose terms were set or removed. */
+export async function inheritTerms({ documents }: Participant, datasetId: Hex, predecessors: readonly Hex[]): Promise<void> {
+  for (const predecessor of predecessors) {
+    const choice = await documents.load(attachedDocument(predecessor), termsChoiceSchema);
+    if (choice !== undefined) return documents.save(attachedDocument(datasetId), termsChoiceSchema, choice);
+  }
+}
+
 async function keepTermsText({ documents }: Participant, text: string): Promise<Hex> {
   const hash = termsHash(text);
   await documents.save(textDocument(hash), termsSchema, { version: 2, text });

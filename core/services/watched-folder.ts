@@ -1,45 +1,53 @@
 /**
- * Imports new files from a folder automatically. For each file, the watcher uses the saved settings (preset) that match the file's columns.
- * Invariant: the watcher imports each file only once. It saves the name of an imported file before it starts the next import.
+ * Watches a folder, and hands each new or changed file to the import (watched-imports.ts) once the file has stopped changing.
+ * Invariant: the watcher imports each content of a file only once. It saves an import's result before it starts the next import.
  * After an interruption, the watcher retries an import only if that import produced no dataset.
  */
 import { readdir, stat } from 'node:fs/promises';
-import { basename, dirname, join, parse } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
+import { hashesOfFile } from '../adapters/import/file-hashes.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
-import type { Clock } from '../base/ports.ts';
 import { say } from '../base/sentence.ts';
 import { isNamedAsData } from '../dataset/import/file-names.ts';
-import { type Preset, presetFor } from '../dataset/import/preset.ts';
-import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
-import type { TransferOptions } from '../sharing/service-ports.ts';
 import { importPresets } from './import-presets.ts';
+import type { Participant } from './participant.ts';
+import { type FileDataset, fileDatasets } from './shared-rows.ts';
+import { adoptWatched, type FolderFile, importWatched, resumeWatched, waitingCodes } from './watched-imports.ts';
 
 const documentName = 'watched-folder';
+const knownShape = z.strictObject({
+  name: z.string(),
+  /** Null for a file that was already in the folder when watching began. */
+  datasetId: hexOfLength(32).nullable(),
+  /** The name of an earlier dataset that has some of the same rows. */
+  repeats: z.string().exactOptional(),
+  /** The content that needs no import. If this field is missing, the next scan takes it from the dataset or from the file. */
+  sha256: hexOfLength(32).exactOptional(),
+  /** The file's size and times when it last had that content. */
+  stamp: z.string().exactOptional(),
+});
 const documentShape = z.strictObject({
   version: z.literal(1),
   folder: z.string().nullable(),
   /** How long a file must stay unchanged before it is imported. */
   quietSeconds: z.int().min(1),
-  /** The files that the watcher skips. `datasetId` is null for files that were already in the folder when watching began. */
-  known: z.array(z.strictObject({ name: z.string(), datasetId: hexOfLength(32).nullable() })),
-  /** The import that is in progress. Its file is not listed in `known` yet. */
+  /** The files that the watcher skips until their content changes, oldest first. */
+  known: z.array(knownShape),
+  /** The import that is in progress. Its result is not in `known` yet. */
   begun: z.strictObject({ name: z.string(), atMs: z.int() }).nullable(),
 });
+type Known = z.infer<typeof knownShape>;
 type Kept = z.infer<typeof documentShape>;
 
 const LOOK_MS = 5000;
 
 export interface WatchPorts {
-  readonly documents: Documents;
-  readonly clock: Clock;
-  headerOf(path: string): Promise<readonly string[]>;
-  /** Imports a file and starts publishing the dataset. */
-  take(path: string, name: string, preset: Preset, options: TransferOptions): Promise<Hex>;
-  /** Finds a dataset with this name that was imported since `sinceMs`. */
-  find(name: string, sinceMs: number): Promise<Hex | undefined>;
+  readonly participant: Participant;
+  /** Starts publishing an imported dataset. */
+  publish(datasetId: Hex): Promise<void>;
   onChange(file: WatchedFile): void;
   /** Receives unexpected errors. Watching continues. */
   onFault(error: unknown): void;
@@ -47,48 +55,56 @@ export interface WatchPorts {
 
 export interface WatchedFile {
   readonly name: string;
-  /** `changing` means that the file may still be growing. `waiting` means that no preset matches the file's columns. */
+  /** `changing` means that the file may still be growing. `waiting` means that the owner must decide, and `error` says what. */
   readonly state: 'changing' | 'waiting' | 'importing' | 'imported' | 'failed';
   /** Whether the file arrived while the home was locked or the program was closed. */
   readonly cameUnwatched: boolean;
   readonly datasetId: Hex | null;
+  /** The name of an earlier dataset that has some rows of this file's dataset. */
+  readonly repeats: string | null;
   readonly error: unknown;
   readonly progress: number | null;
 }
 
-interface Seen extends WatchedFile {
+interface Status {
+  readonly name: string;
   readonly bytes: number;
   readonly modifiedMs: number;
+  /** Changes whenever the file is written or replaced, even if its modification time is preserved. */
+  readonly stamp: string;
+}
+
+/** A file whose present content is not imported. */
+interface Pending extends WatchedFile {
+  readonly stamp: string;
   /** The time of the file's last known change. */
   readonly quietSinceMs: number;
-  readonly header: readonly string[] | null;
+  /** The presets with which a waiting file was tried, as JSON. */
+  readonly triedWith?: string;
 }
 
 export class WatchedFolder {
   readonly #ports: WatchPorts;
   readonly #closing = new AbortController();
-  readonly #files = new Map<string, Seen>();
+  readonly #pending = new Map<string, Pending>();
+  readonly #cameUnwatched = new Set<string>();
   #kept: Kept;
   #error: AppError | null = null;
   #hasLooked = false;
   #timer: NodeJS.Timeout | undefined;
   #looking: Promise<void> = Promise.resolve();
   #saving: Promise<unknown> = Promise.resolve();
+  /** Aborted when the user stops watching the folder. */
+  #watching = new AbortController();
   #running: { readonly name: string; readonly controller: AbortController } | undefined;
 
   private constructor(ports: WatchPorts, kept: Kept) {
     this.#ports = ports;
     this.#kept = kept;
-    for (const { name, datasetId } of kept.known)
-      if (datasetId !== null) this.#files.set(name, { ...fresh, name, state: 'imported', datasetId });
   }
 
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    const kept = (await ports.documents.load(documentName, documentShape)) ?? off;
-    const { begun } = kept;
-    const datasetId = begun === null ? undefined : await ports.find(parse(begun.name).name, begun.atMs);
-    const known = begun === null || datasetId === undefined ? kept.known : [...kept.known, { name: begun.name, datasetId }];
-    return new WatchedFolder(ports, { ...kept, known, begun: null });
+    return new WatchedFolder(ports, (await ports.participant.documents.load(documentName, documentShape)) ?? off);
   }
 
   /** Starts scanning the folder every few seconds. */
@@ -102,20 +118,26 @@ export class WatchedFolder {
     return folder === null ? null : { path: folder, quietSeconds, error: this.#error };
   }
 
-  /** The files seen so far, newest first. */
+  /** The files that are not imported, then the imported files, each newest first. */
   get files(): readonly WatchedFile[] {
-    return [...this.#files.values()].toReversed();
+    const imported = this.#kept.known.filter(({ name, datasetId }) => datasetId !== null && !this.#pending.has(name));
+    return [...imported.map((known) => this.#imported(known)), ...this.#pending.values()].toReversed();
   }
 
-  /** Sets the folder to watch, or null to stop. Files that are already in the folder are ignored. @throws AppError `FOLDER_UNREADABLE` */
+  /** Sets the folder to watch, or null to stop. Its present files are ignored until they change. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
-    const names = folder === null ? [] : await namesIn(folder);
-    this.#running?.controller.abort(cancelled());
-    await this.#looking;
-    this.#files.clear();
+    const known = folder === null ? [] : (await filesIn(folder)).map(({ name, stamp }) => ({ name, datasetId: null, stamp }));
+    this.#watching.abort(cancelled());
+    try {
+      await this.#looking;
+      await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known }));
+    } finally {
+      this.#watching = new AbortController();
+    }
+    this.#pending.clear();
+    this.#cameUnwatched.clear();
     this.#error = null;
     this.#hasLooked = true;
-    await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known: names.map((name) => ({ name, datasetId: null })) }));
   }
 
   /** Sets how long a file must stay unchanged before it is imported. */
@@ -123,9 +145,12 @@ export class WatchedFolder {
     await this.#keep((kept) => ({ ...kept, quietSeconds }));
   }
 
-  /** Records that the user has imported a file by hand, so the watcher skips that file. */
+  /** Records that the user has imported a file by hand, so the watcher skips that file until it changes. */
   async note(path: string, datasetId: Hex): Promise<void> {
-    if (dirname(path) === this.#kept.folder) await this.#know(basename(path), datasetId);
+    if (dirname(path) !== this.#kept.folder) return;
+    const name = basename(path);
+    const repeats = await adoptWatched(this.#ports.participant, this.#folderFile(dirname(path), name), datasetId);
+    await this.#know({ name, datasetId, ...(repeats === undefined ? {} : { repeats }) });
   }
 
   /** Cancels the import of a file. The import is retried only if the file changes. */
@@ -140,82 +165,138 @@ export class WatchedFolder {
     await this.#saving;
   }
 
-  /** Imports the new files that have stopped changing, one at a time. */
+  /** Imports the new and changed files that have stopped changing, one at a time. */
   look(): Promise<void> {
     this.#looking = this.#looking.then(async () => {
-      const { folder, quietSeconds } = this.#kept;
-      if (folder === null || this.#closing.signal.aborted) return;
+      const { folder } = this.#kept;
+      const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
+      if (folder === null || signal.aborted) return;
       try {
-        const ready = await this.#filesReady(folder, quietSeconds * 1000);
+        await this.#resume(folder);
+        const ready = this.#filesReady(await this.#filesChanged(folder, signal));
         this.#error = null;
-        for (const file of ready) if (this.#kept.folder === folder && !this.#closing.signal.aborted) await this.#take(folder, file);
+        for (const file of ready) if (!signal.aborted) await this.#take(folder, file, signal);
       } catch (error) {
         if (isAppError(error)) this.#error = error;
-        else this.#ports.onFault(error);
+        else if (!signal.aborted) this.#ports.onFault(error);
       }
     });
     return this.#looking;
   }
 
-  async #filesReady(folder: string, quietMs: number): Promise<readonly Seen[]> {
-    const known = new Set(this.#kept.known.map(({ name }) => name));
-    const names = (await namesIn(folder)).filter((name) => !known.has(name));
-    for (const [name, { state }] of this.#files) if (state !== 'imported' && !names.includes(name)) this.#files.delete(name);
-    const ready: Seen[] = [];
-    for (const name of names) {
-      const status = await stat(join(folder, name)).catch(() => undefined); // The file may have been removed since the listing.
-      if (status === undefined) continue;
-      const { size: bytes, mtimeMs: modifiedMs } = status;
-      const nowMs = this.#ports.clock.nowMs();
-      const before = this.#files.get(name);
-      if (before === undefined || before.bytes !== bytes || before.modifiedMs !== modifiedMs) {
+  async #resume(folder: string): Promise<void> {
+    const { begun } = this.#kept;
+    if (begun === null) return;
+    const { participant, publish } = this.#ports;
+    try {
+      const datasetId = await resumeWatched(participant, this.#folderFile(folder, begun.name), begun.atMs, publish);
+      if (datasetId !== undefined) await this.#know({ name: begun.name, datasetId });
+    } finally {
+      await this.#keep((kept) => ({ ...kept, begun: null }));
+    }
+  }
+
+  /** Returns the files that are new, or whose content is not the known one. */
+  async #filesChanged(folder: string, signal: AbortSignal): Promise<readonly Status[]> {
+    const entries = new Map(this.#kept.known.map((known) => [known.name, known]));
+    const updated = new Map<Known, Known>();
+    const changed: Status[] = [];
+    let datasets: readonly FileDataset[] | undefined;
+    for (const status of await filesIn(folder)) {
+      const { name, stamp } = status;
+      const known = entries.get(name);
+      if (known?.stamp === stamp && known.sha256 !== undefined) continue;
+      // A file that keeps growing is hashed only once here. The import compares it again when it has stopped changing.
+      if (known === undefined || this.#pending.has(name)) {
+        changed.push(status);
+        continue;
+      }
+      datasets ??= await fileDatasets(this.#ports.participant);
+      const imported = datasets.find(({ datasetId, file }) => datasetId === known.datasetId && file.name === name)?.file.sha256;
+      const now = await contentOf(join(folder, name), signal);
+      const looksSame = (known.stamp ?? stamp) === stamp;
+      if (now === undefined && looksSame) continue;
+      const sha256 = known.sha256 ?? imported ?? (looksSame ? now : undefined);
+      if (sha256 !== undefined) updated.set(known, { ...known, sha256, ...(sha256 === now ? { stamp } : {}) });
+      if (now === undefined || sha256 !== now) changed.push(status);
+    }
+    if (updated.size > 0) await this.#keep((kept) => ({ ...kept, known: kept.known.map((known) => updated.get(known) ?? known) }));
+    return changed;
+  }
+
+  #filesReady(changed: readonly Status[]): readonly Pending[] {
+    const names = new Set(changed.map(({ name }) => name));
+    for (const name of this.#pending.keys()) if (!names.has(name)) this.#pending.delete(name);
+    const nowMs = this.#ports.participant.clock.nowMs();
+    const ready: Pending[] = [];
+    for (const { name, bytes, modifiedMs, stamp } of changed) {
+      const before = this.#pending.get(name);
+      if (before?.stamp !== stamp) {
         // A file that is still being copied may show an old modification time, and may therefore look complete.
         // So import a file only after a second scan has found it unchanged.
         const quietSinceMs = Math.min(nowMs, modifiedMs);
-        this.#set({ ...fresh, name, bytes, modifiedMs, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
-      } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= quietMs) ready.push(before);
+        this.#set({ ...fresh, name, stamp, quietSinceMs, cameUnwatched: before?.cameUnwatched ?? !this.#hasLooked });
+      } else if (before.state !== 'failed' && bytes > 0 && nowMs - before.quietSinceMs >= this.#kept.quietSeconds * 1000)
+        ready.push(before);
     }
     this.#hasLooked = true;
     return ready;
   }
 
-  async #take(folder: string, file: Seen): Promise<void> {
-    const { documents, clock, headerOf, take } = this.#ports;
+  async #take(folder: string, file: Pending, stopped: AbortSignal): Promise<void> {
+    const { participant, publish } = this.#ports;
     const { name } = file;
-    const path = join(folder, name);
+    const triedWith = JSON.stringify(await importPresets(participant.documents));
+    if (file.triedWith === triedWith || !this.#pending.has(name)) return;
     const controller = new AbortController();
-    const signal = AbortSignal.any([controller.signal, this.#closing.signal]);
+    const signal = AbortSignal.any([controller.signal, stopped]);
     this.#running = { name, controller };
     try {
-      const header = file.header ?? (await headerOf(path));
-      const preset = presetFor(await importPresets(documents), header);
-      if (preset === undefined) {
-        if (file.state !== 'waiting') this.#set({ ...file, header, state: 'waiting', error: noPreset(name) });
-        return;
-      }
-      await this.#keep((kept) => ({ ...kept, begun: { name, atMs: clock.nowMs() } }));
-      const importing: Seen = { ...file, header, state: 'importing', error: null };
+      const known = this.#kept.known.find((each) => each.name === name);
+      if (known?.sha256 !== undefined && known.sha256 === (await contentOf(join(folder, name), signal)))
+        return await this.#know({ ...known, stamp: file.stamp });
+      await this.#keep((kept) => ({ ...kept, begun: { name, atMs: participant.clock.nowMs() } }));
+      const importing: Pending = { ...file, state: 'importing', error: null };
       this.#set(importing);
       const onProgress = (done: number, total: number) =>
         this.#set({ ...importing, progress: total === 0 ? null : Math.min(1, done / total) });
-      await this.#know(name, await take(path, parse(name).name, preset, { signal, onProgress }));
+      await this.#know({
+        name,
+        datasetId: await importWatched(participant, this.#folderFile(folder, name), publish, { signal, onProgress }),
+      });
     } catch (error) {
       // If `close` aborted the import, the import does not count as failed. It runs again at the next start.
       if (this.#closing.signal.aborted) return;
       await this.#keep((kept) => ({ ...kept, begun: null }));
-      this.#set({ ...file, state: 'failed', error });
+      this.#set({ ...file, triedWith, state: isAppError(error) && waitingCodes.includes(error.code) ? 'waiting' : 'failed', error });
     } finally {
       this.#running = undefined;
     }
   }
 
-  async #know(name: string, datasetId: Hex): Promise<void> {
-    await this.#keep((kept) => ({ ...kept, known: [...kept.known, { name, datasetId }], begun: null }));
-    this.#set({ ...(this.#files.get(name) ?? { ...fresh, name }), state: 'imported', datasetId, error: null, progress: null });
+  #folderFile(folder: string, name: string): FolderFile {
+    return { path: join(folder, name), names: new Set([name, ...this.#kept.known.map((known) => known.name)]) };
   }
 
-  #set(file: Seen): void {
-    this.#files.set(file.name, file);
+  async #know(known: Known): Promise<void> {
+    const { name } = known;
+    await this.#keep((kept) => ({
+      ...kept,
+      known: [...kept.known.filter((each) => each.name !== name), known],
+      begun: kept.begun?.name === name ? null : kept.begun,
+    }));
+    if (this.#pending.get(name)?.cameUnwatched) this.#cameUnwatched.add(name);
+    else this.#cameUnwatched.delete(name);
+    this.#pending.delete(name);
+    if (known.datasetId !== null) this.#ports.onChange(this.#imported(known));
+  }
+
+  #imported({ name, datasetId, repeats }: Known): WatchedFile {
+    return { ...fresh, name, state: 'imported', datasetId, repeats: repeats ?? null, cameUnwatched: this.#cameUnwatched.has(name) };
+  }
+
+  #set(file: Pending): void {
+    this.#pending.set(file.name, file);
     this.#ports.onChange(file);
   }
 
@@ -223,7 +304,7 @@ export class WatchedFolder {
   #keep(change: (kept: Kept) => Kept): Promise<void> {
     const saved = this.#saving.then(async () => {
       const next = change(this.#kept);
-      await this.#ports.documents.save(documentName, documentShape, next);
+      await this.#ports.participant.documents.save(documentName, documentShape, next);
       this.#kept = next;
     });
     this.#saving = saved.catch(() => undefined); // the caller receives the error
@@ -232,37 +313,40 @@ export class WatchedFolder {
 }
 
 const off: Kept = { version: 1, folder: null, quietSeconds: 60, known: [], begun: null };
-const fresh: Omit<Seen, 'name'> = {
-  ...{ state: 'changing', cameUnwatched: false, datasetId: null, error: null, progress: null },
-  ...{ bytes: 0, modifiedMs: 0, quietSinceMs: 0, header: null },
-};
-
-function noPreset(file: string): AppError {
-  return new AppError('PRESET_MISSING', {
-    what: say`There is no preset for the columns of ${file}.`,
-    consequence: 'The file is not imported yet.',
-    remedy: 'Import one such file by hand, and choose to keep the settings for files with the same columns.',
-  });
-}
+const fresh = { state: 'changing', datasetId: null, repeats: null, error: null, progress: null } as const;
 
 function cancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
 }
 
-/** Lists the data files, except hidden ones. @throws AppError `FOLDER_UNREADABLE` */
-async function namesIn(folder: string): Promise<readonly string[]> {
+/** Returns a file's SHA-256, or undefined if the file cannot be read, for example because a logger has locked it. */
+async function contentOf(path: string, signal: AbortSignal): Promise<Hex | undefined> {
   try {
-    const entries = await readdir(folder, { withFileTypes: true });
-    return entries.flatMap((entry) => (entry.isFile() && !entry.name.startsWith('.') && isNamedAsData(entry.name) ? [entry.name] : []));
-  } catch (cause) {
+    return (await hashesOfFile(path, [], signal)).sha256;
+  } catch (error) {
+    if (isAppError(error, 'DATASET_SOURCE_UNREADABLE')) return undefined;
+    throw error;
+  }
+}
+
+/** Lists the data files, except hidden ones. @throws AppError `FOLDER_UNREADABLE` */
+async function filesIn(folder: string): Promise<readonly Status[]> {
+  const entries = await readdir(folder, { withFileTypes: true }).catch((cause: NodeJS.ErrnoException) => {
     throw new AppError(
       'FOLDER_UNREADABLE',
       {
-        what: say`The folder ${folder} cannot be read (${(cause as NodeJS.ErrnoException).code ?? say`unknown reason`}).`,
+        what: say`The folder ${folder} cannot be read (${cause.code ?? say`unknown reason`}).`,
         consequence: 'New files in it are not imported.',
         remedy: 'Check that it exists and that its disk is connected.',
       },
       { cause },
     );
+  });
+  const files: Status[] = [];
+  for (const { name } of entries.filter((entry) => entry.isFile() && !entry.name.startsWith('.') && isNamedAsData(entry.name))) {
+    const status = await stat(join(folder, name)).catch(() => undefined); // The file may have been removed since the listing.
+    if (status !== undefined)
+      files.push({ name, bytes: status.size, modifiedMs: status.mtimeMs, stamp: `${status.size} ${status.mtimeMs} ${status.ctimeMs}` });
   }
+  return files;
 }

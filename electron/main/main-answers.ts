@@ -1,12 +1,15 @@
 /** Handlers for the channels that the main process answers itself, grouped by area. */
 
+import { join } from 'node:path';
 import { app, clipboard, nativeTheme } from 'electron';
 import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
+import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
+import { say } from '../../core/base/sentence.ts';
 import { dataEndings } from '../../core/dataset/import/file-names.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';
-import type { AppView, SettingsView } from '../views.ts';
+import type { AppView, SettingsView, WatchedFolderView } from '../views.ts';
 import type { Backups } from './backups.ts';
 import type { MainAnswers } from './call-routing.ts';
 import { diagnosticsText, logsText } from './diagnostics.ts';
@@ -164,7 +167,7 @@ function profileAnswers(parts: AnsweringParts): MainAnswers {
 }
 
 function fileAnswers(parts: AnsweringParts): MainAnswers {
-  const { files, dialogs, networkText } = parts;
+  const { files, dialogs, networkText, services, profiles } = parts;
   return {
     'file.choose': async ({ kind }) => {
       const paths = await dialogs.chooseFiles(filtersOf[kind], kind === 'data');
@@ -181,6 +184,15 @@ function fileAnswers(parts: AnsweringParts): MainAnswers {
       return {};
     },
     'file.sample': () => files.add(sampleFile),
+    'file.watched': async ({ name }) => {
+      const watched = await services.call<WatchedFolderView>(await profiles.vault(), 'watch.get', {});
+      if (watched.folder !== null && watched.files.some((file) => file.name === name)) return files.add(join(watched.folder.path, name));
+      throw new AppError('FILE_MISSING', {
+        what: say`The watched folder has no file ${name}.`,
+        consequence: 'Nothing was imported.',
+        remedy: 'Choose it again.',
+      });
+    },
     'file.readNetwork': async ({ file }) => viewOfNetworkFile(await networkText(file)),
     'file.readValidator': async ({ file }) => viewOfValidatorFile(await networkText(file)),
   };

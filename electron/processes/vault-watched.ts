@@ -1,11 +1,8 @@
 /** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../core/base/app-error.ts';
-import { datasets } from '../../core/services/datasets.ts';
-import { importTable } from '../../core/services/selling.ts';
 import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
-import { type WatchedFile, WatchedFolder, type WatchPorts } from '../../core/services/watched-folder.ts';
-import { DATASET_NAME_LENGTH_MAX } from '../../core/sharing/dataset-record.ts';
+import { type WatchedFile, WatchedFolder } from '../../core/services/watched-folder.ts';
 import { type Link, viewOfError } from '../link.ts';
 import type { TaskView, WatchedFolderView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
@@ -21,10 +18,14 @@ export interface WatchedFiles extends Pick<WatchedFolder, 'note' | 'close'> {
 
 /** If the user has chosen a folder for automatic imports, starts watching that folder. */
 export async function openWatched(vault: Vault, main: Link, onFault: (error: unknown) => void): Promise<WatchedFiles> {
-  const { home } = vault.participant;
+  const { participant, agenda } = vault;
+  const { home } = participant;
   const states = new Map<string, string>();
   const watched = await WatchedFolder.open({
-    ...portsOf(vault),
+    participant,
+    publish: async (id) => {
+      if (tradesByVersion2(participant)) await agenda.add({ kind: 'dataset', id });
+    },
     onChange: (file) => {
       if (file.state !== 'changing') main.tell('work', taskOf(home, file));
       if (states.get(file.name) !== file.state) vault.changed('datasets');
@@ -63,33 +64,11 @@ export async function openWatched(vault: Vault, main: Link, onFault: (error: unk
   };
 }
 
-function portsOf({ participant, agenda }: Vault): Omit<WatchPorts, 'onChange' | 'onFault'> {
-  return {
-    documents: participant.documents,
-    clock: participant.clock,
-    headerOf: async (path) => (await participant.tables).header(path),
-    take: async (path, file, { answers, columns, units }, { signal, onProgress }) => {
-      const name = nameOf(file);
-      const choice = { name, pseudonymIndex: 0, answers, units: new Map(Object.entries(units)), ...(columns === null ? {} : { columns }) };
-      const watch = { ...(signal ? { signal } : {}), ...(onProgress ? { onTransfer: onProgress } : {}) };
-      const { datasetId } = await importTable(participant, path, choice, watch);
-      if (tradesByVersion2(participant)) await agenda.add({ kind: 'dataset', id: datasetId });
-      return datasetId;
-    },
-    find: async (file, sinceMs) =>
-      (await datasets(participant)).find(({ name, createdAtMs }) => name === nameOf(file) && createdAtMs >= sinceMs)?.datasetId,
-  };
-}
-
-function nameOf(file: string): string {
-  return file.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed();
-}
-
 function viewOf({ folder, files }: WatchedFolder): WatchedFolderView {
   return {
     folder: folder === null ? null : { ...folder, error: folder.error && viewOfError(folder.error) },
-    files: files.slice(0, FILES_SHOWN).map(({ name, state, cameUnwatched, datasetId, error }) => ({
-      ...{ name, state, cameUnwatched, datasetId },
+    files: files.slice(0, FILES_SHOWN).map(({ name, state, cameUnwatched, datasetId, repeats, error }) => ({
+      ...{ name, state, cameUnwatched, datasetId, repeats },
       error: error === null ? null : viewOfError(error),
     })),
   };

@@ -197,7 +197,8 @@ test('new files in a watched folder are imported and recorded, but only while th
   await window.getByRole('button', { name: 'Choose a folder' }).click();
   await window.getByRole('heading', { name: watched }).waitFor();
   await ask(window, 'watch.change', { quietSeconds: 1 });
-  write('february.csv');
+  const february = 'time,pressure\n2026-02-01 00:00,1.7\n2026-02-01 00:10,1.8\n';
+  write('february.csv', february);
   write('notes.csv', 'a,b\n1,2\n');
   write('picture.csv', '\0\0\0');
   const entry = (name: string, state: string) =>
@@ -209,7 +210,7 @@ test('new files in a watched folder are imported and recorded, but only while th
 
   await ask(window, 'lock.lock', {});
   await window.getByText('New files in watched folders wait until then.').waitFor();
-  write('march.csv');
+  write('march.csv', 'time,pressure\n2026-03-01 00:00,1.9\n2026-03-01 00:10,2.0\n');
   await window.getByRole('button', { name: 'Unlock' }).click();
   await entry('march.csv', 'Imported');
   await entry('march.csv', 'The file arrived while Vouchsafe was locked or closed.');
@@ -219,6 +220,16 @@ test('new files in a watched folder are imported and recorded, but only while th
     (all) => ['february', 'march'].every((name) => all.some((dataset) => dataset.name === name && dataset.state === 'ready')),
     300_000,
   );
+
+  write('february.csv', `${february}2026-02-01 00:20,1.7\n`);
+  write('march.csv', 'time,pressure\n2026-03-02 00:00,2.1\n2026-03-02 00:10,Error\n2026-03-02 00:20,2.2\n');
+  await entry('february.csv', 'This file has rows that the dataset "february" has too.');
+  await entry('march.csv', 'Does "Error" stand for a missing number?');
+  expect(await lookAt(running, 'watched-waiting')).toEqual([]);
+  await window.getByRole('button', { name: 'Import by hand: february.csv' }).click();
+  await window.getByRole('button', { name: 'Import 3 rows' }).click();
+  await window.getByRole('link', { name: 'Watched folder' }).click();
+  await entry('february.csv', 'The dataset “february” has some of the same rows.');
   await window.getByRole('button', { name: 'Tasks' }).click();
   await window.getByRole('complementary').getByText('Import from the watched folder').first().waitFor();
   expect(await lookAt(running, 'watched-tasks')).toEqual([]);

@@ -26,7 +26,17 @@ export default function Datasets() {
       />
     );
   }
-  if (watching) return <WatchedFolder />;
+  if (watching) {
+    return (
+      <WatchedFolder
+        onFile={(file) => {
+          // With `hasBegun`, the import screen applies the file's preset at once.
+          setBatch({ files: [file], isTogether: false, hasBegun: true });
+          navigate('/datasets/import');
+        }}
+      />
+    );
+  }
   return (
     <DatasetList
       selected={chosen?.datasetId ?? null}

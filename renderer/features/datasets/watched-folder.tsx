@@ -1,10 +1,10 @@
 /**
- * The screen for the watched folder. The app automatically imports each new file in that folder.
+ * The screen for the watched folder. The app automatically imports each new or replaced file in that folder.
  * The screen shows the status of each file, and lists the presets (saved import settings).
  */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
-import type { WatchedFolderView } from '../../../electron/views.ts';
+import type { FileView, WatchedFolderView } from '../../../electron/views.ts';
 import { CallError, useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';
@@ -31,18 +31,23 @@ const tones: Readonly<Record<WatchedFolderView['files'][number]['state'], Tone>>
   ...{ changing: 'neutral', waiting: 'warning', importing: 'accent', imported: 'success', failed: 'danger' },
 };
 
-export function WatchedFolder() {
-  const t = useTexts('datasets');
+interface ByHand {
+  /** Opens the import screen with a file of the folder. */
+  readonly onFile: (file: FileView) => void;
+}
+
+export function WatchedFolder({ onFile }: ByHand) {
+  const t = useTexts('watched-folder');
   const watched = useCall('watch.get', {});
   return (
     <Page>
-      <PageHeader title={t('watch.title')} lead={t('watch.lead')} back={{ to: '/datasets', label: t('title') }} />
+      <PageHeader title={t('title')} lead={t('lead')} back={{ to: '/datasets', label: t('back') }} />
       <Stack gap={8}>
         <Query result={watched}>
           {({ folder, files }) => (
             <>
               <Folder folder={folder} />
-              {files.length === 0 ? null : <Files files={files} />}
+              {files.length === 0 ? null : <Files files={files} onFile={onFile} />}
             </>
           )}
         </Query>
@@ -53,21 +58,21 @@ export function WatchedFolder() {
 }
 
 function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
-  const t = useTexts('datasets');
+  const t = useTexts('watched-folder');
   const begin = useAction('watch.begin');
   const change = useAction('watch.change');
   const end = useAction('watch.end');
   const language = useLanguage();
   const choose = (
     <Button kind={folder === null ? 'primary' : 'secondary'} busy={begin.running} onPress={() => begin.start({})}>
-      {t(folder === null ? 'watch.choose' : 'watch.other')}
+      {t(folder === null ? 'choose' : 'other')}
     </Button>
   );
   const problems = <ErrorPanel error={begin.error ?? change.error ?? end.error} compact />;
   if (folder === null)
     return (
       <>
-        <EmptyState icon={<FolderSync />} title={t('watch.off')} text={t('watch.off-text')} action={choose} />
+        <EmptyState icon={<FolderSync />} title={t('off')} text={t('off-text')} action={choose} />
         {problems}
       </>
     );
@@ -79,7 +84,7 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
         <>
           {choose}
           <Button busy={end.running} onPress={() => end.start({})}>
-            {t('watch.end')}
+            {t('end')}
           </Button>
         </>
       }
@@ -89,8 +94,8 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
         {problems}
         <div className={styles.quiet}>
           <Select
-            label={t('watch.quiet')}
-            help={t('watch.quiet-help')}
+            label={t('quiet')}
+            help={t('quiet-help')}
             value={String(folder.quietSeconds)}
             onChange={(seconds) => change.start({ quietSeconds: Number(seconds) })}
             options={quiet.map((seconds) => ({ id: String(seconds), label: localDuration(seconds * 1000, language) }))}
@@ -101,31 +106,49 @@ function Folder({ folder }: Pick<WatchedFolderView, 'folder'>) {
   );
 }
 
-function Files({ files }: Pick<WatchedFolderView, 'files'>) {
-  const t = useTexts('datasets');
-  const inWords = useSaid();
+function Files({ files, onFile }: Pick<WatchedFolderView, 'files'> & ByHand) {
+  const t = useTexts('watched-folder');
   return (
-    <Section title={t('watch.files')}>
+    <Section title={t('files')}>
       <ul className={styles.files}>
-        {files.map(({ name, state, cameUnwatched, datasetId, error }) => (
-          <li key={name}>
-            <Row justify="between" wrap>
-              {datasetId === null ? <strong>{name}</strong> : <Link to={`/datasets/${datasetId}`}>{name}</Link>}
-              <Badge tone={tones[state]}>{t(`watch.state.${state}`)}</Badge>
-            </Row>
-            {cameUnwatched && (
-              <Text size="small" tone="quiet">
-                {t('watch.came-unwatched')}
-              </Text>
-            )}
-            {error !== null && (
-              <Text size="small" tone="quiet">
-                {`${inWords(error.what)} ${inWords(error.remedy)}`}
-              </Text>
-            )}
-          </li>
+        {files.map((file) => (
+          <FileEntry key={file.name} file={file} onFile={onFile} />
         ))}
       </ul>
     </Section>
+  );
+}
+
+function FileEntry({ file, onFile }: { readonly file: WatchedFolderView['files'][number] } & ByHand) {
+  const { name, state, cameUnwatched, datasetId, repeats, error } = file;
+  const t = useTexts('watched-folder');
+  const inWords = useSaid();
+  const choose = useAction('file.watched');
+  const remarks = [
+    ...(cameUnwatched ? [t('came-unwatched')] : []),
+    ...(repeats === null ? [] : [t('repeats', { name: repeats })]),
+    ...(error === null ? [] : [[error.what, error.consequence, error.remedy].map(inWords).join(' ')]),
+  ];
+  const byHand = () => choose.run({ name }).then(onFile, () => undefined); // the panel below shows the error
+  return (
+    <li>
+      <Row justify="between" wrap>
+        {datasetId === null ? <strong>{name}</strong> : <Link to={`/datasets/${datasetId}`}>{name}</Link>}
+        <Badge tone={tones[state]}>{t(error?.code === 'PRESET_MISSING' ? 'state.no-preset' : `state.${state}`)}</Badge>
+      </Row>
+      {remarks.map((remark) => (
+        <Text key={remark} size="small" tone="quiet">
+          {remark}
+        </Text>
+      ))}
+      {error !== null && (
+        <Row>
+          <Button size="small" label={t('by-hand-of', { name })} busy={choose.running} onPress={byHand}>
+            {t('by-hand')}
+          </Button>
+        </Row>
+      )}
+      <ErrorPanel error={choose.error} compact />
+    </li>
   );
 }

@@ -1,44 +1,61 @@
-/** Tests at what point the files in a watched folder are imported. The tests use real files and a simulated clock. */
-import { appendFile, mkdtemp, rename, rm, utimes, writeFile } from 'node:fs/promises';
+/** Tests which files of a watched folder are imported, and when. The tests use real files, real imports and a simulated clock. */
+import { randomBytes } from 'node:crypto';
+import { appendFile, mkdir, mkdtemp, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
-import { AppError } from '../../../../core/base/app-error.ts';
+import { join, parse } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import type { z } from 'zod';
+import { TableDatasets } from '../../../../core/adapters/datasets/table-datasets.ts';
+import { inspectTable } from '../../../../core/adapters/import/inspect.ts';
+import { loadPoseidon } from '../../../../core/adapters/proving/poseidon.ts';
+import type { AppError } from '../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../core/base/bytes.ts';
+import { say } from '../../../../core/base/sentence.ts';
+import { requireSettled, topicsOf } from '../../../../core/dataset/import/doubts.ts';
+import { datasetNamed, datasets, removeDataset } from '../../../../core/services/datasets.ts';
 import { savePreset } from '../../../../core/services/import-presets.ts';
-import { type WatchedFile, WatchedFolder, type WatchPorts } from '../../../../core/services/watched-folder.ts';
+import type { Participant } from '../../../../core/services/participant.ts';
+import { importTable } from '../../../../core/services/selling.ts';
+import { sharedRowsFinder } from '../../../../core/services/shared-rows.ts';
+import { attachTerms, termsOfDataset } from '../../../../core/services/terms-of-use.ts';
+import { WatchedFolder, type WatchPorts } from '../../../../core/services/watched-folder.ts';
 import { MemoryDocuments } from '../../../kit/services-scene.ts';
+import { workbookOf } from '../../../kit/zip.ts';
 
 const preset = { name: 'Tanks', header: ['time', 'level'], answers: {}, units: {}, columns: null };
+let home = '';
 let folder = '';
 let nowMs = 0;
 let documents: MemoryDocuments;
-let taken: string[];
-let take: (path: string) => Promise<void>;
+let participant: Participant;
+/** The names of the datasets that the watcher has published. */
+let published: string[];
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'vouchsafe-watched-'));
+  home = await mkdtemp(join(tmpdir(), 'vouchsafe-watched-'));
+  folder = join(home, 'measured');
+  await mkdir(folder);
   nowMs = Date.now();
   documents = new MemoryDocuments();
-  taken = [];
-  take = async () => undefined;
+  published = [];
+  participant = {
+    documents,
+    clock: { nowMs: () => nowMs++ },
+    random: { bytes: randomBytes },
+    tables: Promise.resolve(new TableDatasets(home, loadPoseidon)),
+    keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
+    records: async (prefix: string, shape: z.ZodType) =>
+      Promise.all((await documents.list(prefix)).map((name) => documents.load(name, shape))),
+    removeDocument: async (name: string) => documents.texts.delete(name),
+  } as unknown as Participant;
   await savePreset(documents, preset);
 });
-afterEach(() => rm(folder, { recursive: true }));
-
-const idOf = (number: number): Hex => `0x${String(number).padStart(64, '0')}`;
+afterEach(() => rm(home, { recursive: true }));
 
 function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   return WatchedFolder.open({
-    documents,
-    clock: { nowMs: () => nowMs },
-    headerOf: async (path) => (path.includes('other') ? ['a'] : preset.header),
-    take: async (path, name) => {
-      await take(path);
-      taken.push(name);
-      return idOf(taken.length);
-    },
-    find: async () => undefined,
+    participant,
+    publish: async (datasetId) => void published.push((await datasetNamed(participant, datasetId)).name),
     onChange: () => undefined,
     onFault: (error) => {
       throw error;
@@ -47,103 +64,240 @@ function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
   });
 }
 
+async function watching(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
+  const watched = await open(more);
+  await watched.watch(folder);
+  return watched;
+}
+
 /** Scans the folder, advances the clock and scans again. Returns the name and state of each file. */
 async function later(watched: WatchedFolder, seconds = 61): Promise<readonly string[]> {
   await watched.look();
   nowMs += seconds * 1000;
   await watched.look();
-  return watched.files.map(({ name, state }: WatchedFile) => `${name} ${state}`);
+  return watched.files.map(({ name, state }) => `${name} ${state}`);
 }
 
-const write = (name: string, text = 'time,level\n1,2\n') => writeFile(join(folder, name), text);
+/** Returns the readings of these days of January. */
+const rows = (...days: number[]) => days.map((day) => `2026-01-${10 + day} 08:00,${day}.5\n`).join('');
+const write = (name: string, text = rows(1, 2)) => writeFile(join(folder, name), `time,level\n${text}`);
+const touch = (name: string) => utimes(join(folder, name), nowMs / 1000, nowMs / 1000);
+const reasonOf = ({ files }: WatchedFolder) => (files[0]?.error as AppError | undefined)?.message;
+const newestOf = ({ files }: WatchedFolder) => files[0]?.datasetId as Hex;
+
+async function byHand(name: string, watched?: WatchedFolder): Promise<Hex> {
+  const path = join(folder, name);
+  const { datasetId } = await importTable(participant, path, { name: parse(name).name, pseudonymIndex: 0, units: new Map() });
+  await watched?.note(path, datasetId);
+  return datasetId;
+}
 
 test('imports new files once, and ignores files that existed before the folder was watched', async () => {
   await write('old.csv');
-  const watched = await open();
-  expect(watched.folder).toBeNull();
-  await watched.watch(folder);
-  await Promise.all(['new.csv', '.hidden.csv', 'letter.doc', 'empty.csv'].map((name) => write(name, name === 'empty.csv' ? '' : 'x')));
-  expect(await later(watched)).toEqual(expect.arrayContaining(['new.csv imported', 'empty.csv changing']));
-  await write('new.csv', 'changed later');
-  await later(watched);
+  expect((await open()).folder).toBeNull();
+  const watched = await watching();
+  await Promise.all([write('new.csv'), write('.hidden.csv'), write('letter.doc'), writeFile(join(folder, 'empty.csv'), '')]);
+  expect(await later(watched)).toEqual(['empty.csv changing', 'new.csv imported']);
   await watched.close();
-  const again = await open();
-  expect(await later(again)).toContain('new.csv imported');
-  expect(taken).toEqual(['new']);
-  await again.close();
+  expect(await later(await open())).toContain('new.csv imported');
+  expect(published).toEqual(['new']);
 });
 
 test('waits until a file has stopped growing', async () => {
-  const watched = await open();
-  await watched.watch(folder);
+  const watched = await watching();
   await write('log.csv');
   expect(await later(watched, 30)).toEqual(['log.csv changing']);
-  await appendFile(join(folder, 'log.csv'), '2,3\n');
-  await utimes(join(folder, 'log.csv'), nowMs / 1000, nowMs / 1000);
+  await appendFile(join(folder, 'log.csv'), rows(3));
+  await touch('log.csv');
   expect(await later(watched, 40)).toEqual(['log.csv changing']);
   await watched.setQuiet(10);
   expect(await later(watched, 1)).toEqual(['log.csv imported']);
-  await watched.close();
 });
 
-test('imports a file only if a preset (saved import options) matches its header, and skips a file that is already imported', async () => {
-  const watched = await open();
-  await watched.watch(folder);
-  await write('other 1.csv');
-  await write('other 2.csv');
-  expect(await later(watched)).toEqual(expect.arrayContaining(['other 1.csv waiting', 'other 2.csv waiting']));
-  await watched.note(join(folder, 'other 1.csv'), idOf(9));
-  await savePreset(documents, { ...preset, name: 'Other', header: ['a'] });
+test('does not import a file that was only touched or rewritten, even if its dataset was removed', async () => {
+  await write('old.csv');
+  const watched = await watching();
+  await write('new.csv', rows(3, 4));
   await later(watched);
-  expect(taken).toEqual(['other 2']);
-  await watched.close();
+  await later(watched);
+  await removeDataset(participant, newestOf(watched));
+  await Promise.all([touch('old.csv'), writeFile(join(folder, 'new.csv'), '')]);
+  await watched.look();
+  await write('new.csv', rows(3, 4));
+  expect(await later(watched)).toEqual(['new.csv imported']);
+  expect(published).toEqual(['new']);
+});
+
+test.each([
+  ['other days', rows(3, 4)],
+  ['other values at the same times', rows(1, 2).replaceAll('.5', '.7')],
+  ['the next period, which begins with the last row', rows(2, 3)],
+])('imports a file that was replaced with %s, although its size and time are the same', async (_, text) => {
+  await write('export.csv', rows(8, 9));
+  const watched = await watching();
+  await write('export.csv');
+  await later(watched);
+  const first = newestOf(watched);
+  const { atime, mtime } = await stat(join(folder, 'export.csv'));
+  await write('export.csv', text);
+  await utimes(join(folder, 'export.csv'), atime, mtime);
+  expect(await later(watched)).toEqual(['export.csv imported']);
+  expect(newestOf(watched)).not.toBe(first);
+  expect(published).toEqual(['export', 'export']);
+});
+
+test.each([
+  ['has grown', () => appendFile(join(folder, 'log.csv'), rows(4)), 'log.csv'],
+  ['has grown at its top', () => write('log.csv', rows(4, 3, 2, 1)), 'log.csv'],
+  ['holds the last three days', () => write('log.csv', rows(2, 3, 4)), 'log.csv'],
+  ['has grown and has a new name', () => rm(join(folder, 'log.csv')).then(() => write('log-1.csv', rows(1, 2, 3, 4))), 'log-1.csv'],
+])('a log that %s waits, and counts as one with its earlier dataset after an import by hand', async (_, change, name) => {
+  const watched = await watching();
+  await write('log.csv', rows(1, 2, 3));
+  await later(watched);
+  const first = newestOf(watched);
+  await change();
+  expect(await later(watched)).toContain(`${name} waiting`);
+  expect(reasonOf(watched)).toContain('rows that the dataset "log" has too');
+  expect(await datasets(participant)).toHaveLength(1);
+  const second = await byHand(name, watched);
+  expect(await later(watched)).toContain(`${name} imported`);
+  expect(watched.files[0]?.repeats).toBe('log');
+  const sharingRows = await sharedRowsFinder(participant);
+  for (const datasetId of [first, second]) expect(sharingRows(datasetId)).toEqual([second, first]);
+  expect(published).toEqual(['log']);
+});
+
+test('links a dataset only with the earlier datasets whose rows it has', async () => {
+  await write('log.csv', rows(1, 2, 3));
+  const first = await byHand('log.csv');
+  const watched = await watching();
+  const ids = [first];
+  for (const text of [rows(1, 2, 3, 4), rows(1, 2, 3, 4, 5), rows(4, 5, 6)]) {
+    await write('log.csv', text);
+    expect(await later(watched)).toEqual(['log.csv waiting']);
+    ids.unshift(await byHand('log.csv', watched));
+  }
+  expect((await sharedRowsFinder(participant))(first)).toEqual(ids.slice(1));
+});
+
+test('discards an import during which the file grew', async () => {
+  const tables = await participant.tables;
+  const { header } = tables;
+  vi.spyOn(tables, 'header').mockImplementationOnce((path) => appendFile(path, rows(3)).then(() => header(path)));
+  const watched = await watching();
+  await write('log.csv');
+  expect(await later(watched)).toEqual(['log.csv failed']);
+  expect(await later(watched)).toEqual(['log.csv imported']);
+  expect(await datasets(participant)).toHaveLength(1);
+});
+
+test('opens a document without hashes, and imports only the files that differ from their datasets', async () => {
+  const names = ['same.csv', 'replaced.csv', 'grown.csv', 'removed.csv'];
+  const known: { name: string; datasetId: Hex | null }[] = [{ name: 'old.csv', datasetId: null }];
+  await write('old.csv');
+  for (const [day, name] of names.entries()) {
+    await write(name, rows(day, 9));
+    known.push({ name, datasetId: await byHand(name) });
+  }
+  documents.texts.set('watched-folder', JSON.stringify({ version: 1, folder, quietSeconds: 60, known, begun: null }));
+  await removeDataset(participant, known.at(-1)?.datasetId as Hex);
+  await Promise.all([touch('same.csv'), write('replaced.csv', rows(5, 6)), appendFile(join(folder, 'grown.csv'), rows(10))]);
+  expect(await later(await open())).toEqual(['grown.csv waiting', 'replaced.csv imported', 'removed.csv imported', 'same.csv imported']);
+  expect(published).toEqual(['replaced']);
+});
+
+test('a dataset gets the terms of use of its predecessors before it is published', async () => {
+  await write('january.csv');
+  const january = await byHand('january.csv');
+  const terms: (Hex | null)[] = [];
+  const watched = await watching({ publish: async (datasetId) => void terms.push(await termsOfDataset(participant, datasetId)) });
+  const add = (name: string, day: number) => write(name, rows(day)).then(() => later(watched));
+  await add('february.csv', 3);
+  const research = await attachTerms(participant, january, 'Only for research.');
+  await add('march.csv', 4);
+  const own = await attachTerms(participant, newestOf(watched), 'Only for your own use.');
+  await add('april.csv', 5);
+  await attachTerms(participant, newestOf(watched), null);
+  await add('may.csv', 6);
+  await add('march.csv', 7);
+  expect(terms).toEqual([null, research, own, null, own]);
+  await write('june.csv', rows(8));
+  expect(await termsOfDataset(participant, await byHand('june.csv', watched))).toBe(own);
+});
+
+test('imports a file only if a preset matches its header, and skips a file that was imported by hand', async () => {
+  const watched = await watching();
+  for (const number of [1, 2]) await writeFile(join(folder, `other ${number}.csv`), `flow,state\n${number},on\n3,off\n`);
+  expect(await later(watched)).toEqual(['other 2.csv waiting', 'other 1.csv waiting']);
+  await byHand('other 1.csv', watched);
+  await savePreset(documents, { ...preset, name: 'Other', header: ['flow', 'state'] });
+  await later(watched);
+  expect(published).toEqual(['other 2']);
+});
+
+const cell = (text: string) => `<c t="inlineStr"><is><t>${text}</t></is></c>`;
+const sheet = ['time,level', '2026-01-11T08:00Z,1.5', '2026-01-12T08:00Z,2.5']
+  .map((row) => `<row>${row.split(',').map(cell).join('')}</row>`)
+  .join('');
+test.each([
+  ['In which time zone', 'local.csv', `time,level\n${rows(1, 2)}`],
+  ['Is "01/02/2026', 'dates.csv', 'time,level\n01/02/2026 08:00Z,1.5\n01/02/2026 09:00Z,2.5\n'],
+  ['Is -9999 a reading', 'gap.csv', `time,level\n${rows(1, 2, 3, 4).replaceAll(':00', ':00Z').replace('3.5', '-9999')}`],
+  ['Which sheet', 'sheets.xlsx', workbookOf({ North: sheet, South: sheet })],
+])('a file that raises the question "%s" waits until the owner has accepted the suggestion', async (question, name, content) => {
+  await savePreset(documents, { ...preset, accepted: [] });
+  const watched = await watching();
+  await writeFile(join(folder, name), content);
+  expect(await later(watched)).toEqual([`${name} waiting`]);
+  expect(reasonOf(watched)).toContain(question);
+  expect(await datasets(participant)).toEqual([]);
+  await savePreset(documents, { ...preset, accepted: topicsOf(await inspectTable(join(folder, name))) });
+  expect(await later(watched)).toEqual([`${name} imported`]);
+});
+
+test('an accepted loss covers later files, but only its own column', () => {
+  const loss = (column: string, example: string) => ({ questions: [], losses: [say`${column} is rounded: ${example}`] });
+  const accepted = topicsOf(loss('level', '1.23'));
+  expect(() => requireSettled(loss('level', '4.56'), accepted)).not.toThrow();
+  expect(() => requireSettled(loss('flow', '1.23'), accepted)).toThrow('flow is rounded: 1.23');
 });
 
 test('lists an unreadable file with the reason, and retries when the file changes', async () => {
-  const watched = await open();
-  await watched.watch(folder);
-  const reason = new AppError('DATASET_NOT_TEXT', { what: 'It is a picture.', consequence: 'Nothing.', remedy: 'None.' });
-  take = () => Promise.reject(reason);
-  await write('bad.csv');
+  const watched = await watching();
+  await writeFile(join(folder, 'bad.csv'), '\0\0\0');
   expect(await later(watched)).toEqual(['bad.csv failed']);
-  expect(watched.files[0]?.error).toBe(reason);
-  take = async () => undefined;
-  await later(watched);
-  expect(taken).toEqual([]);
-  await write('bad.csv', 'time,level\n1,2\n3,4\n');
+  expect(watched.files[0]?.error).toMatchObject({ code: 'DATASET_NOT_TEXT' });
+  await write('bad.csv');
   expect(await later(watched)).toEqual(['bad.csv imported']);
-  await watched.close();
 });
 
-test('catches up on new files after a restart, without repeating a completed import', async () => {
-  const watched = await open();
-  await watched.watch(folder);
+test('catches up on new files after a restart, and finishes an interrupted import without repeating it', async () => {
   const interrupted = Promise.withResolvers<void>();
-  take = () => interrupted.promise;
+  const publishing = Promise.withResolvers<void>();
+  const watched = await watching({
+    publish: () => {
+      publishing.resolve();
+      return interrupted.promise;
+    },
+  });
   await write('first.csv');
-  await watched.look();
-  nowMs += 61_000;
-  const looking = watched.look();
-  await expect.poll(() => watched.files[0]?.state).toBe('importing');
+  const looking = later(watched);
+  await publishing.promise;
   const closing = watched.close();
   interrupted.reject(new DOMException('closing', 'AbortError'));
   await Promise.all([closing, looking]);
 
-  await write('second.csv');
-  take = async () => undefined;
-  const again = await open({ find: async (name) => (name === 'first' ? idOf(7) : undefined) });
+  await write('second.csv', rows(3, 4));
+  const again = await open();
   expect(await later(again)).toEqual(['second.csv imported', 'first.csv imported']);
-  expect(watched.files[0]?.cameUnwatched).toBe(false);
-  expect(again.files.map(({ datasetId, cameUnwatched }) => [datasetId, cameUnwatched])).toEqual([
-    [idOf(1), true],
-    [idOf(7), false],
-  ]);
-  await again.close();
+  expect(again.files.map(({ cameUnwatched }) => cameUnwatched)).toEqual([true, false]);
+  expect(published).toEqual(['first', 'second']);
+  expect(await datasets(participant)).toHaveLength(2);
 });
 
 test('reports a missing folder, and imports its files when the folder reappears', async () => {
-  const watched = await open();
-  await watched.watch(folder);
+  const watched = await watching();
   await rename(folder, `${folder} away`);
   await watched.look();
   expect(watched.folder?.error).toMatchObject({ code: 'FOLDER_UNREADABLE' });
@@ -154,5 +308,4 @@ test('reports a missing folder, and imports its files when the folder reappears'
   await watched.watch(null);
   await write('late.csv');
   expect(await later(watched)).toEqual([]);
-  await watched.close();
 });

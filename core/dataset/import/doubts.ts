@@ -1,0 +1,39 @@
+/**
+ * Decides whether a file may be imported while nobody is looking. A doubt is a question or a loss of the file's reading.
+ * Each doubt has a topic, which stays the same from file to file. A preset lists the topics that the owner has seen and accepted.
+ */
+import { AppError } from '../../base/app-error.ts';
+import { english, type Said, say, sentenceOf } from '../../base/sentence.ts';
+import type { Preset } from './preset.ts';
+import type { Reading } from './reading.ts';
+
+type Doubtful = Pick<Reading, 'questions'> & { readonly losses?: readonly Said[] };
+
+function doubtsOf({ questions, losses = [] }: Doubtful): { readonly topic: string; readonly said: Said }[] {
+  return [
+    ...questions.map(({ about }) => ({ topic: english(about), said: about })),
+    // The examples of a loss differ from file to file. Its first value is the name of the column.
+    ...losses.map((said) => ({ topic: `loss in ${JSON.stringify(sentenceOf(said).values[0])}`, said })),
+  ];
+}
+
+/** Returns the topics that the owner accepts by importing the file as it was read. */
+export function topicsOf(reading: Doubtful): string[] {
+  return doubtsOf(reading).map(({ topic }) => topic);
+}
+
+/** A preset without a list of topics was saved from a form that showed UTC as the zone, unless the owner chose another zone. */
+export function acceptedBy({ accepted }: Preset): readonly string[] {
+  return accepted ?? ['In which time zone are the times?'];
+}
+
+/** @throws AppError `IMPORT_NEEDS_OWNER` with the first doubt that is not accepted */
+export function requireSettled(reading: Doubtful, accepted: readonly string[]): void {
+  const open = doubtsOf(reading).find(({ topic }) => !accepted.includes(topic));
+  if (open === undefined) return;
+  throw new AppError('IMPORT_NEEDS_OWNER', {
+    what: say`The preset does not cover this: ${sentenceOf(open.said)}`,
+    consequence: 'The file is not imported yet.',
+    remedy: 'Import it by hand, and keep the settings. They then apply to later files too.',
+  });
+}
