@@ -49,6 +49,8 @@ export interface WatchPorts {
   /** Starts publishing an imported dataset. */
   publish(datasetId: Hex): Promise<void>;
   onChange(file: WatchedFile): void;
+  /** Called when a file that was not imported is removed, or has its known content again. */
+  onGone(name: string): void;
   /** Receives unexpected errors. Watching continues. */
   onFault(error: unknown): void;
 }
@@ -226,7 +228,7 @@ export class WatchedFolder {
 
   #filesReady(changed: readonly Status[]): readonly Pending[] {
     const names = new Set(changed.map(({ name }) => name));
-    for (const name of this.#pending.keys()) if (!names.has(name)) this.#pending.delete(name);
+    for (const name of this.#pending.keys()) if (!names.has(name) && this.#pending.delete(name)) this.#ports.onGone(name);
     const nowMs = this.#ports.participant.clock.nowMs();
     const ready: Pending[] = [];
     for (const { name, bytes, modifiedMs, stamp } of changed) {
@@ -288,7 +290,8 @@ export class WatchedFolder {
     if (this.#pending.get(name)?.cameUnwatched) this.#cameUnwatched.add(name);
     else this.#cameUnwatched.delete(name);
     this.#pending.delete(name);
-    if (known.datasetId !== null) this.#ports.onChange(this.#imported(known));
+    if (known.datasetId === null) this.#ports.onGone(name);
+    else this.#ports.onChange(this.#imported(known));
   }
 
   #imported({ name, datasetId, repeats }: Known): WatchedFile {

@@ -31,6 +31,10 @@ export async function openWatched(vault: Vault, main: Link, onFault: (error: unk
       if (states.get(file.name) !== file.state) vault.changed('datasets');
       states.set(file.name, file.state);
     },
+    onGone: (name) => {
+      states.delete(name);
+      vault.changed('datasets');
+    },
     onFault,
   });
   const changed = () => {

@@ -226,6 +226,10 @@ test('new files in a watched folder are imported and recorded, but only while th
   await entry('february.csv', 'This file has rows that the dataset "february" has too.');
   await entry('march.csv', 'Does "Error" stand for a missing number?');
   expect(await lookAt(running, 'watched-waiting')).toEqual([]);
+  await window.getByRole('navigation').getByRole('link', { name: 'Home' }).click();
+  await window.getByText('4 files are not imported.').waitFor();
+  await picture(app, 'watched-home');
+  await window.getByRole('link', { name: 'See why' }).click();
   await window.getByRole('button', { name: 'Import by hand: february.csv' }).click();
   await window.getByRole('button', { name: 'Import 3 rows' }).click();
   await window.getByRole('link', { name: 'Watched folder' }).click();

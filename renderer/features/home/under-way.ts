@@ -1,5 +1,5 @@
 /**
- * Loads the active profile's offers, datasets, requests, identity and outbox (the queue of items that still have to be sent).
+ * Loads the active profile's offers, datasets, watched files, requests, identity and outbox (the queue of items that still have to be sent).
  * The Home screen, the navigation sidebar and the search all use the same cached results.
  */
 
@@ -18,6 +18,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const sells = { enabled: trader?.roles.includes('owner') ?? false };
   const offers = useCall('offer.list', {}, trades);
   const datasets = useCall('dataset.list', {}, sells);
+  const watched = useCall('watch.get', {}, sells);
   const open = useCall('requirement.open', {}, sells);
   const mine = useCall('requirement.mine', {}, { enabled: trader?.roles.includes('consumer') ?? false });
   const outbox = useCall('outbox.list', {}, trades);
@@ -28,6 +29,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       app,
       offers: offers.data ?? [],
       datasets: datasets.data ?? [],
+      watched: watched.data?.files ?? [],
       open: open.data ?? [],
       mine: mine.data ?? [],
       outbox: outbox.data ?? [],

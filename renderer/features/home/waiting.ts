@@ -1,6 +1,6 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { AppView, DatasetView, IdentityView, OfferView, RequirementView } from '../../../electron/views.ts';
+import type { AppView, DatasetView, IdentityView, OfferView, RequirementView, WatchedFolderView } from '../../../electron/views.ts';
 import { goesOnByItself } from '../datasets/dataset-progress.ts';
 import { isMyTurn, isOver, turnKey } from '../grants/offer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requirements/matching.ts';
@@ -9,7 +9,7 @@ import { buyerTurn } from '../requirements/buyer-turn.ts';
 /** One item in a list on Home. */
 export interface WaitingItem {
   readonly id: string;
-  readonly kind: 'offer' | 'purchase' | 'dataset' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
+  readonly kind: 'offer' | 'purchase' | 'dataset' | 'folder' | 'match' | 'requirement' | 'identity' | 'backup' | 'phrase' | 'outbox';
   /** Identifies the UI text to show. */
   readonly text: { readonly area: string; readonly key: string; readonly values?: Readonly<Record<string, string | number>> };
   /** The name of the dataset, request or network, if there is one. */
@@ -23,6 +23,7 @@ export interface UnderWay {
   readonly app: AppView;
   readonly offers: readonly OfferView[];
   readonly datasets: readonly DatasetView[];
+  readonly watched: WatchedFolderView['files'];
   readonly open: ResponseOf<'requirement.open'>;
   readonly mine: readonly RequirementView[];
   readonly outbox: ResponseOf<'outbox.list'>;
@@ -61,6 +62,9 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       });
     }
   }
+  const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
+  if (count > 0)
+    forMe.push({ id: 'folder', kind: 'folder', text: home('folder', { count }), subject: null, to: '/datasets/watched', dueAt: null });
   addOwn(world, forMe, forOthers);
   const soonest = (first: WaitingItem, second: WaitingItem) =>
     (first.dueAt ?? Number.MAX_SAFE_INTEGER) - (second.dueAt ?? Number.MAX_SAFE_INTEGER);

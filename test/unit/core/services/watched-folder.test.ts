@@ -57,6 +57,7 @@ function open(more: Partial<WatchPorts> = {}): Promise<WatchedFolder> {
     participant,
     publish: async (datasetId) => void published.push((await datasetNamed(participant, datasetId)).name),
     onChange: () => undefined,
+    onGone: () => undefined,
     onFault: (error) => {
       throw error;
     },

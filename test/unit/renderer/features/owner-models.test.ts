@@ -236,8 +236,10 @@ describe('outside the sample network, the first-trade guide', () => {
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
-    return firstTrade({ app, offers: [], datasets: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over }, profile)
-      .next?.id;
+    return firstTrade(
+      { app, offers: [], datasets: [], watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
+      profile,
+    ).next?.id;
   };
 
   test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
