@@ -205,6 +205,8 @@ export class WatchedFolder {
     const changed: Status[] = [];
     let datasets: readonly FileDataset[] | undefined;
     for (const status of await filesIn(folder)) {
+      // Hashing a large folder takes long, so keep the hashes made so far.
+      if (signal.aborted) break;
       const { name, stamp } = status;
       const known = entries.get(name);
       if (known?.stamp === stamp && known.sha256 !== undefined) continue;
@@ -223,6 +225,7 @@ export class WatchedFolder {
       if (now === undefined || sha256 !== now) changed.push(status);
     }
     if (updated.size > 0) await this.#keep((kept) => ({ ...kept, known: kept.known.map((known) => updated.get(known) ?? known) }));
+    signal.throwIfAborted();
     return changed;
   }
 
@@ -322,12 +325,12 @@ function cancelled(): DOMException {
   return new DOMException('cancelled', 'AbortError');
 }
 
-/** Returns a file's SHA-256, or undefined if the file cannot be read, for example because a logger has locked it. */
+/** Returns a file's SHA-256, or undefined if `signal` aborts or the file cannot be read. A logger may have locked the file. */
 async function contentOf(path: string, signal: AbortSignal): Promise<Hex | undefined> {
   try {
     return (await hashesOfFile(path, [], signal)).sha256;
   } catch (error) {
-    if (isAppError(error, 'DATASET_SOURCE_UNREADABLE')) return undefined;
+    if (signal.aborted || isAppError(error, 'DATASET_SOURCE_UNREADABLE')) return undefined;
     throw error;
   }
 }
