@@ -7,13 +7,13 @@ import { english, type Said, say, sentenceOf } from '../../base/sentence.ts';
 import type { Preset } from './preset.ts';
 import type { Reading } from './reading.ts';
 
-type Doubtful = Pick<Reading, 'questions'> & { readonly losses?: readonly Said[] };
+type Doubtful = Pick<Reading, 'questions' | 'losses'>;
 
-function doubtsOf({ questions, losses = [] }: Doubtful): { readonly topic: string; readonly said: Said }[] {
+function doubtsOf({ questions, losses }: Doubtful): { readonly topic: string; readonly said: Said }[] {
   return [
     ...questions.map(({ about }) => ({ topic: english(about), said: about })),
     // The examples of a loss differ from file to file. Its first value is the name of the column.
-    ...losses.map((said) => ({ topic: `loss in ${JSON.stringify(sentenceOf(said).values[0])}`, said })),
+    ...losses.map(sentenceOf).map((said) => ({ topic: JSON.stringify([said.template, said.values[0]]), said })),
   ];
 }
 

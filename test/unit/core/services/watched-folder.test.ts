@@ -257,6 +257,15 @@ test.each([
   expect(await later(watched)).toEqual([`${name} imported`]);
 });
 
+test("a file waits if its unit disagrees with the preset's, or if the import would round its readings", async () => {
+  await savePreset(documents, { ...preset, units: { level: 'm' } });
+  const watched = await watching();
+  await write('feet.csv', rows(1, 2).replaceAll('.5', '.5 ft'));
+  await write('fine.csv', rows(1, 2).replaceAll('.5', '.123456789012').replace('2.123456789012', '9.987654321098'));
+  expect(await later(watched)).toEqual(['fine.csv waiting', 'feet.csv waiting']);
+  expect(await datasets(participant)).toEqual([]);
+});
+
 test('an accepted loss covers later files, but only its own column', () => {
   const loss = (column: string, example: string) => ({ questions: [], losses: [say`${column} is rounded: ${example}`] });
   const accepted = topicsOf(loss('level', '1.23'));
