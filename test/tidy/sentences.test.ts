@@ -56,6 +56,10 @@ describe('inLanguage', () => {
     );
   });
 
+  test('keeps all digits of a number', () => {
+    expect(inLanguage(say`${0.000000078} ${0.1} ${-42_400_000.125}`, 'de')).toBe('0,000000078 0,1 -42.400.000,125');
+  });
+
   test('keeps every digit of an exact number, and writes the decimal mark of the language', () => {
     const sentence = say`${{ decimal: '-12345.00050' }}`;
     expect([inLanguage(sentence, 'en'), inLanguage(sentence, 'de')]).toEqual(['-12345.00050', '-12345,00050']);
