@@ -26,7 +26,7 @@ import {
 import { homeDocuments } from '../adapters/home/home-documents.ts';
 import { documentFile, HomeStore } from '../adapters/home/home-store.ts';
 import { restoringSuffix } from '../adapters/home/interrupted-restores.ts';
-import { flushFolder, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
+import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing } from '../adapters/system/atomic-file.ts';
 import { fileSource } from '../adapters/system/encrypted-file.ts';
 import { systemClock } from '../adapters/system/system-clock.ts';
 import { systemRandom } from '../adapters/system/system-random.ts';
@@ -211,7 +211,7 @@ export async function restoreBackup(
   options: BackupWatch = {},
 ): Promise<BackupSummary> {
   if ('passphrase' in lock) requireAcceptablePassphrase(lock.passphrase);
-  const target = resolve(targetHome);
+  const target = await behindLinks(resolve(targetHome));
   await requireEmpty(target);
   const parent = dirname(target);
   const partial = join(parent, `.${basename(target)}${restoringSuffix}`);

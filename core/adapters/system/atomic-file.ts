@@ -1,12 +1,13 @@
 /**
  * Writes files atomically. Each file is written under a temporary name, flushed and renamed, and then its folder is flushed.
  * A file that has its final name is therefore complete, even after a power cut.
+ * If the name is a symbolic link, the file that the link points to is replaced, and the link stays.
  * After a crash, only temporary files (`.partial`) can be incomplete. In a home, the program removes them when it next starts.
  */
 
 import { randomBytes } from 'node:crypto';
-import { type FileHandle, open, readdir, rename, rm, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { type FileHandle, lstat, open, readdir, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join, sep } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
@@ -15,6 +16,9 @@ import { systemClock } from './system-clock.ts';
 
 /** A partial file is treated as abandoned if it has not changed for this many milliseconds. */
 const abandonedMs = 60_000;
+
+/** These errors mean that a folder cannot be flushed at all, as on some network shares, or in a folder that may not be read. */
+const cannotFlush = ['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF', 'EISDIR', 'EACCES', 'EPERM', 'EBUSY'];
 
 /** Suffix of an incomplete file. */
 export const partialSuffix = '.partial';
@@ -34,8 +38,9 @@ export class AtomicFile {
 
   /** Creates the temporary file that will replace `path`. The temporary file gets the permissions in `mode` from the start. */
   static async create(path: string, mode = 0o600): Promise<AtomicFile> {
-    const partialPath = join(dirname(path), `.${basename(path)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
-    return new AtomicFile(path, partialPath, await writing(path, () => open(partialPath, 'wx', mode)));
+    const target = await fileBehind(path);
+    const partialPath = join(dirname(target), `.${basename(target)}.${randomBytes(8).toString('hex')}${partialSuffix}`);
+    return new AtomicFile(target, partialPath, await writing(target, () => open(partialPath, 'wx', mode)));
   }
 
   /** Appends all of `bytes`. The caller must not modify `bytes` until the promise settles. */
@@ -59,9 +64,9 @@ export class AtomicFile {
     await writing(this.path, async () => {
       await this.#handle.sync();
       await this.#handle.close();
-      await renameDurably(this.#partialPath, this.path);
-      this.#ended = true;
     });
+    await putInPlace(this.#partialPath, this.path);
+    this.#ended = true;
   }
 
   /** Removes the partial file. If a file with the final name already exists, that file stays unchanged. */
@@ -78,11 +83,61 @@ export class AtomicFile {
 
 /** Calls `write`, which must create a file at the temporary path that it receives. Then renames that file to `path`. */
 export async function replacing<T>(path: string, write: (partialPath: string) => Promise<T>): Promise<T> {
-  const partialPath = `${path}${partialSuffix}`;
-  await rm(partialPath, { force: true });
-  const written = await write(partialPath);
-  await writing(path, () => renameDurably(partialPath, path));
-  return written;
+  const target = await fileBehind(path);
+  const partialPath = `${target}${partialSuffix}`;
+  const removePartial = () => writing(target, () => rm(partialPath, { force: true }));
+  await removePartial();
+  try {
+    const written = await write(partialPath);
+    await putInPlace(partialPath, target);
+    return written;
+  } finally {
+    await removePartial();
+  }
+}
+
+/**
+ * Returns the place that a symbolic link points to, even if nothing exists there yet. Returns other paths unchanged.
+ * A rename onto the link itself would replace the link, and leave the real file as it was.
+ */
+export async function behindLinks(path: string): Promise<string> {
+  // If the path cannot be examined, the write that follows reports the reason.
+  if (!(await lstat(path).catch(() => null))?.isSymbolicLink()) return path;
+  return writing(path, async () => {
+    // `stat` refuses a loop of links. It also refuses a link that the system forbids to follow, such as another user's link in /tmp.
+    await stat(path).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+    });
+    const written = await readlink(path);
+    // `join` would remove a `..` that follows a linked folder, and so name another place than the system does.
+    const next = isAbsolute(written) ? written : `${dirname(path)}${sep}${written}`;
+    return join(await realpath(dirname(next)), basename(next));
+  }).then(behindLinks);
+}
+
+/** Like {@link behindLinks}, but refuses a link to anything other than a file, such as a device. */
+async function fileBehind(path: string): Promise<string> {
+  const target = await behindLinks(path);
+  const found = target === path ? null : await stat(target).catch(() => null); // null if the file is new
+  if (found?.isFile() === false) throw writeFailure(path, { code: found.isDirectory() ? 'EISDIR' : 'EINVAL' });
+  return target;
+}
+
+/** Gives a complete file its final name. If the flush then fails, the old file is already gone, and the error must say so. */
+async function putInPlace(partialPath: string, path: string): Promise<void> {
+  await writing(path, () => retryWhileHeld(() => rename(partialPath, path)));
+  await flushFolder(dirname(path)).catch((cause: NodeJS.ErrnoException) => {
+    const reason = cause.code ?? 'unknown';
+    throw new AppError(
+      'DISK_NOT_WRITABLE',
+      {
+        what: say`${path} was written, but the disk did not confirm it (${reason}).`,
+        consequence: 'The new file may be lost if the power fails or the disk is disconnected.',
+        remedy: 'Check the disk or its connection, then repeat the step.',
+      },
+      { data: { path, reason }, cause },
+    );
+  });
 }
 
 /** Runs a step that writes to `path`. Converts the step's system errors to `DISK_FULL` or `DISK_NOT_WRITABLE`. */
@@ -157,15 +212,12 @@ export async function retryWhileHeld<T>(step: () => Promise<T>, platform = proce
 
 /** Makes the creation, renaming and removal of files in `folder` durable. On macOS this also flushes the drive's cache. */
 export async function flushFolder(folder: string): Promise<void> {
-  const isWindows = process.platform === 'win32';
   try {
     // Windows needs a writable handle to flush.
-    const handle = await open(folder, isWindows ? 'r+' : 'r');
+    const handle = await open(folder, process.platform === 'win32' ? 'r+' : 'r');
     await handle.sync().finally(() => handle.close());
   } catch (error) {
-    // On Windows, some folders and network drives cannot be flushed at all, so these errors are ignored.
-    if (!isWindows || !['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'].includes((error as NodeJS.ErrnoException).code ?? ''))
-      throw error;
+    if (!cannotFlush.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   }
 }
 
@@ -174,10 +226,11 @@ export async function flushFolder(folder: string): Promise<void> {
  * Partial files are hidden, so they could fill the disk without the user noticing.
  */
 export async function clearAbandoned(path: string): Promise<void> {
-  const folder = dirname(path);
+  const target = await behindLinks(path);
+  const folder = dirname(target);
   // An unreadable folder is reported later, when the file is created.
   const names = await readdir(folder).catch(() => []);
-  for (const name of names.filter((other) => other.startsWith(`.${basename(path)}.`) && other.endsWith(partialSuffix))) {
+  for (const name of names.filter((other) => other.startsWith(`.${basename(target)}.`) && other.endsWith(partialSuffix))) {
     const written = await stat(join(folder, name)).catch(() => null); // null if the file was just renamed or removed
     if (written !== null && systemClock.nowMs() - written.mtimeMs > abandonedMs) await rm(join(folder, name), { force: true });
   }

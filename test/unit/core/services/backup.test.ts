@@ -12,6 +12,7 @@ import {
   rmSync,
   statfsSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -158,6 +159,20 @@ describe('a backup', () => {
     const bytes = readFileSync(at('backup')).toString('latin1');
     for (const word of ['words', 'network', 'received', 'manifest', dataset.slice(0, 16)]) expect(bytes).not.toContain(word);
   });
+
+  // On Windows, only administrators may create symbolic links.
+  if (process.platform !== 'win32')
+    test('is saved and restored through symbolic links', async () => {
+      for (const name of ['share', 'empty']) mkdirSync(at(name));
+      symlinkSync(at('share', 'backup'), at('backup'));
+      symlinkSync('empty', at('restored'));
+      await save();
+      await home.write('preset', {});
+      await save({ replaces: false });
+      expect(await rehearseBackup(at('share', 'backup'), passphrase)).toMatchObject({ documents: 4 });
+      await restore();
+      expect(readdirSync(at('empty'))).toContain('preset.sealed');
+    });
 
   test('keeps the existing backup file if saving fails', async () => {
     writeFileSync(at('backup'), 'earlier');

@@ -1,10 +1,17 @@
-/** Tests the clean-up of partial files. Also tests that a file operation is retried while another program has the file open. */
+/** Tests atomic writes: partial files, symbolic links, folders that cannot be flushed, and files that another program has open. */
 
-import { mkdtempSync, readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
-import { AtomicFile, clearAbandoned, retryWhileHeld } from '../../../../../core/adapters/system/atomic-file.ts';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import {
+  AtomicFile,
+  clearAbandoned,
+  replacing,
+  retryWhileHeld,
+  writeFileAtomically,
+} from '../../../../../core/adapters/system/atomic-file.ts';
 
 test('removes only partial files that are no longer being written', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
@@ -37,6 +44,76 @@ if (process.platform !== 'win32')
       rmSync(folder);
     }
   });
+
+describe.each([
+  ['writeFileAtomically', (path: string) => writeFileAtomically(path, Buffer.from('new'))],
+  ['replacing', (path: string) => replacing(path, (partial) => writeFile(partial, 'new'))],
+])('%s', (_, write) => {
+  let folder: string;
+  const at = (...names: string[]) => join(folder, ...names);
+  beforeEach(() => {
+    folder = mkdtempSync(join(tmpdir(), 'atomic-file-'));
+    mkdirSync(at('share', 'deep'), { recursive: true });
+    writeFileSync(at('share', 'file'), 'old');
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+    rmSync(folder, { recursive: true });
+  });
+
+  /** Makes every flush of a folder fail with `code`. */
+  async function failFolderFlush(code: string): Promise<void> {
+    const handle = await open(at('share', 'file'));
+    await handle.close();
+    vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, 'sync').mockImplementation(async function (this: FileHandle) {
+      if ((await this.stat()).isDirectory()) throw Object.assign(new Error(code), { code });
+    });
+  }
+
+  test.each(['EINVAL', 'ENOTSUP', 'ENOSYS', 'EBADF'])('succeeds on a share that cannot flush folders (%s)', async (code) => {
+    await failFolderFlush(code);
+    await write(at('share', 'file'));
+    expect(readFileSync(at('share', 'file'), 'utf8')).toBe('new');
+  });
+
+  test('leaves no partial file if the name belongs to a folder', async () => {
+    await expect(write(at('share'))).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE' });
+    expect(readdirSync(folder)).toEqual(['share']);
+  });
+
+  // On Windows, only administrators may create symbolic links, and not every folder can be opened for a flush.
+  if (process.platform === 'win32') return;
+
+  test('says that the file was written if only the flush of its folder fails', async () => {
+    await failFolderFlush('EIO');
+    await expect(write(at('share', 'file'))).rejects.toThrow('was written, but the disk did not confirm it (EIO)');
+    expect(readFileSync(at('share', 'file'), 'utf8')).toBe('new');
+  });
+
+  test.each([
+    ['a file', 'share/file', 'file'],
+    ['a file that does not exist yet', 'share/later', 'later'],
+    ['another link', 'second', 'file'],
+    ['the parent of a linked folder', 'deep/../file', 'file'],
+  ])('writes through a link to %s, and keeps the link', async (_, target, real) => {
+    symlinkSync(at('share', 'file'), at('second'));
+    symlinkSync(at('share', 'deep'), at('deep'));
+    symlinkSync(target, at('link'));
+    await write(at('link'));
+    expect(readlinkSync(at('link'))).toBe(target);
+    expect(readFileSync(at('share', real), 'utf8')).toBe('new');
+  });
+
+  test.each([
+    ['itself', 'link', 'ELOOP'],
+    ['a folder', 'share', 'EISDIR'],
+    ['a share that is not connected', 'absent/file', 'ENOENT'],
+  ])('refuses a link to %s, and keeps the link', async (_, target, reason) => {
+    symlinkSync(target, at('link'));
+    await expect(write(at('link'))).rejects.toMatchObject({ code: 'DISK_NOT_WRITABLE', data: { reason } });
+    expect(readlinkSync(at('link'))).toBe(target);
+  });
+});
 
 test.each([
   ['win32', 'EPERM', 3, 'done after 4'],
