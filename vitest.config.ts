@@ -8,7 +8,7 @@ import { defineConfig } from 'vitest/config';
 const long = ['test/**/*.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
 /** These tests of the set-up scripts call programs that exist only on Linux. */
-const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime}.test.ts'];
+const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,read-only-checkout}.test.ts'];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
 const ownPorts = ['test/integration/own-ports/*.test.ts'];

@@ -1,7 +1,7 @@
 /**
  * Generates proving keys FOR DEVELOPMENT NETWORKS ONLY. The option `--circuit NAME` selects a circuit.
  * Each key is stored in the user's cache folder, and is named after the hash of its circuit.
- * The verifying key and the hash of the proving key are also written to build/keys/<circuit>.json.
+ * Once a circuit is compiled, this file writes nothing to the checkout, because the checkout may be read-only.
  * Invariant: a key file in the cache is always complete, and has a JSON record beside it with the key's SHA-256.
  */
 import { createHash } from 'node:crypto';
@@ -9,7 +9,6 @@ import { once } from 'node:events';
 import { createReadStream, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { parseVerifyingKey, type VerifyingKey } from '../core/proofs/verifying-key.ts';
@@ -35,8 +34,6 @@ interface KeyRecord {
   readonly sha256: string;
   readonly verifyingKey: unknown;
 }
-
-const recordsFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', 'build', 'keys');
 
 /** Returns the cache paths for the keys of a compiled circuit. */
 function cachePathsOf(circuit: string) {
@@ -79,7 +76,7 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
     }
   }
   const record = JSON.parse(readFileSync(recordPath, 'utf8')) as KeyRecord;
-  const keys: DevelopmentKeys = {
+  return {
     circuit,
     development: true,
     r1cs,
@@ -87,14 +84,6 @@ export async function developmentKeys(circuit: string, report: (text: string) =>
     verifyingKey: parseVerifyingKey(record.verifyingKey),
     sha256: record.sha256,
   };
-  // Leave the key's path out of the file in build/keys, because each user of this checkout has a different cache folder.
-  const { provingKeyPath: _, ...shared } = keys;
-  const listed = path.join(recordsFolder, `${circuit}.json`);
-  if (!existsSync(listed) || readFileSync(listed, 'utf8') !== `${JSON.stringify(shared, null, 2)}\n`) {
-    mkdirSync(recordsFolder, { recursive: true });
-    writeAtomically(listed, shared);
-  }
-  return keys;
 }
 
 function writeAtomically(file: string, value: object): void {

@@ -4,14 +4,14 @@
  * This file imports no packages, because it runs before packages are installed.
  * A command starts only after its set-up is complete. If a set-up is interrupted, the next command resumes it.
  */
-import { existsSync } from 'node:fs';
+import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import { runEndToEnd } from './e2e.mjs';
 import { packageApp } from './package/package-app.mjs';
 import { checkSecrets } from './secrets.mjs';
 import { allSteps } from './setup/build-steps.mjs';
-import { SetUpError } from './setup/failure.mjs';
-import { projectRoot } from './setup/places.mjs';
+import { isForbidden, SetUpError } from './setup/failure.mjs';
+import { buildFolder, projectRoot } from './setup/places.mjs';
 import { prepare, prepareAside } from './setup/prepare.mjs';
 import { descriptorsFor, runElectronNode } from './setup/processes.mjs';
 import { openApp } from './start.mjs';
@@ -70,6 +70,9 @@ const commands = {
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };
 
+/** These commands write to the checkout even if it is set up. */
+const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'bench', 'package'];
+
 function checkNodeVersion() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const [majorMin, minorMin] = nodeVersionMin;
@@ -90,13 +93,24 @@ async function main([name, ...args]) {
   checkNodeVersion();
   if (command.ownsOutput) return (await prepareAside(command)) || command.run(args);
   await prepare({ steps: typeof command.steps === 'function' ? command.steps(args) : command.steps });
+  if (writingCommands.includes(name)) accessSync(buildFolder, constants.W_OK);
   return command.run(args);
+}
+
+function forbidden({ path: place = projectRoot, code }) {
+  return new SetUpError(
+    `This command must change ${place}, but you may not (${code}).`,
+    'The command was not carried out; your data is not touched.',
+    `Use a copy of ${projectRoot} that you may write to.\n` +
+      'A read-only checkout runs the app, the demo and the command line after root has run this in it: node scripts/run.mjs setup',
+  );
 }
 
 try {
   process.exitCode = await main(process.argv.slice(2));
 } catch (error) {
-  if (!(error instanceof SetUpError)) throw error;
-  console.error(`\n${error.message}`);
+  const failure = isForbidden(error) ? forbidden(error) : error;
+  if (!(failure instanceof SetUpError)) throw failure;
+  console.error(`\n${failure.message}`);
   process.exitCode = 1;
 }

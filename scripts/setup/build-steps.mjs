@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { SetUpError } from './failure.mjs';
+import { isForbidden, SetUpError } from './failure.mjs';
 import { cacheFolder, projectRoot, setUpFolder } from './places.mjs';
 import { runElectronNode } from './processes.mjs';
 import { step } from './progress.mjs';
@@ -28,7 +28,7 @@ const buildSteps = {
     text: 'compiling the circuits and making the development proving keys',
     program: 'circuits/prepared-keys.ts',
     reads: ['circuits'],
-    writes: ['build/circuits', 'build/keys', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],
+    writes: ['build/circuits', path.relative(projectRoot, path.join(cacheFolder(), 'keys'))],
   },
   windows: {
     text: 'building the desktop app',
@@ -118,7 +118,13 @@ export function filesUnder(place) {
 }
 
 function sizeOf(file) {
-  return statSync(inProject(file), { throwIfNoEntry: false })?.size;
+  try {
+    return statSync(inProject(file), { throwIfNoEntry: false })?.size;
+  } catch (error) {
+    // If another user has built the checkout, the proving keys are in that user's cache.
+    if (isForbidden(error)) return undefined;
+    throw error;
+  }
 }
 
 function inProject(place) {

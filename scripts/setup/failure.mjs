@@ -10,3 +10,8 @@ export class SetUpError extends Error {
     this.name = 'SetUpError';
   }
 }
+
+/** Whether a system error means that this user may not use a file, or that the disk is read-only. */
+export function isForbidden(error) {
+  return ['EACCES', 'EPERM', 'EROFS'].includes(error?.code);
+}

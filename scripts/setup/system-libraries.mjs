@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { SetUpError } from './failure.mjs';
+import { isForbidden, SetUpError } from './failure.mjs';
 import { electronExecutable, setUpFolder } from './places.mjs';
 import { run } from './processes.mjs';
 import { step } from './progress.mjs';
@@ -47,11 +47,18 @@ export async function missingLibraries() {
   if (known !== undefined && existsSync(completeFile) && readFileSync(completeFile, 'utf8') === state) return [];
   const { output } = await run('ldd', [electronExecutable()], { stdio: ['ignore', 'pipe', 'ignore'] });
   const missing = [...output.matchAll(/^\s*(\S+) => not found$/gm)].map((match) => match[1]);
-  if (missing.length === 0) {
+  if (missing.length === 0) remember(state);
+  return missing;
+}
+
+function remember(state) {
+  try {
     mkdirSync(setUpFolder, { recursive: true });
     writeFileSync(completeFile, state);
+  } catch (error) {
+    // In a read-only checkout, every command repeats the check.
+    if (!isForbidden(error)) throw error;
   }
-  return missing;
 }
 
 export async function installLibraries(missing) {

@@ -1,0 +1,56 @@
+/** Runs commands in a checkout that the user may not write to. The checkout has the real scripts, and a tiny command line. */
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { projectRoot } from '../../tidy/project.ts';
+
+let folder: string;
+
+function write(file: string, content: string): void {
+  mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+  writeFileSync(path.join(folder, file), content);
+}
+
+/** Runs a command of the checkout. Root may write anywhere, so a reader runs without that right. */
+function run(user: 'owner' | 'reader', ...words: string[]) {
+  if (user === 'reader') spawnSync('chmod', ['-R', 'a-w', folder]);
+  const environment = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: path.join(folder, 'electron'), INIT_CWD: folder };
+  const withoutRights = user === 'reader' && process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-dac_override,-dac_read_search'] : [];
+  const [program = '', ...args] = [...withoutRights, process.execPath, 'scripts/run.mjs', ...words];
+  return spawnSync(program, args, { cwd: folder, env: environment, encoding: 'utf8' });
+}
+
+beforeEach(() => {
+  folder = mkdtempSync(path.join(tmpdir(), 'vouchsafe-read-only-'));
+  cpSync(path.join(projectRoot, 'scripts'), path.join(folder, 'scripts'), { recursive: true });
+  write('package-lock.json', '{}');
+  write('node_modules/.vouchsafe-packages', `${createHash('sha256').update('{}').digest('hex')} ${process.platform} ${process.arch}\n`);
+  write('electron/electron', `#!/bin/sh\nexec "${process.execPath}" "$@"\n`);
+  chmodSync(path.join(folder, 'electron/electron'), 0o755);
+  write('contracts/build.ts', '');
+  write('core/cli/main.ts', `console.log('the command ran');\n`);
+});
+
+afterEach(() => {
+  spawnSync('chmod', ['-R', 'u+w', folder]);
+  rmSync(folder, { recursive: true });
+});
+
+test('a checkout that is set up runs the command line, even after the system libraries have changed', () => {
+  expect(run('owner', 'setup', 'contracts').status).toBe(0);
+  write('build/setup/libraries', 'an earlier state');
+  expect(run('reader', 'vouchsafe')).toMatchObject({ status: 0, stdout: 'the command ran\n', stderr: '' });
+});
+
+test.each([
+  ['the checkout is not set up', [], ['vouchsafe']],
+  ['the command writes to the checkout', ['setup', 'contracts'], ['test', 'unit']],
+])('says what to do if %s', (_, before, command) => {
+  if (before.length > 0) expect(run('owner', ...before).status).toBe(0);
+  const { status, stderr } = run('reader', ...command);
+  expect(stderr).toMatch(/^\nThis command must change .*, but you may not \(EACCES\)\.\n.*\nUse a copy of .*\n.*run\.mjs setup\n$/);
+  expect(status).toBe(1);
+});
