@@ -26,15 +26,15 @@ const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; re
   },
   pkg: {
     holds: 'everything of the PKG: its share or master secret, who has applied, and which keys it issued',
-    next: (home) => `Run it with: ${commandLine('pkg', home)}\nNever run the original PKG at the same time.`,
+    next: (home) => `Never run the original PKG at the same time. Run this one with: ${commandLine('pkg', home)}`,
   },
   proxy: {
     holds: 'everything of the proxy: its keys and its shares; ciphertexts and proving keys unless they were left out',
-    next: (home) => `Run it with: ${commandLine('proxy', home)}\nNever run the original proxy at the same time.`,
+    next: (home) => `Never run the original proxy at the same time. Run this one with: ${commandLine('proxy', home)}`,
   },
   network: {
     holds: 'everything of the network in this folder: operator, PKG, and any proxies, validators and chain',
-    next: (home) => `Run it with: ${commandLine('network start', home)}\nNever run the original network at the same time.`,
+    next: (home) => `Never run the original network at the same time. Run this one with: ${commandLine('network start', home)}`,
   },
 };
 

@@ -101,8 +101,8 @@ export async function replacing<T>(path: string, write: (partialPath: string) =>
  * A rename onto the link itself would replace the link, and leave the real file as it was.
  */
 export async function behindLinks(path: string): Promise<string> {
-  // If the path cannot be examined, the write that follows reports the reason.
-  if (!(await lstat(path).catch(() => null))?.isSymbolicLink()) return path;
+  const found = await lstat(path).catch(() => null); // the write that follows reports a path that cannot be examined
+  if (!found?.isSymbolicLink()) return path;
   return writing(path, async () => {
     // `stat` refuses a loop of links. It also refuses a link that the system forbids to follow, such as another user's link in /tmp.
     await stat(path).catch((error: NodeJS.ErrnoException) => {
