@@ -22,7 +22,7 @@ export async function runTests(args) {
   // Network tests spend most of their time waiting, so the other tests can run beside them. At most two vitest processes run at a time.
   const runs = [runVitest(['light', 'heavy'], []), runVitest(['network'], [])];
   runs.push(Promise.race(runs).then(() => runVitest(['own-ports'], [])));
-  return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer'])]);
+  return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer', 'released-profile'])]);
 }
 
 /** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */

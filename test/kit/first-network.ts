@@ -5,12 +5,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
-import { extract } from 'tar-stream';
+import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { networkFolders } from '../../core/services/network-folders.ts';
@@ -18,9 +16,9 @@ import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
 import type { Participant } from '../../core/services/participant.ts';
 import { openParticipant } from '../../core/services/participant-home.ts';
 import { type Running, startService } from '../../core/services/service-home.ts';
+import { unpack } from './archive.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 
-const archive = new URL('../vectors/network-version-1.tar.gz', import.meta.url);
 /** The network's ports are fixed, because the archived homes contain them. This one is the chain's port. */
 const CHAIN_PORT = 17_810;
 export const lock = { passphrase: 'a passphrase of a test', cost: cheapCost };
@@ -42,8 +40,7 @@ export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
 /** Unpacks the archive and starts the chain and the services. */
 export async function startFirstNetwork() {
   const folder = mkdtempSync(join(tmpdir(), 'first-network-'));
-  await unpack(folder);
-  const contents = JSON.parse(readFileSync(join(folder, 'contents.json'), 'utf8')) as Contents;
+  const contents = await unpack<Contents>('network-version-1.tar.gz', folder);
   const anvil = await startChain(join(folder, 'chain.json'));
   const provider = new ChainProvider([`http://127.0.0.1:${CHAIN_PORT}`], 31337);
   await provider.send('anvil_setTime', [contents.endedAt + 1]);
@@ -100,23 +97,6 @@ export async function startFirstNetwork() {
       rmSync(folder, { recursive: true, force: true });
     },
   };
-}
-
-async function unpack(folder: string): Promise<void> {
-  const entries = extract();
-  entries.end(gunzipSync(readFileSync(archive)));
-  for await (const entry of entries) {
-    const { name, type } = entry.header;
-    const place = join(folder, name);
-    if (type === 'directory') mkdirSync(place, { recursive: true, mode: 0o700 });
-    else {
-      const chunks: Uint8Array[] = [];
-      for await (const chunk of entry) chunks.push(chunk as Uint8Array);
-      mkdirSync(dirname(place), { recursive: true });
-      writeFileSync(place, Buffer.concat(chunks));
-    }
-    entry.resume();
-  }
 }
 
 async function startChain(state: string) {

@@ -1,0 +1,115 @@
+/**
+ * Opens what the release ffa6960 made: a network, the homes of Ada and Carl, Bea's profile in the app, and a backup of each member.
+ * The lists must show what they showed then, and the open trades must end. test/e2e/released-profile.test.ts opens the app itself.
+ */
+import { readFileSync } from 'node:fs';
+import { MessageChannel } from 'node:worker_threads';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
+import { fromHex, type Hex } from '../../../core/base/bytes.ts';
+import { openDocument } from '../../../core/crypto/sealed-document.ts';
+import { type ChannelName, contract } from '../../../electron/ipc-contract.ts';
+import { type Handlers, Link, type Port } from '../../../electron/link.ts';
+import { startData } from '../../../electron/processes/data-service.ts';
+import type { StartedService } from '../../../electron/processes/service-process.ts';
+import { startVault } from '../../../electron/processes/vault-service.ts';
+import { passphrase, type ReleasedHomes, startReleasedHomes } from '../../kit/released-homes.ts';
+
+interface Contents {
+  /** Carl has paid `paid`, has not confirmed `sold`, and has not bought `open` and `fromApp`. Bea has not bought `toApp`. */
+  readonly offers: Readonly<Record<'paid' | 'sold' | 'open' | 'toApp' | 'fromApp', string>>;
+  /** The hash of the terms of use, by offer. */
+  readonly terms: Readonly<Record<string, string>>;
+  /** What the released commands printed with `--json`. */
+  readonly commands: readonly { readonly home: string; readonly command: string; readonly shown: object }[];
+  /** What the released app answered to its window. */
+  readonly channels: Readonly<Record<string, object>>;
+}
+
+let homes: ReleasedHomes<Contents>;
+let app: Link;
+const services: StartedService[] = [];
+
+function linkTo(handlers: Handlers = {}): Link {
+  const { port1, port2 } = new MessageChannel();
+  new Link(port2 as unknown as Port, handlers);
+  return new Link(port1 as unknown as Port);
+}
+
+/** Starts the services of the app's profile, as the main process does after an unlock. */
+async function openProfile(): Promise<Link> {
+  const { keychain, activeProfile } = JSON.parse(readFileSync(homes.at('app', 'installation.json'), 'utf8')).state;
+  const { key } = (await openDocument(systemSealing, 'sealing-key', { passphrase }, Buffer.from(keychain.sealed, 'base64'))) as {
+    key: Hex;
+  };
+  const data = await startData({}, { peer: async () => linkTo(), log: () => undefined });
+  const vault = await startVault(
+    { home: homes.at('app', 'profiles', activeProfile), key: fromHex(key), artifactFolder: homes.at('app', 'artifacts') },
+    { main: linkTo(), peer: async () => linkTo(data.peerHandlers), log: () => undefined },
+  );
+  services.push(vault, data);
+  return linkTo(vault.handlers);
+}
+
+async function expectShown(member: string, home = member, wanted = /./): Promise<void> {
+  for (const { command, shown } of homes.contents.commands.filter((entry) => entry.home === member && wanted.test(entry.command)))
+    expect(await homes.json(home, ...command.split(' ')), command).toMatchObject(shown);
+}
+
+function expectSame(copy: string, original: string): void {
+  expect(readFileSync(homes.at(copy), 'utf8')).toBe(readFileSync(homes.at(original), 'utf8'));
+}
+
+async function expectSaved(home: string, offerId: string, original: string): Promise<void> {
+  await homes.run(home, 'purchase', 'save', offerId, homes.at(`${home}-${original}`));
+  expectSame(`${home}-${original}`, original);
+}
+
+beforeAll(async () => {
+  homes = await startReleasedHomes<Contents>('homes-ffa6960.tar.zst');
+  app = await openProfile();
+});
+afterAll(async () => {
+  for (const service of services) await service.stop();
+  await homes.end();
+});
+
+test('the commands list what they listed', async () => {
+  await Promise.all([expectShown('ada'), expectShown('carl')]);
+});
+
+test('the app lists what it listed', async () => {
+  for (const [channel, shown] of Object.entries(homes.contents.channels))
+    await expect
+      .poll(async () => contract[channel as ChannelName].response.parse(await app.call(channel, {})), { timeout: 60_000 })
+      .toMatchObject(shown);
+});
+
+test('the backups restore the datasets, presets and purchases', async () => {
+  const [ada = '', carl = '', bea = ''] = await Promise.all(['ada', 'carl', 'app'].map(homes.restore));
+  await Promise.all([expectShown('ada', ada, /^dataset/), expectShown('carl', carl, /^purchase/)]);
+  await expectSaved(carl, homes.contents.offers.paid, 'paid.csv');
+  expect(await homes.json(bea, 'dataset', 'list')).toMatchObject([{ state: 'ready' }]);
+});
+
+test('Carl ends the unconfirmed sale and buys the open offers, and each saved file equals the file that was sold', async () => {
+  const { paid, sold, open, fromApp } = homes.contents.offers;
+  for (const offerId of [open, fromApp])
+    await homes.run('carl', 'purchase', 'accept', offerId, '--terms', homes.contents.terms[offerId] ?? '');
+  for (const offerId of [sold, open, fromApp])
+    expect(await homes.json('carl', 'purchase', 'confirm', offerId)).toMatchObject({ state: 'ended', outcome: 'paid' });
+  for (const [name, offerId] of Object.entries({ paid, sold, open, pump: fromApp })) await expectSaved('carl', offerId, `${name}.csv`);
+});
+
+test('the app buys the offer that it had received', async () => {
+  const offerId = homes.contents.offers.toApp;
+  expect(await app.call('purchase.accept', { offerId })).toMatchObject({ chainState: 'paid', received: true });
+  await app.call('received.save', { offerId, path: homes.at('app-sold.csv') });
+  expectSame('app-sold.csv', 'sold.csv');
+});
+
+test('both owners are paid', async () => {
+  // Ada had 8.2 coins to withdraw. A sale adds its price and its deposit of 10%: Ada's prices were 5, 5 and 3, and Bea's was 4.
+  expect((await homes.json('ada', 'identity', 'show')).pseudonyms[0]).toMatchObject({ toWithdraw: '22.5' });
+  expect(await app.call('identity.get', {})).toHaveProperty('pseudonyms.0.credit', String(44n * 10n ** 17n));
+});
