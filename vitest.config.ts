@@ -50,12 +50,12 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Test files run one at a time. Otherwise another file could take the ports of a network while that network restarts. The
-          // networks in these tests use ports below 20,000.
+          // Each of the two workers has its own range of ports below 20,000 (test/kit/story-network.ts). Otherwise another file could
+          // take the ports of a network while that network restarts.
           name: 'network',
           include: network,
           exclude: long,
-          fileParallelism: false,
+          maxWorkers: 2,
           testTimeout: 900_000,
           hookTimeout: 900_000,
           sequence: { groupOrder: 2 },

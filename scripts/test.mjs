@@ -1,5 +1,5 @@
 /**
- * `npm test` runs the linter, the type check and the tests on Electron's Node. It then tests a new user's first trade in a real window.
+ * `npm test` runs the linter, the type check and the tests on Electron's Node. Two of the tests open the app in a real window.
  * The linter and the type check count as one test each. With arguments, as in `npm test -- FILE -t NAME --watch`, only vitest runs.
  * `npm run test:long` runs the tests in *.long.test.ts.
  */
@@ -14,15 +14,16 @@ import { countReport, printVerdict } from './test-report.mjs';
 /** Runs the whole suite, or only vitest if there are arguments. Resolves to the exit code. */
 export async function runTests(args) {
   if (args.length > 0) return printVerdict([await runVitest(['light', 'heavy', 'network', 'own-ports'], args)]);
-  // The last test needs a virtual display and a keyring. Set up their packages first, so that a failure shows early.
+  // The window tests need a virtual display and a keyring. Set up their packages first, so that a failure shows early.
   await ensureSession();
   await prepare({ steps: ['windows'] });
   const lint = ['node_modules/@biomejs/biome/bin/biome', 'check', '--error-on-warnings', '--diagnostic-level=warn'];
   const checks = [await runCheck('lint', () => runElectronNode(lint)), await runCheck('types', checkTypes)];
-  // Network tests spend most of their time waiting, so the other tests can run beside them. At most two vitest processes run at a time.
-  const runs = [runVitest(['light', 'heavy'], []), runVitest(['network'], [])];
-  runs.push(Promise.race(runs).then(() => runVitest(['own-ports'], [])));
-  return printVerdict([...checks, ...(await Promise.all(runs)), await countEndToEnd(['newcomer', 'released-profile'])]);
+  // Network tests spend much of their time waiting, so up to three test files share two cores.
+  // The window tests use the same ports as the project `own-ports`, so they follow it.
+  const onOwnPorts = async () => [await runVitest(['own-ports'], []), await countEndToEnd(['newcomer', 'released-profile'])];
+  const runs = await Promise.all([runVitest(['light', 'heavy', 'network'], []), onOwnPorts()]);
+  return printVerdict([...checks, ...runs.flat()]);
 }
 
 /** Runs the long tests. `args` go to vitest and can select some of the tests. Resolves to the exit code. */

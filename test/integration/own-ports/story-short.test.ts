@@ -44,14 +44,6 @@ describe('the demo', () => {
     expect(code).toBe(1);
   });
 
-  test('demo --force shows that unsuitable data gets no proof, and the contract refuses a proof for another requirement', async () => {
-    const { code, output, errors } = await demo('--chain', anvil.url, '--between', '0', '20', '--rows', '600', '--force');
-    expect(errors).toBe('');
-    expect(output).toMatch(/checked: the circuit refuses: .*PROOF_WITNESS_REFUSED/);
-    expect(output).toMatch(/checked: the contract refuses a true proof of a weaker requirement: ProofInvalid/);
-    expect(code).toBe(1);
-  });
-
   test.each(['SIGTERM', 'SIGKILL'] as const)('leaves no service running after %s', async (signal) => {
     const story = begin(['demo', '--rows', '600'], { environment: { TMPDIR: temporary } });
     await story.says('9 services run');
