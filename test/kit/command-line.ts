@@ -2,9 +2,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
+const project = fileURLToPath(new URL('../..', import.meta.url));
 
 /**
  * The default timeout of a command. It is shorter than the timeout of the heavy tests.
@@ -31,13 +32,15 @@ export interface Run {
   /** Written to file descriptor 4, for `--phrase-fd 4`. */
   readonly phrase?: string;
   readonly environment?: Readonly<Record<string, string>>;
+  /** The folder of another checkout, whose program runs the command. */
+  readonly checkout?: string;
   /** Overrides the default timeout. */
   readonly msMax?: number;
 }
 
-function start(args: readonly string[], { passphrase, phrase, environment }: Run): ChildProcess {
+function start(args: readonly string[], { passphrase, phrase, environment, checkout = project }: Run): ChildProcess {
   const secrets = [...(passphrase === undefined ? [] : ['--passphrase-fd', '3']), ...(phrase === undefined ? [] : ['--phrase-fd', '4'])];
-  const child = spawn(process.execPath, [main, ...args, ...secrets], {
+  const child = spawn(process.execPath, [join(checkout, 'core/cli/main.ts'), ...args, ...secrets], {
     env: { ...process.env, ...environment, ELECTRON_RUN_AS_NODE: '1' },
     stdio: ['ignore', 'pipe', 'pipe', 'pipe', 'pipe'],
   });

@@ -1,0 +1,81 @@
+/** Trades between this program and the released one, in both directions, and on the services of both. Rita never updates her program. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
+import { type Run, type Service, serve } from '../kit/command-line.ts';
+import { releasedCheckout } from '../kit/released-program.ts';
+import { createStoryNetwork, storyServices } from '../kit/story-network.ts';
+import { draft, type Member, memberAt, sell, typist } from '../kit/typing-member.ts';
+
+const passphrase = 'a passphrase of a test';
+const current: Run = { passphrase };
+const released: Run = { passphrase, checkout: await releasedCheckout() };
+const folder = mkdtempSync(join(tmpdir(), 'released-trades-'));
+let services: Service | undefined;
+
+afterAll(async () => {
+  await services?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** Stops the running network, and starts the one in `network` with the program `operator`. */
+async function start(network: string, operator: Run): Promise<void> {
+  await services?.stop();
+  services = await serve(['network', 'start', '--home', network], storyServices, operator);
+}
+
+async function admit(network: string, operator: Run, name: string, program: Run): Promise<Member> {
+  const member = memberAt(join(folder, name), program);
+  const { applicationId } = await member.types('join', '--network', join(network, 'network.json'), '--name', name);
+  await makeOpeningCheap(member.home, passphrase);
+  await typist(operator)('pkg', 'approve', applicationId, '--network-home', network);
+  const { pseudonyms } = await member.types('identity', 'enrol', '--count', '1');
+  await typist(operator)('network', 'fund', pseudonyms[0].address, '20', '--home', network);
+  return member;
+}
+
+describe('on a network that the released program made', () => {
+  const network = join(folder, 'released-network');
+  let rita: Member;
+  let nina: Member;
+
+  beforeAll(async () => {
+    await typist(released)('network', 'create', '--home', network, '--first-port', '0');
+    await start(network, released);
+    rita = await admit(network, released, 'Rita', released);
+    nina = await admit(network, released, 'Nina', current);
+  });
+
+  test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
+
+  test('a new owner sells to a released buyer', async () => sell(nina, rita, await draft(nina)));
+
+  test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
+    const ada = await admit(network, released, 'Ada', released);
+    const old = await draft(ada);
+    await start(network, current);
+    await sell(memberAt(ada.home, current), rita, old);
+  });
+
+  test('after an update, an owner is told of a unit that the released program misread', async () => {
+    const file = join(folder, 'flow.csv');
+    writeFileSync(file, 'time,Flow (ML/d)\n2024-03-01T10:00:00Z,5000\n2024-03-02T10:00:00Z,5100\n');
+    const ada = join(folder, 'Ada');
+    const { datasetId } = await memberAt(ada, released).types('dataset', 'import', file);
+    const listed = await memberAt(ada, current).types('dataset', 'list');
+    expect(listed).toContainEqual(expect.objectContaining({ datasetId, misreadUnits: [expect.anything()] }));
+  });
+
+  test('a released owner sells through updated services', async () => sell(rita, nina, await draft(rita)));
+});
+
+test('a released member joins a network that this program made, and publishes a request there', async () => {
+  const network = join(folder, 'network');
+  await createStoryNetwork(folder, passphrase);
+  await start(network, current);
+  const rolf = await admit(network, current, 'Rolf', released);
+  const request = await rolf.types('requirement', 'publish', '--column', 'value', '--between', '0', '1', '--price', '1');
+  expect(request).toMatchObject({ state: 'published' });
+});

@@ -1,0 +1,29 @@
+/** Checks the released program out of the git history, and sets it up with the packages of its own lock file. */
+import { execFile } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { projectRoot } from '../tidy/project.ts';
+
+const commit = 'ffa6960a8ee1a3e893cf198cc777b97ed07c1049';
+const run = promisify(execFile);
+
+/** Returns the folder of the released checkout, which is kept in build/. The first call needs the npm registry. */
+export async function releasedCheckout(): Promise<string> {
+  const folder = join(projectRoot, 'build', 'released', commit);
+  if (!existsSync(folder)) {
+    const [partial, archive] = [`${folder}.partial`, `${folder}.tar`];
+    rmSync(partial, { recursive: true, force: true });
+    mkdirSync(partial, { recursive: true });
+    await run('git', ['archive', '--output', archive, commit], { cwd: projectRoot }).catch((cause: unknown) => {
+      throw new Error(`The commit ${commit} cannot be read. In a shallow clone, run: git fetch --unshallow`, { cause });
+    });
+    await run('tar', ['-xf', archive, '-C', partial]);
+    rmSync(archive);
+    renameSync(partial, folder);
+  }
+  // Both programs run on the same Electron, so the set-up downloads none.
+  const env = { ...process.env, ELECTRON_OVERRIDE_DIST_PATH: dirname(process.execPath) };
+  await run('node', ['scripts/run.mjs', 'setup', 'contracts', 'circuits'], { cwd: folder, env });
+  return folder;
+}
