@@ -109,7 +109,8 @@ test('the app buys the offer that it had received', async () => {
 });
 
 test('both owners are paid', async () => {
-  // Ada had 8.2 coins to withdraw. A sale adds its price and its deposit of 10%: Ada's prices were 5, 5 and 3, and Bea's was 4.
+  // Ada had 8.2 coins to withdraw. A sale adds its price and its deposit of 10%: Ada's prices were 5, 5 and 3.
   expect((await homes.json('ada', 'identity', 'show')).pseudonyms[0]).toMatchObject({ toWithdraw: '22.5' });
-  expect(await app.call('identity.get', {})).toHaveProperty('pseudonyms.0.credit', String(44n * 10n ** 17n));
+  // Bea got 4.4 coins for her sale, and paid the 3 coins of her purchase from them.
+  expect(await app.call('identity.get', {})).toHaveProperty('pseudonyms.0.credit', String(14n * 10n ** 17n));
 });
