@@ -8,7 +8,7 @@ import { defineConfig } from 'vitest/config';
 const long = ['test/**/*.long.test.ts'];
 const endToEnd = ['test/e2e/**/*.test.ts'];
 /** These tests of the set-up scripts call programs that exist only on Linux. */
-const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime}.test.ts'];
+const linuxTools = ['test/unit/scripts/{check-sandbox,system-libraries,electron-runtime,read-only-checkout}.test.ts'];
 const heavy = ['test/circuits/**/*.test.ts', 'test/contracts/**/*.test.ts', 'test/simulator/**/*.test.ts'];
 const network = ['test/integration/*.test.ts'];
 const ownPorts = ['test/integration/own-ports/*.test.ts'];
@@ -50,12 +50,12 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Test files run one at a time. Otherwise another file could take the ports of a network while that network restarts. The
-          // networks in these tests use ports below 20,000.
+          // Each of the two workers has its own range of ports below 20,000 (test/kit/story-network.ts). Otherwise another file could
+          // take the ports of a network while that network restarts.
           name: 'network',
           include: network,
           exclude: long,
-          fileParallelism: false,
+          maxWorkers: 2,
           testTimeout: 900_000,
           hookTimeout: 900_000,
           sequence: { groupOrder: 2 },
