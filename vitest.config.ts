@@ -90,6 +90,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: endToEnd,
+          setupFiles: ['test/e2e/after-each.ts'],
           fileParallelism: false,
           testTimeout: 900_000,
           hookTimeout: 300_000,

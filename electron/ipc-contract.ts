@@ -238,6 +238,8 @@ export const contract = {
   /** Checks a buyer's sample file against the conditions of a request. */
   'file.try': call('data', z.strictObject({ file: token, words: requirementWordsView }), dryRunView),
   'file.sample': call('main', nothing, fileView),
+  /** Selects a file that the watched folder lists, for an import by hand. */
+  'file.watched': call('main', z.strictObject({ name: z.string().max(255) }), fileView),
   'file.readNetwork': call('main', z.strictObject({ file: token }), networkFileView),
   'file.readValidator': call('main', z.strictObject({ file: token }), listedValidatorView),
   'file.inspect': task('data', z.strictObject({ file: token, more: moreFiles, answers: readingAnswers.exactOptional() }), inspectionView),
@@ -325,7 +327,12 @@ export const contract = {
   ),
   'offer.make': task(
     'vault',
-    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place).max(SLOTS_MAX).nullable() }),
+    z.strictObject({
+      requestId: id32,
+      datasetId: id32,
+      columns: z.array(place).max(SLOTS_MAX).nullable(),
+      acceptUnits: z.boolean().exactOptional(),
+    }),
     offerView,
   ),
   'offer.continue': task('vault', offerRef, offerView),
@@ -349,8 +356,13 @@ export const contract = {
   /** Like `received.save`, but converts the table to `format`. Also writes a description of the table's columns next to the saved file. */
   'received.export': task(
     'vault',
-    z.strictObject({ offerId: offerIdText, format: z.enum(exportFormats), note: noteWordsView.exactOptional() }),
-    z.strictObject({ path: z.string().max(4096).nullable() }),
+    z.strictObject({
+      offerId: offerIdText,
+      format: z.enum(exportFormats),
+      asRequested: z.boolean().exactOptional(),
+      note: noteWordsView.exactOptional(),
+    }),
+    z.strictObject({ path: z.string().max(4096).nullable(), notes: z.array(said).exactOptional() }),
   ),
 
   // The catalogue, terms of use and past trades

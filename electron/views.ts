@@ -254,6 +254,7 @@ export const presetView = z.strictObject({
   answers: readingAnswers,
   units: z.record(z.string(), line(unitLengthMax)).readonly(),
   columns: z.array(line(titleLengthMax)).readonly().nullable(),
+  accepted: z.array(z.string()).readonly().exactOptional(),
 });
 /** The watched folder, whose new files are imported automatically as datasets (core/services/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
@@ -266,6 +267,8 @@ export const watchedFolderView = z.strictObject({
       /** Whether the file arrived while the app was locked or closed. */
       cameUnwatched: z.boolean(),
       datasetId: id32.nullable(),
+      /** The name of an earlier dataset that has some of the same rows. */
+      repeats: z.string().nullable(),
       error: errorView.nullable(),
     }),
   ),
@@ -318,6 +321,8 @@ export const inspectionView = z.strictObject({
   /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
   time: z.strictObject({ first: figure, last: figure }).nullable(),
   decisions: z.array(said),
+  /** The topics of the questions and losses. A preset keeps them as accepted. */
+  topics: z.array(z.string()),
   /** What the import would round. `column` is the name of the column. */
   losses: z.array(z.strictObject({ column: line(titleLengthMax), words: said })),
   /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
@@ -426,7 +431,20 @@ export type RequirementView = z.infer<typeof requirementView>;
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),
-  verdict: z.enum(['meets', 'other-names', 'no-unit', 'unchecked', 'offered', 'reserved', 'sold', 'fails', 'no-column', 'unreadable']),
+  verdict: z.enum([
+    'meets',
+    'other-names',
+    'no-unit',
+    'answered',
+    'unchecked',
+    'offered',
+    'reserved',
+    'sold',
+    'doubt',
+    'fails',
+    'no-column',
+    'unreadable',
+  ]),
   columns: z.array(z.int().nullable()),
   ready: z.boolean(),
 });
@@ -441,6 +459,7 @@ export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'othe
  * and claims are listed in the same order as in the request.
  */
 export const dryRunView = z.strictObject({
+  /** Whether a proof can be made. If a slot has a `doubt`, the owner must first accept how the proof converts the units. */
   holds: z.boolean(),
   slots: z.array(
     z.strictObject({
@@ -448,8 +467,17 @@ export const dryRunView = z.strictObject({
       column: z.int().nullable(),
       /** Whether that column measures the requested quantity. */
       fits: z.boolean(),
-      /** `found` is the dataset's actual value, in the claim's unit. It is null for a text, because only the hash of the text is known. */
-      claims: z.array(z.strictObject({ holds: z.boolean(), found: line(400).nullable() })),
+      /** Says why a proof may not mean what the buyer asked for. */
+      doubt: said.nullable(),
+      claims: z.array(
+        z.strictObject({
+          holds: z.boolean(),
+          /** The dataset's actual value, in the claim's unit. It is null for a text, because only the hash of the text is known. */
+          found: line(400).nullable(),
+          /** The bound and the actual value in the column's own unit, if they are other numbers in that unit. */
+          own: z.strictObject({ bound: line(400), found: line(400) }).nullable(),
+        }),
+      ),
     }),
   ),
   /** All columns of the dataset. The user can choose among them to replace the matched columns. */
@@ -581,8 +609,12 @@ export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
 
-/** The details of an offer that the owner states but does not prove. */
-export const statedView = z.strictObject({ terms: termsOfUseView, extent: extentShape.nullable() });
+/** The details of an offer that the owner states but does not prove, and the notes on its columns (core/sharing/trade/offer-notes.ts). */
+export const statedView = z.strictObject({
+  terms: termsOfUseView,
+  extent: extentShape.nullable(),
+  notes: z.strictObject({ doubts: z.array(said), rounding: z.array(said), isRounded: z.boolean() }).nullable(),
+});
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
 
@@ -594,6 +626,11 @@ export const originView = z
     extent: extentShape,
     isAsStated: z.boolean().nullable(),
     terms: termsOfUseView,
+    doubts: z.array(said),
+    rounding: z.array(said),
+    concealed: z.array(said),
+    /** The columns that get another name or unit if the data is saved as requested. */
+    renamed: z.array(z.strictObject({ from: line(sentenceLengthMax), to: line(sentenceLengthMax) })),
   })
   .nullable();
 

@@ -3,6 +3,7 @@ import { textFile } from '../adapters/system/text-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type Licence, licences } from '../base/licences.ts';
 import { verbatim } from '../base/sentence.ts';
+import { nameForPeople } from '../dataset/table/exported.ts';
 import type { Extent } from '../dataset/table/extent.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import { listDataset, readCatalogue, unlistDataset } from '../services/catalogue.ts';
@@ -86,7 +87,7 @@ export function extentWords({ rows, period }: Extent): string {
 
 function printListing(listing: Listing, home: string): void {
   const { title, columns, moreColumns, keywords, terms } = listing;
-  const names = columns.map((column) => (column.unit === '' ? column.title : `${column.title} (${unitForPeople(column.unit)})`));
+  const names = columns.map(nameForPeople);
   const lines = [
     `${title}: ${extentWords(listing)}`,
     `Columns: ${names.join(', ')}${moreColumns === 0 ? '' : ` and ${moreColumns} more`}`,

@@ -9,7 +9,7 @@ import { command } from './turns.ts';
 
 export async function warnOfMisreadUnits(home: string, datasetId: Hex, name: string): Promise<readonly MisreadUnit[]> {
   const found = await misreadUnitsIn(datasetPaths.own(home, datasetId));
-  for (const column of found) warn(`In the dataset "${name}", ${english(misreadWords(column))}`);
+  for (const column of found) warn(`Dataset "${name}": ${english(misreadWords(column))}`);
   if (found.length > 0)
     warn(
       `Proofs use the recorded units. Import the file again, and take back any open offers. If the units are right, run: ${command(`dataset confirm-units ${datasetId}`, home)}`,

@@ -12,6 +12,7 @@ import type { Reading } from '../dataset/import/reading.ts';
 import { stepOf } from '../dataset/table/rounding.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import { sureSpelling } from '../dataset/units/spelling.ts';
+import { isMet } from '../proofs/conditions/trial.ts';
 import { isPresetName, savePreset } from '../services/import-presets.ts';
 import type { Participant } from '../services/participant.ts';
 import {
@@ -144,7 +145,7 @@ async function currentId(participant: Participant, text: string): Promise<Hex> {
   const asked = id32(text, 'dataset');
   const { datasetId, name } = await tableOfDataset(participant, asked);
   await warnOfMisreadUnits(participant.home, datasetId, name);
-  if (datasetId !== asked) tell(`dataset ${datasetId}\nThis is the same data, imported again for version 2.`);
+  if (datasetId !== asked) tell(`dataset ${datasetId}`, 'This is the same data, imported again for version 2.');
   return datasetId;
 }
 
@@ -168,7 +169,9 @@ export async function check(participant: Participant, requestId: string, dataset
   printTrial(slots);
   addResult({ holds, trial: trialView(slots) });
   if (!holds) process.exitCode = 1;
-  print(holds ? 'The data meets the requirement.' : 'The data does not meet the requirement, so no proof can be made.');
+  if (holds) print('The data meets the requirement.');
+  else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
+  else print('The data does not meet the requirement, so no proof can be made.');
   if (holds) await tellBeforeFirstTrade(participant);
 }
 
@@ -177,22 +180,24 @@ export async function make(
   participant: Participant,
   requestId: string,
   datasetId: string,
-  { home, columns }: { readonly home: string; readonly columns?: string },
+  { home, columns, acceptUnits = false }: { readonly home: string; readonly columns?: string; readonly acceptUnits?: boolean },
 ): Promise<void> {
   const [request, dataset, chosen] = [id32(requestId, 'request'), await currentId(participant, datasetId), chosenColumns(columns)];
-  const { holds, slots } = await tryRequest(participant, request, dataset, chosen);
-  addResult({ holds, trial: trialView(slots) });
+  const { slots } = await tryRequest(participant, request, dataset, chosen);
+  const holds = isMet(slots, acceptUnits);
+  addResult({ holds, trial: trialView(slots, acceptUnits) });
   if (!holds) {
-    printTrial(slots);
+    printTrial(slots, acceptUnits);
     print('The data does not meet the requirement; nothing was offered.');
     process.exitCode = 1;
     return;
   }
   await tellBeforeFirstTrade(participant);
-  const { offerId } = await draftSale(participant, request, dataset, { columns: chosen });
+  const { offerId } = await draftSale(participant, request, dataset, { columns: chosen, acceptUnits });
   const asked = (await requestNamed(participant, request)).request;
   addResult({ offerId, deposit: formatCoins(depositOf(asked)) });
   print(`offer ${offerId}`);
+  printTrial(slots, acceptUnits);
   tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
   print(`Your deposit is ${formatCoins(depositOf(asked))} coins. You lose it only if the data differs from what you recorded.`);
   await goOn(participant, offerId, home);
@@ -219,7 +224,7 @@ export async function list(participant: Participant, home: string): Promise<void
       const seen = await ask(async () => ({ offer: await trade.offer(BigInt(offerId)), now: await trade.timeSeconds() }));
       if (seen instanceof AppError) {
         addEntries([{ offerId, datasetId, error: errorView(seen) }]);
-        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}\n  ${unanswered(seen)}`);
+        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`, `  ${unanswered(seen)}`);
         continue;
       }
       addEntries([{ ...offerView(offerId, seen.offer), datasetId }]);

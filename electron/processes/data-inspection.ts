@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import { type Said, sentenceOf } from '../../core/base/sentence.ts';
 import { fileUnitOf } from '../../core/dataset/import/column-units.ts';
 import { nameOf } from '../../core/dataset/import/decisions.ts';
+import { topicsOf } from '../../core/dataset/import/doubts.ts';
 import type { NumberSummary } from '../../core/dataset/import/numbers.ts';
 import { plainDecimal } from '../../core/dataset/import/numbers.ts';
 import { type PreviewRow, previewOf } from '../../core/dataset/import/preview.ts';
@@ -65,6 +66,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
       troubles: troubles.map(rowView),
     },
     decisions: [...decisions],
+    topics: topicsOf(reading),
     losses: losses.map((words) => ({ column: clipped(String(sentenceOf(words).values[0]), titleLengthMax), words })),
     // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
     // `layout` has a field for each of these three.
@@ -100,7 +102,9 @@ function typeOf(kind: ColumnReading['kind']) {
 
 function meanOf({ count, sum }: NumberSummary): string | null {
   const mean = Number(plainDecimal(sum)) / count;
-  return Number.isFinite(mean) ? String(Number(mean.toPrecision(MEAN_DIGITS))) : null;
+  return Number.isFinite(mean)
+    ? String(Math.abs(mean) >= 10 ** MEAN_DIGITS ? Math.round(mean) : Number(mean.toPrecision(MEAN_DIGITS)))
+    : null;
 }
 
 /** Replaces each range that has an infinite bound with null, because a chart cannot show such a range. */

@@ -31,6 +31,7 @@ const choices = z.object({
   picked: z.array(position).max(1024).exactOptional(),
   columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
   answers: readingAnswers.exactOptional(),
+  accepted: z.array(z.string()).exactOptional(),
 });
 const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
 const input = z.union([path, keyed]);

@@ -1,7 +1,6 @@
 /** The vault's handlers for offers and purchases of version 2. */
 
 import { existsSync } from 'node:fs';
-import type { ExportTarget } from '../../core/adapters/export/export-table.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { replacing } from '../../core/adapters/system/atomic-file.ts';
 import type { Hex } from '../../core/base/bytes.ts';
@@ -9,7 +8,7 @@ import { readPublishedAnswer } from '../../core/proofs/conditions/answer.ts';
 import { columnsAsked } from '../../core/proofs/conditions/columns-asked.ts';
 import { tryColumns } from '../../core/proofs/conditions/trial.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { boughtNamed, boughtOffers, checkBought, exportReceived, requests, saveBought } from '../../core/services/buying.ts';
+import { boughtNamed, boughtOffers, checkBought, requests, saveBought } from '../../core/services/buying.ts';
 import { datasets } from '../../core/services/datasets.ts';
 import { draftSale, requestNamed, sales, tableOfDataset, takeBack } from '../../core/services/selling.ts';
 import type { DatasetWork } from '../../core/sharing/dataset-record.ts';
@@ -232,17 +231,6 @@ export async function boughtSave(
 ): Promise<{ path: string }> {
   await replacing(path, (copy) => saveBought(vault.participant, offerId, copy, { signal, onTransfer: progressOf('copy', onProgress) }));
   return { path };
-}
-
-/** Exports received data as a table. An existing file is replaced if `target.replaces` is true. */
-export async function boughtExport(
-  vault: Vault,
-  offerId: string,
-  target: ExportTarget,
-  { signal, onProgress }: CallContext,
-): Promise<{ path: string }> {
-  await exportReceived(vault.participant, offerId, target, { signal, onTransfer: progressOf('copy', onProgress) });
-  return { path: target.path };
 }
 
 // History

@@ -24,7 +24,7 @@ export const quantities: Readonly<Record<string, readonly KnownUnit[]>> = {
     { ...unit('[degF]', '5', '°F', 'degF', 'degrees F'), offset: '2298.35', divisor: '9' },
   ],
   // A difference of 1 °C is 1 K.
-  'Delta T': [unit('K', '1', 'K', '°C', 'degC')],
+  'Delta T': [unit('K', '1', 'K', '°C', 'degC'), unit('mK', '0.001', 'mK')],
   Pressure: [
     unit('Pa', '1', 'Pa'),
     unit('hPa', '100', 'hPa'),

@@ -9,6 +9,7 @@ import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
+import { requireSettled } from '../../dataset/import/doubts.ts';
 import { fillTable, tableOf } from '../../dataset/import/filled-table.ts';
 import type { Reading } from '../../dataset/import/reading.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
@@ -70,6 +71,8 @@ export interface ImportChoices {
   readonly fileName?: string;
   /** The owner's answers to questions about the file's format. */
   readonly answers?: ReadingAnswers;
+  /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
+  readonly accepted?: readonly string[];
   /** Receives the detected format of the file, before the cells are imported. */
   readonly onReading?: (reading: Reading) => void;
 }
@@ -103,7 +106,7 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers, onReading }: ImportChoices,
+    { units, fileName, picked, columns: names, answers, accepted, onReading }: ImportChoices,
     { signal, onProgress }: TransferOptions,
   ): Promise<TableDocument> {
     // We read the files twice: first to detect their format, then to import their cells.
@@ -116,6 +119,7 @@ export class TableDatasets {
     );
     isInspected = true;
     onReading?.(reading);
+    if (accepted !== undefined) requireSettled(reading, accepted);
     const found = reading.series.length > 0 ? reading.series : reading.columns;
     const chosen = picked ?? indexesOfColumns(found, names);
     if (chosen?.some((index) => found[index] === undefined)) throw fileChanged();

@@ -1,15 +1,12 @@
 /** Converts the cells of a file to table cells (docs/data-and-proofs.md, "The table"). */
 
-import { utf8 } from '../../base/bytes.ts';
 import { type Decimal, toFixedPoint } from '../decimal.ts';
-import { recordedUnit } from '../table/conversion.ts';
 import { type Column, EMPTY } from '../table/table.ts';
-import { readUnit } from '../units/spelling.ts';
-import { withoutFraction } from '../units/titles.ts';
 import { isMissingMark } from './cell-class.ts';
 import { toNumber } from './column-summary.ts';
+import { cutTo } from './cut-text.ts';
 import { NumberReader, parseNumber } from './numbers.ts';
-import { decimalOf, keptDecimals, timeStorage, valueRangeOf } from './precision.ts';
+import { decimalOf, keptDecimals, storedUnit, timeStorage, valueRangeOf } from './precision.ts';
 import type { ColumnRecipe } from './reading.ts';
 import { ownText } from './records.ts';
 import { markOf, type Plan } from './rows.ts';
@@ -19,7 +16,6 @@ import type { Moment } from './times.ts';
 
 const TEXTS_MAX = 1000;
 const TITLE_BYTES_MAX = 300;
-const UNIT_BYTES_MAX = 100;
 const OTHER_TIMES = 's{since1970}';
 
 /** Reads the cells of a column. */
@@ -90,11 +86,7 @@ export class ColumnCells {
     const title = titleOf(name);
     if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
     // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
-    const { places, unit: symbol } = withoutFraction(unit ?? '');
-    const decimals = this.#decimals + places;
-    const column = { unit: cutTo(readUnit(symbol, name).recorded, UNIT_BYTES_MAX - 2), decimals };
-    const [least, greatest] = this.#range.map((value) => toFixedPoint(value, this.#decimals)?.integer ?? 0n);
-    return { kind: 'number', title, ...column, unit: recordedUnit(column, least as bigint, greatest as bigint), rounded: this.#isRounded };
+    return { kind: 'number', title, ...storedUnit(this.recipe, unit ?? '', this.#decimals), rounded: this.#isRounded };
   }
 
   #text(row: readonly string[]): string {
@@ -154,11 +146,4 @@ export class TimeCells {
 
 function titleOf(name: string): string {
   return cutTo(name, TITLE_BYTES_MAX);
-}
-
-/** Truncates a text until its JSON encoding is at most `bytes` bytes long. */
-function cutTo(text: string, bytes: number): string {
-  let cut = text.toWellFormed().normalize('NFC').trim();
-  while (utf8(JSON.stringify(cut)).length > bytes) cut = cut.slice(0, -1).toWellFormed();
-  return cut;
 }

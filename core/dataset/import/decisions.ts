@@ -98,11 +98,13 @@ export function layoutQuestions({ isHeaderGuessed, headerLine, names, timedLine 
   return [{ about, choices: [header, say`a row of data`], suggested: header, answers: [{}, { headerLine: 0 }] }];
 }
 
-export function rowDecisions({ footers, shortRows, undated, between, misdated, firstMisdated, hasSpans }: RowNotes): Sentence[] {
+export function rowDecisions(notes: RowNotes): Sentence[] {
+  const { footers, shortRows, emptyRecords, undated, between, misdated, firstMisdated, hasSpans } = notes;
   const decisions: Sentence[] = hasSpans ? [say`The file gives spans of time. The time of a row is the start of its span.`] : [];
   if (footers[0] !== undefined)
     decisions.push(say`Number of rows skipped below the table: ${footers.length}. The first is in line ${footers[0].line}.`);
   if (between > 0) decisions.push(say`Number of headers, subtotals and remarks skipped between the rows: ${between}.`);
+  if (emptyRecords > 0) decisions.push(say`Number of rows without any value that are left out: ${emptyRecords}.`);
   if (undated > 0) decisions.push(say`Number of rows without a date: ${undated}. Each uses the date of the row above.`);
   if (shortRows > 0) decisions.push(say`Number of rows with too few cells: ${shortRows}. They are filled with empty cells.`);
   if (firstMisdated !== null)

@@ -2,9 +2,13 @@
 import { type Sentence, say } from '../../base/sentence.ts';
 import { compareDecimals, type Decimal, toFixedPoint } from '../decimal.ts';
 import { SPREAD_MAX } from '../table/constants.ts';
+import { recordedUnit } from '../table/conversion.ts';
 import { decimalText } from '../table/facts.ts';
 import { powerOfTen } from '../table/integers.ts';
-import { INTEGER_END } from '../table/table.ts';
+import { type Column, INTEGER_END } from '../table/table.ts';
+import { isConverted, readUnit } from '../units/spelling.ts';
+import { withoutFraction } from '../units/titles.ts';
+import { cutTo } from './cut-text.ts';
 import { type NumberSummary, plainDecimal } from './numbers.ts';
 import type { ColumnRecipe } from './reading.ts';
 import type { TimeSummary } from './time-summary.ts';
@@ -13,6 +17,7 @@ import { isoTime, type Moment } from './times.ts';
 const DECIMALS_LEAST = -11;
 const DECIMALS_MOST = 27;
 const NANO_DECIMALS = 9;
+const UNIT_BYTES_MAX = 100;
 /** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
 const NUMBER_END = powerOfTen(20);
 
@@ -44,6 +49,23 @@ function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): num
     return low > -end && high < end ? decimals : null;
   }
   return null;
+}
+
+/** Returns the recorded unit and decimal places of a number column. A unit such as `0.1 °C` becomes `°C` with one more decimal place. */
+export function storedUnit(column: ColumnRecipe, spelling: string, kept: number): Pick<Column, 'unit' | 'decimals'> {
+  const { places, unit } = withoutFraction(spelling);
+  const stored = { unit: cutTo(readUnit(unit, column.name).recorded, UNIT_BYTES_MAX - 2), decimals: kept + places };
+  const [least = 0n, greatest = 0n] = valueRangeOf(column)?.map((value) => toFixedPoint(value, kept)?.integer) ?? [];
+  return { ...stored, unit: recordedUnit(stored, least, greatest) };
+}
+
+/** Says so if proofs cannot convert a column's unit, although its meaning is clear. */
+export function conversionNotes(column: ColumnRecipe): Sentence[] {
+  const { kind, name, unit } = column;
+  const kept = kind === 'number' ? keptDecimals(column) : null;
+  if (kept === null || unit === null || !isConverted(readUnit(withoutFraction(unit).unit, name).recorded)) return [];
+  if (isConverted(storedUnit(column, unit, kept).unit)) return [];
+  return [say`Proofs cannot convert the unit of "${name}", because its values are too large or too finely divided in SI units.`];
 }
 
 /** Returns how the main time column is stored. It is a number column if a gap is too long, and text if no row has a time. */

@@ -10,6 +10,8 @@ export interface Preset {
   readonly units: Readonly<Record<string, string>>;
   /** The names of the columns or sensors to import, or null to import all of them. */
   readonly columns: readonly string[] | null;
+  /** The topics of the questions and losses that the owner saw and accepted (doubts.ts). */
+  readonly accepted?: readonly string[];
 }
 
 /** Returns the newest preset for this header. A file without column names matches no preset. */

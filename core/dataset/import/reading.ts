@@ -23,7 +23,7 @@ import {
 } from './decisions.ts';
 import { type NumberSummary, parseNumber, plainDecimal } from './numbers.ts';
 import { outliersOf } from './outliers.ts';
-import { lossOf, timeLoss, timeStorage } from './precision.ts';
+import { conversionNotes, lossOf, timeLoss, timeStorage } from './precision.ts';
 import { ownText } from './records.ts';
 import { RowSorter } from './row-sorter.ts';
 import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
@@ -320,6 +320,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
   const series = sensors.map((sensor, place) => ({ ...sensor, recipe: recorded[place] as ColumnRecipe }));
   // The file's own columns are not recorded if its sensors are, so their units need no report.
   const kept = series.length > 0 ? settleUnits(numbered, {}, [], []) : recorded;
+  decisions.push(...recorded.flatMap(conversionNotes));
   describeMissing(recorded, answers, decisions, questions);
   for (const word of oddTexts(recorded)) if (!words.has(word) && !readings.has(word)) questions.push(wordQuestion(word, false));
   if (plan.openNumber !== null) questions.push(numberQuestion(plan.openNumber, plan.mark));

@@ -80,6 +80,8 @@ export interface Plan {
 export interface RowNotes {
   footers: readonly Row[];
   shortRows: number;
+  /** The number of skipped records without any value. Empty lines of a text or a sheet are not counted. */
+  emptyRecords: number;
   /** The number of rows that take their date from a row above. */
   undated: number;
   /** The number of rows skipped inside the table: repeated headers, subtotals, and remarks that start with `#`. */
@@ -111,6 +113,7 @@ const MISDATED_LINES_MAX = 10;
 const noNotes = {
   footers: [],
   shortRows: 0,
+  emptyRecords: 0,
   undated: 0,
   between: 0,
   misdated: 0,
@@ -263,7 +266,11 @@ function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNote
   const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
   let above = '';
   return source.rows((cells, line) => {
-    if (line < layout.dataLine || cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) return;
+    if (line < layout.dataLine) return;
+    if (cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) {
+      if (source.header !== undefined) notes.emptyRecords++;
+      return;
+    }
     const own = date && cells[date.column];
     if (own === undefined || date === undefined || clock === undefined || isBlank(cells[clock.column] ?? '')) return sink(cells, line);
     if (!isBlank(own)) above = own;

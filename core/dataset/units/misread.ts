@@ -1,9 +1,16 @@
-/** Finds recorded units that disagree with the imported file. Older versions guessed units, and took a request's unit without asking. */
+/**
+ * Finds recorded units that disagree with the imported file, and time zones with several meanings.
+ * Older versions guessed both, and took a request's unit without asking.
+ */
 import { type Sentence, say } from '../../base/sentence.ts';
+import { zoneNote } from '../import/doubtful-zone.ts';
 import type { Column } from '../table/table.ts';
 import { unitForPeople } from './for-people.ts';
 import { isConverted, isSameUnit, readUnit, sureSpelling } from './spelling.ts';
 import { unitInName, withoutFraction } from './titles.ts';
+
+/** The value of `recorded` in a finding about the time column. `inFile` is then the name of the zone. */
+const ZONE = '{zone}';
 
 export interface MisreadUnit {
   readonly title: string;
@@ -14,7 +21,8 @@ export interface MisreadUnit {
 
 /** @param stated returns the spellings of a column's unit in the original file, as far as that file can be read */
 export function misreadUnits(columns: readonly Column[], stated: (title: string) => readonly string[]): MisreadUnit[] {
-  return columns.flatMap(({ kind, title, unit }) => {
+  return columns.flatMap(({ kind, title, unit, zone }) => {
+    if (zone !== undefined && zoneNote(zone) !== null) return [{ title, recorded: ZONE, inFile: zone }];
     if (kind !== 'number' || unit === '' || unit === 's{since1970}') return [];
     const inHeader = stated(title);
     const spellings = inHeader.length > 0 ? inHeader : [unitInName(title) ?? []].flat();
@@ -31,6 +39,8 @@ function isMisread(recorded: string, spelling: string, title: string): boolean {
 }
 
 export function misreadWords({ title, recorded, inFile }: MisreadUnit): Sentence {
+  const ofZone = recorded === ZONE ? zoneNote(inFile) : null;
+  if (ofZone !== null) return ofZone;
   const { meanings } = readUnit(withoutFraction(inFile).unit, title);
   const taken = misreadNames.get(recorded) ?? sureSpelling(recorded);
   if (meanings.length > 1) return say`"${title}" is recorded in ${taken}, but the file's "${inFile}" can also mean something else.`;

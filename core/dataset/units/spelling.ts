@@ -64,7 +64,8 @@ export function sureSpelling(code: string, title = ''): string {
 export function isUnit(text: string): boolean {
   let known = unitsSeen.get(text);
   if (known === undefined) {
-    known = !/^([TGM]|[Ii]n|IN|MT|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su.test(text.trim()) && readUnit(text).meanings.length > 0;
+    known =
+      !/^([TGM]|[Ii]n|IN|MT|N[Aa]|na|[Yy]ears?|YEAR|[Dd]ay|DAY|yr|\{.*\})?$/su.test(text.trim()) && readUnit(text).meanings.length > 0;
     if (unitsSeen.size >= SEEN_MAX) unitsSeen.clear();
     // The copy does not keep the chunk of the file in memory from which `text` was cut.
     unitsSeen.set([...text].join(''), known);
@@ -178,6 +179,8 @@ function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: b
   if (/^[NS]m3$/i.test(text)) return text === 'nm3' || text === 'sm3' ? [] : [`${text[0]}m3`];
   const [name, exponent] = doubtfulFactors.has(text) || text === 'million_m3' ? [text, ''] : withoutExponent(text);
   if (divides && text === 'm' && /flow|speed|veloc|rate/i.test(title)) return ['min', 'm'];
+  // In `W/mK` and `J/mK`, the letters stand for metre and kelvin.
+  if (divides && text === 'mK') return ['m.K'];
   const meanings = nameMeanings(name, title, divides || exponent.startsWith('-'), ignoresCase);
   if (exponent === '') return meanings;
   // Only lengths and times have positive exponents. `H2` and `A1` are names.

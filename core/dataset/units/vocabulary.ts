@@ -29,6 +29,7 @@ const prefixed: Readonly<Record<string, string>> = {
   N: '- m da k M',
   Nm: '- m k M',
   mol: '- n u m k',
+  K: '- m',
   Ohm: '- u m k M G',
   S: '- u m d',
   F: '- p n u m',
@@ -55,7 +56,7 @@ export const symbols: ReadonlyMap<string, string> = new Map([
       .map((prefix) => prefix.replace('-', ''))
       .map((prefix) => [prefix + symbol, prefix + (codesOfSymbols[symbol] ?? symbol)] as const),
   ),
-  ...words('t ha har min h d wk atm K % deg lm cd Cel dB dBm dBA dBC NTU FNU PSU octants arb EUR USD GBP CHF € $ £').map(
+  ...words('t ha har min h d wk atm % deg lm cd Cel dB dBm dBA dBC NTU FNU PSU octants arb EUR USD GBP CHF € $ £').map(
     (symbol) => [symbol, symbol] as const,
   ),
   ...words('Wp kWp MWp barg mbarg psig kPag MPag Nm3 Sm3').map((symbol) => [symbol, symbol] as const),

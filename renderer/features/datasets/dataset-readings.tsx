@@ -7,7 +7,19 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { localDuration } from '../../model/figures.ts';
-import { Chart, Figures, formatCount, formatTime, Query, Section, Select, Stack, Text } from '../../ui/index.ts';
+import {
+  Chart,
+  Figures,
+  formatComputed,
+  formatCount,
+  formatNumber,
+  formatTime,
+  Query,
+  Section,
+  Select,
+  Stack,
+  Text,
+} from '../../ui/index.ts';
 import { rangesAsked } from '../open-requirements/matching.ts';
 import { useRequestTitle } from '../requirements/request-words.ts';
 import styles from './dataset-data.module.css';
@@ -83,17 +95,11 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
 function Summary({ statistics: { values, missing, range, time } }: { readonly statistics: Statistics }) {
   const t = useTexts('datasets');
   const language = useLanguage();
-  const number = new Intl.NumberFormat(language, {
-    maximumSignificantDigits: 5,
-    maximumFractionDigits: 0,
-    roundingPriority: 'morePrecision',
-  });
   const figures = [
     { label: t('statistics.values'), value: formatCount(values, language) },
-    ...(['least', 'mean', 'greatest'] as const).map((fact) => ({
-      label: t(`columns.${fact}`),
-      value: range && number.format(range[fact]),
-    })),
+    { label: t('columns.least'), value: range && formatNumber(range.least, language) },
+    { label: t('columns.mean'), value: range && formatComputed(range.mean, language, range.greatest - range.least) },
+    { label: t('columns.greatest'), value: range && formatNumber(range.greatest, language) },
     { label: t('columns.missing'), value: formatCount(missing, language) },
   ];
   return (

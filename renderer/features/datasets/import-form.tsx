@@ -96,7 +96,7 @@ export function ImportForm({
     importing
       .run({
         ...{ file: file.token, more: [...more], name: name.trim(), columns: recorded, answers, pseudonymIndex: Number(pseudonym) },
-        ...(keptAs === null ? {} : { preset: presetOf(keptAs.trim(), inspection, choices, answers) }),
+        ...(keptAs === null ? {} : { preset: presetOf(keptAs.trim(), inspection, choices, answers, preset) }),
       })
       .then(onDone, () => undefined); // TaskProgress shows the error
 
@@ -183,8 +183,22 @@ function withTypedUnits(answers: ReadingAnswers, columns: InspectionView['column
  * If the user excluded some columns, the preset lists the selected ones. Otherwise it has no list of columns.
  * A list has a drawback: a later import skips every column that is not on it, including new columns.
  */
-function presetOf(name: string, { columns, header }: InspectionView, choices: readonly ColumnChoice[], answers: ReadingAnswers): Preset {
+function presetOf(
+  name: string,
+  { columns, header, topics }: InspectionView,
+  choices: readonly ColumnChoice[],
+  answers: ReadingAnswers,
+  earlier: Preset | undefined,
+): Preset {
   const units = Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit.slice(0, unitLengthMax)]);
   const recorded = columns.flatMap(({ name: column }, place) => (choices[place]?.isRecorded ? [column] : []));
-  return { name, header, answers, units: Object.fromEntries(units), columns: recorded.length === columns.length ? null : recorded };
+  const accepted = [...new Set([...(earlier?.accepted ?? []), ...topics])];
+  return {
+    name,
+    header,
+    answers,
+    accepted,
+    units: Object.fromEntries(units),
+    columns: recorded.length === columns.length ? null : recorded,
+  };
 }

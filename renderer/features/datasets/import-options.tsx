@@ -1,6 +1,7 @@
 /** Fields that change how a file is read. After each change, the file is parsed again. */
 import { useState } from 'react';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../../../core/dataset/import/answers.ts';
+import { readStart } from '../../../core/dataset/typed/times.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Select, type SelectOption, Stack, TextField } from '../../ui/index.ts';
@@ -20,6 +21,12 @@ const asFound = 'as-found';
 const none = 'none';
 const delimiters = { comma: ',', semicolon: ';', tab: '\t', bar: '|', spaces: ' ' };
 const columnId = (place: number) => `(column ${place + 1})`;
+
+/** Returns null, which no option accepts, if the time is ambiguous or does not exist. */
+function startOf(text: string, answers: ReadingAnswers): string | null {
+  const read = readStart(text, answers);
+  return read.ok ? read.value : null;
+}
 
 /**
  * `layout` is null if the file could not be read.
@@ -55,7 +62,7 @@ export function ImportOptions({
       {layout !== null && (
         <>
           <Columns name="time" found={layout.time} options={columns} {...answering} />
-          <Typed name="start" {...answering} />
+          <Typed name="start" parse={(text) => startOf(text, answering.answers)} {...answering} />
           {!asked.includes('dateOrder') && (
             <Chosen name="dateOrder" options={dateOrders.map((id) => ({ id, label: t(`reading.${id}`) }))} {...answering} />
           )}

@@ -63,7 +63,8 @@ describe('two people with two homes', () => {
     mkdirSync(at('elsewhere'));
     cpSync(at('network', 'network.json'), at('elsewhere', 'network.json'));
     const sample = readFileSync(new URL('../../../resources/sample/machine-temperature.csv', import.meta.url), 'utf8');
-    const data = sample.split('\n').slice(0, 301).join('\n');
+    const lines = sample.split('\n').slice(0, 301);
+    const data = lines.map((line, index) => `${line},${index === 0 ? 'CO2 (ppm)' : 2100 + index}`).join('\n');
     writeFileSync(at('data.csv'), data);
 
     const [ada, carl] = [person('ada', 'a passphrase of Ada'), person('carl', 'a passphrase of Carl')];
@@ -154,6 +155,15 @@ describe('two people with two homes', () => {
     const activity = await carl.does(`activity ${offer}`);
     for (const event of ['Published', 'DataRecorded', 'Offered', 'Bought', 'Ended']) expect(activity).toContain(event);
     expect(claimed).toBe(`claim: final in block ${/(\d+) {2}Ended .*\nnow: paid/.exec(activity)?.[1]}\n`);
+
+    expect(await carl.does(`requirement offers ${requirement}`)).not.toMatch(/withdraw/i);
+
+    // To a proof, 2,400 ppm is 0.0024, which lies between 0 and 1000.
+    const plain = /^requirement (\S+)$/m.exec(await carl.does('requirement publish --column CO2 --between 0 1000 --price 1'))?.[1];
+    const doubted = await ada.run(`offer make ${plain} ${dataset}`);
+    expect(doubted.output).toContain('DOUBT  CO2: the greatest value at most 1000 (1000000000 ppm); found: 2400 ppm');
+    expect(doubted.code).toBe(1);
+    expect(await ada.does(`offer make ${plain} ${dataset} --accept-units`)).toContain('Verified by the contract.');
 
     const settlement = `network settlement --home ${at('network')}`;
     const [, month, debtor] = /^(\d{4}-\d\d)[\s\S]*(0x[0-9a-f]{32}) +5 +0 +0 +-5 +0 +-5 +Carl$/m.exec(await network(settlement)) ?? [];

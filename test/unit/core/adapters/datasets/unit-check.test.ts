@@ -42,6 +42,12 @@ test.each([
   expect(found(title, unit)).toEqual([]);
 });
 
+test('names a time zone with several meanings', () => {
+  const time = (zone: string) => ({ kind: 'time', title: 'time', unit: 's', decimals: 0, rounded: false, zone }) as const;
+  const words = misreadUnits([time('BST'), time('Europe/London')], () => []).map((each) => english(misreadWords(each)));
+  expect(words).toEqual([expect.stringContaining('"BST" was read as Asia/Dhaka')]);
+});
+
 test('compares with the rows of the original file, until the owner confirms the units', async () => {
   const tables = new TableDatasets(home, loadPoseidon);
   const [id, file] = [`0x${'11'.repeat(32)}`, join(home, 'pump.csv')] as const;

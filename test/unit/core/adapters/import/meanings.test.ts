@@ -83,6 +83,11 @@ describe('units', () => {
     expect([units, asked]).toEqual([['g', 'Cel'], []]);
   });
 
+  test('says if values are too large to convert', async () => {
+    const { units, told } = await imported(fileOf('Energy (TWh)', [50_000, 60_000]));
+    expect([units, told]).toEqual([['{TW.h}'], expect.stringContaining('Proofs cannot convert the unit of "Energy (TWh)"')]);
+  });
+
   test('asks if only some cells have a unit', async () => {
     expect((await imported(fileOf('Humidity', ['0.45', '50 %']))).asked).toEqual([expect.stringContaining('Only some cells')]);
   });
@@ -175,6 +180,11 @@ describe('values', () => {
     const content = fileOf('Alarm', ['none', 'high']);
     expect(await imported(content)).toMatchObject({ values: ['', 'high'], asked: [expect.stringContaining('"none"')] });
     expect(await imported(content, { reading: ['none'] })).toMatchObject({ values: ['none', 'high'], asked: [] });
+  });
+
+  test('says how many empty records are left out', async () => {
+    const { told } = await imported('[{"a":1,"b":2},{"a":null,"b":null},{"a":3,"b":4}]');
+    expect(told).toContain('Number of rows without any value that are left out: 1.');
   });
 
   test('does not read a power as digits', async () => {
