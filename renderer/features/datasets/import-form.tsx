@@ -102,6 +102,18 @@ export function ImportForm({
 
   return (
     <Stack gap={8}>
+      {losses.length === 0 ? null : (
+        <Notice kind="warning" title={t('losses.title')}>
+          <ul className={styles.losses}>
+            {losses
+              .map(({ words }) => inWords(words))
+              .map((loss) => (
+                <li key={loss}>{loss}</li>
+              ))}
+          </ul>
+          {t('losses.help')}
+        </Notice>
+      )}
       <FilePreview preview={inspection.preview} />
       <Section title={t('columns.title')} lead={t('columns.lead')}>
         <Stack gap={3}>
@@ -132,18 +144,6 @@ export function ImportForm({
         </div>
       </Section>
       <KeepAsPreset name={keptAs} onChange={setKeptAs} />
-      {losses.length === 0 ? null : (
-        <Notice kind="warning" title={t('losses.title')}>
-          <ul className={styles.losses}>
-            {losses
-              .map(({ words }) => inWords(words))
-              .map((loss) => (
-                <li key={loss}>{loss}</li>
-              ))}
-          </ul>
-          {t('losses.help')}
-        </Notice>
-      )}
       <div className={styles.end}>
         {importing.running || importing.error !== null ? (
           <TaskProgress task={importing} title={t('import.running', { name: name.trim() })} />
@@ -153,7 +153,7 @@ export function ImportForm({
             {t('import.start', { count: rows, rows: formatCount(rows, language) })}
           </Button>
           <Text tone="quiet" size="small">
-            {t(isBlocked ? 'import.blocked' : 'import.offline')}
+            {t(isBlocked ? 'import.blocked' : losses.length > 0 ? 'losses.reminder' : 'import.offline')}
           </Text>
         </Row>
       </div>

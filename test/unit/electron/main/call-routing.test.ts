@@ -95,6 +95,8 @@ test('the main process turns a file token into a path for the service, and retur
     preview: { columns: [], hidden: 0, first: [], troubles: [] },
     time: null,
     decisions: [],
+    losses: [],
+    topics: [],
     questions: [],
   };
   const { perform, asked, tasks } = routing({}, () => inspection);
