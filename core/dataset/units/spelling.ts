@@ -180,7 +180,7 @@ function factorMeanings({ text, divides }: Factor, title: string, ignoresCase: b
   const [name, exponent] = doubtfulFactors.has(text) || text === 'million_m3' ? [text, ''] : withoutExponent(text);
   if (divides && text === 'm' && /flow|speed|veloc|rate/i.test(title)) return ['min', 'm'];
   // In `W/mK` and `J/mK`, the letters stand for metre and kelvin.
-  if (divides && text === 'mK') return ['m.K'];
+  if (divides && text.toLowerCase() === 'mk') return ['m.K'];
   const meanings = nameMeanings(name, title, divides || exponent.startsWith('-'), ignoresCase);
   if (exponent === '') return meanings;
   // Only lengths and times have positive exponents. `H2` and `A1` are names.
