@@ -20,7 +20,7 @@ import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber 
 import { isoTime } from './json-views.ts';
 import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
-import { addEntries, addResult, formatSeconds, print, printError, printFields, tell, warn, warnIgnored } from './output.ts';
+import { addEntries, addResult, formatSeconds, print, printError, printFields, tell, warnIgnored } from './output.ts';
 import { type ChangeOptions, change } from './proxy-actions.ts';
 import { asOperator, serveUntilStopped } from './service-actions.ts';
 import { command } from './turns.ts';
@@ -140,7 +140,7 @@ async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
 export async function fund(account: string, coins: string, options: HomeOptions): Promise<void> {
   const address = addressArgument(account);
   const wei = parseCoins(coins);
-  warn(`Sending ${formatCoins(wei)} coins to ${address}.`);
+  tell(`Sending ${formatCoins(wei)} coins to ${address}.`);
   await asOperator({ networkHome: options.home, lock: await lockOf(options) }, (operator) => operator.fund(address, wei));
   addResult({ to: address, coins: formatCoins(wei) });
   print(`sent ${formatCoins(wei)} coins to ${address}`);

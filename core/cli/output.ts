@@ -64,7 +64,7 @@ export function tell(...lines: readonly string[]): void {
   write(isJson ? process.stderr : process.stdout, lines);
 }
 
-/** Prints a warning, or repeats typed input before it is used. The lines go to standard error, where they do not disturb scripts. */
+/** Prints a warning. The lines go to standard error, where they do not disturb scripts. */
 export function warn(...lines: readonly string[]): void {
   write(process.stderr, lines);
 }

@@ -13,7 +13,7 @@ import type { TimelineEntry } from '../sharing/timeline.ts';
 import { type Ask, askingOthers } from './answers.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from './arguments.ts';
 import { errorView, offerView } from './json-views.ts';
-import { addResult, print, printFields, warn } from './output.ts';
+import { addResult, print, printFields, tell } from './output.ts';
 import { namesOfRoles, rolesText } from './service-actions.ts';
 import { byVersion, stateWord, turnWords } from './trade-words.ts';
 import { command as commandLine, turnOf } from './turns.ts';
@@ -95,7 +95,7 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
       print(`The market holds nothing for ${account.address}.`);
       return;
     }
-    warn(`Paying out ${formatCoins(credit)} coins to ${to}.`);
+    tell(`Paying out ${formatCoins(credit)} coins to ${to}.`);
     const { blockNumber } = await participant.withdraw(account, to);
     addResult({ to, coins: formatCoins(credit), block: blockNumber });
     print(`${formatCoins(credit)} coins paid to ${to}, final in block ${blockNumber}`);
