@@ -81,9 +81,11 @@ function sentencesOfError(node: Node): Node[] {
 }
 
 /** Returns the values that an expression can have. The search follows conditionals, constants and function arguments. */
-function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: readonly Node[], depth = 0): Node[] {
-  const behind = (part: unknown) => expressionsBehind(part as Node, nodes, everywhere, depth + 1);
-  if (depth > 8) return [];
+function expressionsBehind(node: Node, nodes: readonly Node[], everywhere: readonly Node[], seen = new Set<Node>()): Node[] {
+  const behind = (part: unknown) => expressionsBehind(part as Node, nodes, everywhere, seen);
+  // A common name has many declarations. Without this check, the search would visit each of them once for every path to it.
+  if (seen.has(node)) return [];
+  seen.add(node);
   if (node.type === 'ConditionalExpression') return [node.consequent, node.alternate].flatMap(behind);
   if (node.type === 'MemberExpression' && (node.object as Node).type === 'ObjectExpression')
     return ((node.object as Node).properties as Node[]).flatMap(({ value }) => behind(value));
