@@ -38,7 +38,8 @@ function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Ro
   const score = ({ cells, line }: Row) =>
     new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
     (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
-    (timeName.test(cells[Math.max(0, time)] ?? '') ? 0.5 : 0) +
+    // Above elapsed times, a line such as `Time, 09:00:00` gives the start.
+    (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
     (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
   const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
   // Below a complete row of names, a row with a label such as `Gain` describes the columns. A row with holes continues the names.
