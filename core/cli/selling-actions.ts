@@ -72,7 +72,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   let read: Reading | undefined;
   const onReading = (reading: Reading) => {
     read = reading;
-    for (const line of readingLines(reading)) tell(line);
+    for (const line of readingLines({ decisions: [], questions: [], losses: reading.losses })) tell(line);
   };
   const { datasetId } = await importTable(
     participant,
@@ -100,6 +100,7 @@ export async function importFiles(participant: Participant, files: Inputs, optio
   addResult({ datasetId, ...readingView(reading) });
   print(`dataset ${datasetId}`);
   printColumns(await (await participant.tables).document(datasetId));
+  for (const line of readingLines({ ...reading, losses: [] })) tell(line);
   if (reading.questions.length + reading.losses.length > 0)
     print(
       `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset remove ${datasetId}`, options.home)}`,
