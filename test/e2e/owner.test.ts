@@ -255,7 +255,8 @@ test('a request without a unit does not fit a column in ppm unless the owner acc
 
 test('a new dataset matches a request for which another dataset was sold', async () => {
   await hands.open('Home');
-  await hands.button('Matching requests 1').waitFor();
+  // The new dataset also nearly fits the request "Low pressure".
+  await hands.button('Matching requests 2').waitFor();
   await hands.open('Requests');
   await hands.choose(/Water pressure.*Fits/);
   await see('at most 400 kPa (58.02 psi)');
