@@ -256,7 +256,7 @@ export const presetView = z.strictObject({
   columns: z.array(line(titleLengthMax)).readonly().nullable(),
   accepted: z.array(z.string()).readonly().exactOptional(),
 });
-/** The watched folder, whose new files are imported automatically as datasets (core/services/watched-folder.ts). */
+/** The watched folder, whose new files are imported automatically as datasets (core/services/member/datasets/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /** A file is imported once it has not changed for `quietSeconds`. */
   folder: z.strictObject({ path: line(4096), quietSeconds: z.int(), error: errorView.nullable() }).nullable(),
@@ -427,7 +427,7 @@ export const requirementView = z.strictObject({
   obstacle: errorView.nullable(),
 });
 export type RequirementView = z.infer<typeof requirementView>;
-/** The result of matching one of the user's datasets against a request (core/services/matcher.ts). */
+/** The result of matching one of the user's datasets against a request (core/services/member/trade/matcher.ts). */
 export const matchView = z.strictObject({
   datasetId: id32,
   datasetName: line(200),
@@ -618,7 +618,7 @@ export const statedView = z.strictObject({
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
 
-/** The origin of received data (core/services/origin.ts). */
+/** The origin of received data (core/services/member/trade/origin.ts). */
 export const originView = z
   .strictObject({
     words: requirementWordsView,
@@ -740,7 +740,7 @@ export const memberView = z.strictObject({
 export type MemberView = z.infer<typeof memberView>;
 /**
  * The validators of a local network, and the number of further failures that the network tolerates. The fields are explained in
- * core/services/network-survey.ts and core/consensus/resilience.ts.
+ * core/services/operator/inspection/validators.ts and core/consensus/resilience.ts.
  */
 export const validatorsView = z.strictObject({
   epoch: z.int(),

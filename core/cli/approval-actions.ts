@@ -1,6 +1,6 @@
 /** Implements `vouchsafe authorities approve`. */
 import { english } from '../base/sentence.ts';
-import { openOwnAuthority } from '../services/network-operator.ts';
+import { openOwnAuthority } from '../services/operator/operator.ts';
 import type { Approval } from '../sharing/authorities/approvals.ts';
 import { argumentInvalid, hexArgument } from './arguments.ts';
 import { isoTime } from './json-views.ts';

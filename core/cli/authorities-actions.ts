@@ -2,10 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities } from '../services/authorities-change.ts';
-import { type SurveyedAuthority, surveyAuthorities } from '../services/authorities-survey.ts';
 import { ownNodeOf } from '../services/authority/own-node.ts';
-import { type PkgSplit, splitPkg } from '../services/pkg-split.ts';
+import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities } from '../services/operator/changes/authorities.ts';
+import { type PkgSplit, splitPkg } from '../services/operator/changes/pkg-split.ts';
+import { type SurveyedAuthority, surveyAuthorities } from '../services/operator/inspection/authorities.ts';
 import { argumentInvalid } from './arguments.ts';
 import { addResult, print, warn } from './output.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';

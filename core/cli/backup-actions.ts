@@ -1,8 +1,8 @@
 /** Implements `vouchsafe backup` and `vouchsafe identity restore`. */
 import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
-import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../services/backup.ts';
-import { restoreHome } from '../services/restore.ts';
+import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../services/backup/backup.ts';
+import { restoreHome } from '../services/member/restore/restore.ts';
 import { addResult, print, printFields, tell } from './output.ts';
 import { command as commandLine, shellWord } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf, secretFrom } from './unlock.ts';

@@ -5,6 +5,8 @@ import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
+import { agreeToTerms } from '../services/member/catalogue/terms-of-use.ts';
+import type { Participant } from '../services/member/home/participant.ts';
 import {
   advanceBuying,
   askFor,
@@ -15,14 +17,12 @@ import {
   publishRequest,
   requests,
   saveBought,
-} from '../services/buying.ts';
-import { noteOfferRead } from '../services/offers-read.ts';
-import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../services/origin.ts';
-import type { Participant } from '../services/participant.ts';
-import { pastTrades } from '../services/past-trades.ts';
-import { requestNamed } from '../services/selling.ts';
-import { agreeToTerms } from '../services/terms-of-use.ts';
-import { tradeTools } from '../services/trade-tools.ts';
+} from '../services/member/trade/buying.ts';
+import { noteOfferRead } from '../services/member/trade/offers-read.ts';
+import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../services/member/trade/origin.ts';
+import { pastTrades } from '../services/member/trade/past-trades.ts';
+import { requestNamed } from '../services/member/trade/selling.ts';
+import { tradeTools } from '../services/member/trade/tools.ts';
 import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';

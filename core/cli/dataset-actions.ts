@@ -2,7 +2,7 @@
 import type { Inputs } from '../adapters/import/input-file.ts';
 import { inspectTable } from '../adapters/import/inspect.ts';
 import { withAnswer, withExpectedUnits } from '../dataset/import/answers.ts';
-import { confirmUnits, removeDataset } from '../services/datasets.ts';
+import { confirmUnits, removeDataset } from '../services/member/datasets/datasets.ts';
 import { argumentInvalid, id32 } from './arguments.ts';
 import { withFiles } from './input-files.ts';
 import { addResult, print, printFields } from './output.ts';

@@ -1,6 +1,6 @@
 /** Implements `vouchsafe dataset list`. The command has its own file, so that it starts without loading the chain and proof modules. */
 
-import { recordsIn } from '../services/person-home.ts';
+import { recordsIn } from '../services/member/home/person-home.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
 import { addEntries, print, printError } from './output.ts';

@@ -5,9 +5,9 @@
  */
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
-import { advanceBuying } from '../services/buying.ts';
-import type { Participant } from '../services/participant.ts';
-import { advanceSale, saleNamed, takeBack } from '../services/selling.ts';
+import type { Participant } from '../services/member/home/participant.ts';
+import { advanceBuying } from '../services/member/trade/buying.ts';
+import { advanceSale, saleNamed, takeBack } from '../services/member/trade/selling.ts';
 import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
 import { turnOf } from '../sharing/trade/turn.ts';
 import { offerIdArgument } from './arguments.ts';

@@ -11,9 +11,9 @@ import { encodeSlots } from '../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
-import { datasetNamed } from '../services/datasets.ts';
-import { openParticipant } from '../services/participant-home.ts';
-import { requestNamed, sendSale } from '../services/selling.ts';
+import { datasetNamed } from '../services/member/datasets/datasets.ts';
+import { openParticipant } from '../services/member/home/participant-home.ts';
+import { requestNamed, sendSale } from '../services/member/trade/selling.ts';
 import type { DataNotFitting } from './sale-story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 

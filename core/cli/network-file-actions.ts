@@ -1,7 +1,7 @@
 /** Implements `vouchsafe network nodes`. After the network file has changed, this code also reports which services lack the new file. */
-import { changeNodes, listNodes } from '../services/chain-node-change.ts';
-import type { NodeChange } from '../services/chain-nodes.ts';
-import { servicesBehind } from '../services/proxy-change.ts';
+import { changeNodes, listNodes } from '../services/operator/changes/chain-node-change.ts';
+import type { NodeChange } from '../services/operator/changes/chain-nodes.ts';
+import { servicesBehind } from '../services/operator/changes/proxies.ts';
 import type { Network } from '../sharing/network-file.ts';
 import { addResult, print, tell } from './output.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';

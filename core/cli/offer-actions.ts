@@ -1,6 +1,6 @@
 /** Implements `vouchsafe offer ...`. */
 import { AppError } from '../base/app-error.ts';
-import type { Participant } from '../services/participant.ts';
+import type { Participant } from '../services/member/home/participant.ts';
 import { advanceOffer, offers } from '../version-1/offers.ts';
 import { trade } from '../version-1/trade-steps.ts';
 import { askingOthers } from './answers.ts';

@@ -3,7 +3,7 @@ import { english } from '../base/sentence.ts';
 import { stepOf } from '../dataset/table/rounding.ts';
 import { boundInUnit } from '../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../proofs/conditions/words.ts';
-import type { OfferSeen } from '../services/buying.ts';
+import type { OfferSeen } from '../services/member/trade/buying.ts';
 import type { OfferNotes } from '../sharing/trade/offer-notes.ts';
 import { claimWords } from './trade-words.ts';
 

@@ -4,7 +4,7 @@ import type { Inputs } from '../adapters/import/input-file.ts';
 import { readHeader } from '../adapters/import/inspect.ts';
 import type { ReadingAnswers } from '../dataset/import/answers.ts';
 import { type Preset, presetFor } from '../dataset/import/preset.ts';
-import { importPresets, presetNamed, removePreset } from '../services/import-presets.ts';
+import { importPresets, presetNamed, removePreset } from '../services/member/datasets/import-presets.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { addEntries, addResult, print } from './output.ts';
 import { command, shellWord } from './turns.ts';

@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { textFile } from '../adapters/system/text-file.ts';
 import { say } from '../base/sentence.ts';
-import { changeProxies } from '../services/proxy-change.ts';
-import { createProxy, type ProxyFile, proxyFileSchema } from '../services/proxy-creation.ts';
+import { changeProxies } from '../services/operator/changes/proxies.ts';
+import { createProxy, type ProxyFile, proxyFileSchema } from '../services/proxy/creation.ts';
 import { retiredProxies } from '../sharing/network-proxies.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
 import { waitForServices } from './network-file-actions.ts';

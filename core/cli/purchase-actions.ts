@@ -3,8 +3,8 @@
 import { exportFormatOf } from '../adapters/export/export-table.ts';
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
-import { exportReceived } from '../services/buying.ts';
-import type { Participant } from '../services/participant.ts';
+import type { Participant } from '../services/member/home/participant.ts';
+import { exportReceived } from '../services/member/trade/buying.ts';
 import { advancePurchase, purchases, saveReceivedFile } from '../version-1/buying.ts';
 import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 import { trade } from '../version-1/trade-steps.ts';

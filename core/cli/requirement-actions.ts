@@ -1,6 +1,6 @@
 /** Implements `vouchsafe requirement ...`. */
 import { AppError } from '../base/app-error.ts';
-import type { Participant } from '../services/participant.ts';
+import type { Participant } from '../services/member/home/participant.ts';
 import { offersFor, requirements } from '../version-1/buying.ts';
 import type { RequirementDocument } from '../version-1/requirement-document.ts';
 import { reclaimEscrow } from '../version-1/trade-steps.ts';

@@ -13,8 +13,8 @@ import { stepOf } from '../dataset/table/rounding.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import { sureSpelling } from '../dataset/units/spelling.ts';
 import { isMet } from '../proofs/conditions/trial.ts';
-import { isPresetName, savePreset } from '../services/import-presets.ts';
-import type { Participant } from '../services/participant.ts';
+import { isPresetName, savePreset } from '../services/member/datasets/import-presets.ts';
+import type { Participant } from '../services/member/home/participant.ts';
 import {
   advanceSale,
   advanceTable,
@@ -25,7 +25,7 @@ import {
   sales,
   tableOfDataset,
   tryRequest,
-} from '../services/selling.ts';
+} from '../services/member/trade/selling.ts';
 import { depositOf } from '../sharing/trade/market.ts';
 import { askingOthers } from './answers.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import { type NetworkOperator, openNetworkOperator } from '../services/network-operator.ts';
-import { renewedNetwork } from '../services/network-renewal.ts';
-import { type Running, readServiceDescription, startService } from '../services/service-home.ts';
-import { createValidator, genesisAt } from '../services/validator-creation.ts';
+import { type Running, readServiceDescription, startService } from '../services/hosting/service-home.ts';
+import { renewedNetwork } from '../services/network/renewal.ts';
+import { type NetworkOperator, openNetworkOperator } from '../services/operator/operator.ts';
+import { createValidator, genesisAt } from '../services/validator/creation.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import type { MetricsOptions } from './metrics-option.ts';
@@ -61,7 +61,7 @@ export async function serveUntilStopped(
 
 async function serveMetrics({ metrics: address }: MetricsOptions) {
   if (address === undefined) return undefined;
-  const { Metrics } = await import('../services/metrics.ts');
+  const { Metrics } = await import('../services/hosting/metrics.ts');
   const metrics = new Metrics();
   const url = await metrics.listen(address.host, address.port);
   printEvent('metrics', { url }, `metrics at ${url}`);

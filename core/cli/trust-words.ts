@@ -1,7 +1,7 @@
 /** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
 
 import type { Hex } from '../base/bytes.ts';
-import type { Participant } from '../services/participant.ts';
+import type { Participant } from '../services/member/home/participant.ts';
 import { judgesOf } from '../sharing/authorities/judges.ts';
 import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import { contributorsOf } from '../sharing/ceremony.ts';

@@ -4,7 +4,7 @@ import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../ad
 import { isAppError } from '../base/app-error.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import type { Participant, ParticipantConfig } from '../services/participant.ts';
+import type { Participant, ParticipantConfig } from '../services/member/home/participant.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
@@ -37,7 +37,10 @@ export function secretFrom(fd: string | undefined, option: string, prompt: strin
 
 /** Runs `work` on a home's documents, without loading the chain and proof modules. */
 export async function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
-  const [{ HomeStore }, { readHome }] = await Promise.all([import('../adapters/home/home-store.ts'), import('../services/person-home.ts')]);
+  const [{ HomeStore }, { readHome }] = await Promise.all([
+    import('../adapters/home/home-store.ts'),
+    import('../services/member/home/person-home.ts'),
+  ]);
   const store = await HomeStore.open(options.home, await lockOf(options));
   try {
     return await work((await readHome(store)).documents);
@@ -48,7 +51,7 @@ export async function withDocuments<Result>(options: HomeOptions, work: (documen
 
 /** Opens the home, runs `work`, and always closes the home. */
 export async function withParticipant<Result>(options: HomeOptions, work: (participant: Participant) => Promise<Result>): Promise<Result> {
-  const { openParticipant } = await import('../services/participant-home.ts');
+  const { openParticipant } = await import('../services/member/home/participant-home.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
   const participant = await withCurrentNetwork(await openParticipant(config), config);
@@ -77,5 +80,5 @@ export async function withCurrentNetwork(participant: Participant, config: Parti
   });
   if (!isRenewed) return participant;
   await participant.close();
-  return (await import('../services/participant-home.ts')).openParticipant(config);
+  return (await import('../services/member/home/participant-home.ts')).openParticipant(config);
 }

@@ -5,7 +5,7 @@ import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../adapters/c
 import { readGenesisFile } from '../adapters/ledger/genesis-file.ts';
 import { textFile } from '../adapters/system/text-file.ts';
 import { say } from '../base/sentence.ts';
-import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../services/block-verification.ts';
+import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../services/operator/inspection/block-verification.ts';
 import { readNetworkFile } from '../sharing/network-file.ts';
 import { argumentInvalid, wholeNumber } from './arguments.ts';
 import { isoTime } from './json-views.ts';

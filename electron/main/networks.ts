@@ -9,7 +9,7 @@ import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
-import { networkFolders, smallestGroups } from '../../core/services/network-folders.ts';
+import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
 import { firstProxies } from '../../core/sharing/network-proxies.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { viewOfError } from '../link.ts';

@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup.ts';
-import { restoreHome } from '../../core/services/restore.ts';
+import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import type { CallContext } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { runService } from './service-process.ts';
@@ -58,7 +58,7 @@ runService(async (_, { main }) => ({
         { signal: context.signal, onProgress: (progress) => tell(named('backup', progress)) },
       );
       if (kind === 'person') return { groups: null, createdAtMs };
-      const { networkShape } = await import('../../core/services/network-creation.ts');
+      const { networkShape } = await import('../../core/services/operator/founding/creation.ts');
       return { groups: (await networkShape(network)).groups, createdAtMs };
     },
     rebuild: async (value: unknown, context: CallContext) => {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { ValidatorClient } from '../../core/adapters/chain/validator-client.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import { createValidator, genesisOf } from '../../core/services/validator-creation.ts';
+import { createValidator, genesisOf } from '../../core/services/validator/creation.ts';
 import { type NetworkAuthority, readNetworkFile } from '../../core/sharing/network-file.ts';
 import type { JoinedValidatorView } from '../views.ts';
 

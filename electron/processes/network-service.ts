@@ -1,8 +1,8 @@
-/** Runs validators, a PKG or a proxy in a utility process. The command line uses the same services (core/services/service-home.ts). */
+/** Runs validators, a PKG or a proxy in a utility process. The command line uses the same services (core/services/hosting/service-home.ts). */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import { type Running, readServiceDescription, type ServiceName, startService } from '../../core/services/service-home.ts';
+import { type Running, readServiceDescription, type ServiceName, startService } from '../../core/services/hosting/service-home.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { viewOfError } from '../link.ts';
 import { serviceWords } from '../service-words.ts';

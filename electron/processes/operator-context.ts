@@ -1,7 +1,7 @@
 /** The state and functions that are common to all handlers of the operator's service. */
 import { english } from '../../core/base/sentence.ts';
 import type { DocumentLock } from '../../core/crypto/sealed-document.ts';
-import type { NetworkOperator } from '../../core/services/network-operator.ts';
+import type { NetworkOperator } from '../../core/services/operator/operator.ts';
 import { viewOfError } from '../link.ts';
 import type { SharedResource } from './shared-resource.ts';
 

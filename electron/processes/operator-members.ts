@@ -1,7 +1,7 @@
 /** Handles the operator's calls about membership applications, the starting coins of new members, and the monthly settlement. */
 
 import type { Hex } from '../../core/base/bytes.ts';
-import type { Member } from '../../core/services/network-operator.ts';
+import type { Member } from '../../core/services/operator/operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import type { SettlementLine } from '../../core/sharing/settlement.ts';
 import type { RequestOf, ResponseOf } from '../ipc-contract.ts';

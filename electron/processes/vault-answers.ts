@@ -1,11 +1,11 @@
 /** The vault's handlers for requests, offers and received data. They leave trades of version 1 to the vault-first-* modules. */
 
 import type { Hex } from '../../core/base/bytes.ts';
-import { askFor, exportReceived } from '../../core/services/buying.ts';
-import { noteOfferRead } from '../../core/services/offers-read.ts';
-import { type SavedFile, writeOriginNote } from '../../core/services/origin.ts';
-import { agreeToTerms } from '../../core/services/terms-of-use.ts';
-import { requireUpgraded, tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { agreeToTerms } from '../../core/services/member/catalogue/terms-of-use.ts';
+import { askFor, exportReceived } from '../../core/services/member/trade/buying.ts';
+import { noteOfferRead } from '../../core/services/member/trade/offers-read.ts';
+import { type SavedFile, writeOriginNote } from '../../core/services/member/trade/origin.ts';
+import { requireUpgraded, tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import { offerDocument } from '../../core/version-1/offer-workflow.ts';
 import { purchaseDocument } from '../../core/version-1/purchase-workflow.ts';
 import { requirementOfDocument } from '../../core/version-1/requirement-words.ts';

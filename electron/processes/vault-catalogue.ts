@@ -1,12 +1,12 @@
 /** The vault's handlers for the catalogue, terms of use and past trades. */
 
 import type { Hex } from '../../core/base/bytes.ts';
-import { offerSeen } from '../../core/services/buying.ts';
-import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/catalogue.ts';
-import { columnNotes, originOf } from '../../core/services/origin.ts';
-import { pastTrades } from '../../core/services/past-trades.ts';
-import { attachTerms, termsOfDataset, termsText } from '../../core/services/terms-of-use.ts';
-import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
+import { attachTerms, termsOfDataset, termsText } from '../../core/services/member/catalogue/terms-of-use.ts';
+import { offerSeen } from '../../core/services/member/trade/buying.ts';
+import { columnNotes, originOf } from '../../core/services/member/trade/origin.ts';
+import { pastTrades } from '../../core/services/member/trade/past-trades.ts';
+import { tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import { renamedColumns } from '../../core/sharing/trade/as-requested.ts';
 import { licenceOf } from '../../core/sharing/trade/terms-of-use.ts';
 import type { ResponseOf } from '../ipc-contract.ts';

@@ -2,9 +2,9 @@
 
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
-import type { Agenda, EntryName, EntryProgress } from '../../core/services/agenda.ts';
-import type { Matcher } from '../../core/services/matcher.ts';
-import type { Participant } from '../../core/services/participant.ts';
+import type { Agenda, EntryName, EntryProgress } from '../../core/services/member/agenda/agenda.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
+import type { Matcher } from '../../core/services/member/trade/matcher.ts';
 import type { DatasetDocument } from '../../core/version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../core/version-1/dataset-work.ts';
 import type { EventOf } from '../ipc-contract.ts';

@@ -3,7 +3,7 @@
 import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../core/adapters/datasets/table-datasets.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';
-import type { Workplace } from '../../core/services/participant.ts';
+import type { Workplace } from '../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../core/sharing/service-ports.ts';
 import type { FirstWorkshop } from '../../core/version-1/dataset-work.ts';
 import type { Link } from '../link.ts';

@@ -6,7 +6,7 @@ import { fromHex, type Hex, toBigEndian, toHex } from '../../core/base/bytes.ts'
 import { decodeSourceContext } from '../../core/crypto/context.ts';
 import { decodeHeader } from '../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../core/crypto/scheme-hashes.ts';
-import { datasets } from '../../core/services/datasets.ts';
+import { datasets } from '../../core/services/member/datasets/datasets.ts';
 import { outcomeOf as chainOutcomeOf } from '../../core/sharing/chain-reader.ts';
 import type { DatasetWork } from '../../core/sharing/dataset-record.ts';
 import { beginPurchase, purchases, saveReceivedFile } from '../../core/version-1/buying.ts';

@@ -5,7 +5,7 @@
 
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import type { Hex } from '../../core/base/bytes.ts';
-import type { Participant } from '../../core/services/participant.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
 import { type ChainDataRecord, type ChainGrant, outcomeOf } from '../../core/sharing/chain-reader.ts';
 import type { TimelineEntry } from '../../core/sharing/timeline.ts';
 import type { MarketOffer, MarketRequirement } from '../../core/version-1/market.ts';

@@ -1,6 +1,6 @@
 /** Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once. */
 import { type Said, type Sentence, say } from '../../core/base/sentence.ts';
-import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import { type AboutView, matchingVerdicts, type OfferView } from '../views.ts';
 import type { Vault } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';

@@ -1,6 +1,6 @@
 /** Lists a profile's paid trades of versions 1 and 2, each with the time of its payment. */
 import { assert } from '../../core/base/assert.ts';
-import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import { tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import type { OfferView, PaymentView } from '../views.ts';
 import { secondsView, type Vault } from './vault-context.ts';
 import { offerList } from './vault-first-trades.ts';

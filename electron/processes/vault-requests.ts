@@ -3,11 +3,11 @@
 import { AppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Said } from '../../core/base/sentence.ts';
-import { askFor, isMarketClosed, requests, requirementProblem } from '../../core/services/buying.ts';
-import { answerFinder, conflictFinder } from '../../core/services/dataset-uses.ts';
-import { datasets } from '../../core/services/datasets.ts';
-import { closeRequest } from '../../core/services/request-closing.ts';
-import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/selling.ts';
+import { datasets } from '../../core/services/member/datasets/datasets.ts';
+import { answerFinder, conflictFinder } from '../../core/services/member/datasets/uses.ts';
+import { askFor, isMarketClosed, requests, requirementProblem } from '../../core/services/member/trade/buying.ts';
+import { closeRequest } from '../../core/services/member/trade/request-closing.ts';
+import { type KnownRequest, requestNamed, requestsSeen } from '../../core/services/member/trade/selling.ts';
 import { isEarlierMarket } from '../../core/sharing/authorities/split.ts';
 import { isPast } from '../../core/sharing/terms.ts';
 import { depositOf } from '../../core/sharing/trade/market.ts';

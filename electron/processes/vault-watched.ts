@@ -1,8 +1,8 @@
 /** Watches a folder of the user's choice, and automatically imports and publishes its new files. Each import appears as a task. */
 import { createHash } from 'node:crypto';
 import { isAppError } from '../../core/base/app-error.ts';
-import { tradesByVersion2 } from '../../core/services/trade-tools.ts';
-import { type WatchedFile, WatchedFolder } from '../../core/services/watched-folder.ts';
+import { type WatchedFile, WatchedFolder } from '../../core/services/member/datasets/watched-folder.ts';
+import { tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import { type Link, viewOfError } from '../link.ts';
 import type { TaskView, WatchedFolderView } from '../views.ts';
 import type { Vault } from './vault-context.ts';

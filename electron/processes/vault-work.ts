@@ -2,11 +2,11 @@
 
 import { createHash } from 'node:crypto';
 import type { Hex } from '../../core/base/bytes.ts';
-import type { AgendaEntry, EntryName, EntryProgress, EntryView } from '../../core/services/agenda.ts';
-import { advanceBuying, publishRequest } from '../../core/services/buying.ts';
-import type { Participant } from '../../core/services/participant.ts';
-import { advanceSale, advanceTable, proveReadings, tableOfDataset } from '../../core/services/selling.ts';
-import { requireUpgraded, tradesByVersion2 } from '../../core/services/trade-tools.ts';
+import type { AgendaEntry, EntryName, EntryProgress, EntryView } from '../../core/services/member/agenda/agenda.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
+import { advanceBuying, publishRequest } from '../../core/services/member/trade/buying.ts';
+import { advanceSale, advanceTable, proveReadings, tableOfDataset } from '../../core/services/member/trade/selling.ts';
+import { requireUpgraded, tradesByVersion2 } from '../../core/services/member/trade/tools.ts';
 import { saleDocument } from '../../core/sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../core/sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../../core/sharing/trade/request-workflow.ts';

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { start as startValidator, type Validator } from '../../core/services/validator.ts';
+import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
 import { alone } from '../kit/local-proposer.ts';
 import { alertOf } from './alert.ts';
 import { launch, picture, type RunningApp } from './app.ts';

@@ -16,7 +16,7 @@ import { findCeremony } from '../../core/services/ceremony/hosts.ts';
 import { servedFiles } from '../../core/services/ceremony/key-copies.ts';
 import { ceremonyState, contribute } from '../../core/services/ceremony/member.ts';
 import { Workspace } from '../../core/services/ceremony/workspace.ts';
-import type { Participant } from '../../core/services/participant.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
 import { type CeremonyFile, turnSchema } from '../../core/sharing/ceremony.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../core/sharing/network-file.ts';

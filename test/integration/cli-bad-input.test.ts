@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { openParticipant } from '../../core/services/participant-home.ts';
+import { openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { type Service, serve, vouchsafe } from '../kit/command-line.ts';

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import { setImmediate } from 'node:timers/promises';
 import { getCreateAddress, JsonRpcProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
-import { start } from '../../core/services/validator.ts';
+import { start } from '../../core/services/validator/validator.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { replayLedger } from '../kit/ledger-replay.ts';
 import { alone } from '../kit/local-proposer.ts';

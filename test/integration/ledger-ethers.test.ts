@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { unfundedTransactionGasMax } from '../../core/ledger/limits.ts';
-import { start, type Validator } from '../../core/services/validator.ts';
+import { start, type Validator } from '../../core/services/validator/validator.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { alone } from '../kit/local-proposer.ts';
 

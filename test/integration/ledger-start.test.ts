@@ -12,7 +12,7 @@ import { describe, expect, it } from 'vitest';
 import { openLevelLedgerStore } from '../../core/adapters/ledger/level-ledger-store.ts';
 import { Encoder } from '../../core/base/codec.ts';
 import { blockKey, headKey, type LedgerStore, nodeKey, receiptsKey, type StoreWrite } from '../../core/ledger/ledger-store.ts';
-import { start, type ValidatorConfig } from '../../core/services/validator.ts';
+import { start, type ValidatorConfig } from '../../core/services/validator/validator.ts';
 import { testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { alone } from '../kit/local-proposer.ts';
 

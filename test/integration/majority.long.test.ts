@@ -22,26 +22,26 @@ import { english } from '../../core/base/sentence.ts';
 import { addressOfPrivateKey } from '../../core/crypto/key-derivation.ts';
 import { encodeMembershipOrder } from '../../core/ledger/system-transactions.ts';
 import type { ListedValidator } from '../../core/ledger/validators.ts';
-import { changeAuthorities } from '../../core/services/authorities-change.ts';
 import { createAuthorityHome, hasJoined } from '../../core/services/authority/home.ts';
 import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
 import { setOwnNode } from '../../core/services/authority/own-node.ts';
-import { changeNodes, listNodes } from '../../core/services/chain-node-change.ts';
-import { handOver } from '../../core/services/hand-over.ts';
-import { createNetwork } from '../../core/services/network-creation.ts';
-import { networkFolders, smallestGroups } from '../../core/services/network-folders.ts';
-import { type NetworkOperator, openNetworkOperator, openOperatorKeys, openOwnAuthority } from '../../core/services/network-operator.ts';
-import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network-renewal.ts';
-import { createParticipant, openParticipant } from '../../core/services/participant-home.ts';
-import { changeProxies, servicesBehind } from '../../core/services/proxy-change.ts';
 import {
   type Running,
   readServiceDescription,
   type ServicePlace,
   startService,
   writeServiceDescription,
-} from '../../core/services/service-home.ts';
-import { createValidator, genesisAt } from '../../core/services/validator-creation.ts';
+} from '../../core/services/hosting/service-home.ts';
+import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { networkFolders, smallestGroups } from '../../core/services/network/folders.ts';
+import { networkIn, renewedNetwork, renewNetworkFile } from '../../core/services/network/renewal.ts';
+import { changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
+import { changeNodes, listNodes } from '../../core/services/operator/changes/chain-node-change.ts';
+import { changeProxies, servicesBehind } from '../../core/services/operator/changes/proxies.ts';
+import { createNetwork } from '../../core/services/operator/founding/creation.ts';
+import { handOver } from '../../core/services/operator/founding/hand-over.ts';
+import { type NetworkOperator, openNetworkOperator, openOperatorKeys, openOwnAuthority } from '../../core/services/operator/operator.ts';
+import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
 import { deadlineAfter, signatureAnswerSchema } from '../../core/sharing/authorities/approvals.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { type AuthorityCard, type Network, networkFileHash, readNetworkFile, signNetworkFile } from '../../core/sharing/network-file.ts';

@@ -13,8 +13,8 @@ import { rememberingVerifier } from '../../core/adapters/system/node-ed25519.ts'
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { ProposedBlocks } from '../../core/adapters/validator/proposed-blocks.ts';
 import { startRbftOrdering } from '../../core/adapters/validator/rbft-ordering.ts';
-import { start as startValidator, type Validator } from '../../core/services/validator.ts';
-import { makeValidatorKeys, openValidatorKeys } from '../../core/services/validator-state.ts';
+import { makeValidatorKeys, openValidatorKeys } from '../../core/services/validator/state.ts';
+import { start as startValidator, type Validator } from '../../core/services/validator/validator.ts';
 import { compileContract, testWallet } from '../kit/ledger-network.ts';
 import { replayLedger } from '../kit/ledger-replay.ts';
 import { makeValidators, type ValidatorNetwork } from '../kit/validators.ts';

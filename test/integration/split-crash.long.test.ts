@@ -6,12 +6,12 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
-import { surveyAuthorities } from '../../core/services/authorities-survey.ts';
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
-import { openOwnAuthority } from '../../core/services/network-operator.ts';
-import { networkIn } from '../../core/services/network-renewal.ts';
-import type { Participant } from '../../core/services/participant.ts';
-import { createParticipant } from '../../core/services/participant-home.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
+import { createParticipant } from '../../core/services/member/home/participant-home.ts';
+import { networkIn } from '../../core/services/network/renewal.ts';
+import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
+import { openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { datasetIdentity } from '../../core/sharing/dataset-workflow.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
 import { type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';

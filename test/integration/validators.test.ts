@@ -15,10 +15,10 @@ import { FileVoteLog } from '../../core/adapters/validator/vote-log.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import type { CertifiedBytes } from '../../core/ledger/certified-block.ts';
 import { receiptsKey } from '../../core/ledger/ledger-store.ts';
-import { verifyBlock } from '../../core/services/block-verification.ts';
-import { Metrics } from '../../core/services/metrics.ts';
-import { type Running, startService } from '../../core/services/service-home.ts';
-import { openValidatorKeys } from '../../core/services/validator-state.ts';
+import { Metrics } from '../../core/services/hosting/metrics.ts';
+import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
+import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import { testWallet } from '../kit/ledger-network.ts';
 import { makeValidators, type ValidatorNetwork } from '../kit/validators.ts';
 

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { isAppError } from '../../core/base/app-error.ts';
 import { takeTurns } from '../../core/base/in-turn.ts';
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
-import { createNetwork } from '../../core/services/network-creation.ts';
-import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/network-operator.ts';
-import { renewedNetwork } from '../../core/services/network-renewal.ts';
+import { renewedNetwork } from '../../core/services/network/renewal.ts';
+import { createNetwork } from '../../core/services/operator/founding/creation.ts';
+import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/operator/operator.ts';
 import type { AuthorityCard, Network } from '../../core/sharing/network-file.ts';
 import { runNetwork, type Site, STARTING_WEI, startSite, type TestLog } from './trade-network.ts';
 

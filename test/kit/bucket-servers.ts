@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { CreateBucketCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { vi } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
-import type { BucketChoice } from '../../core/services/proxy-storage.ts';
+import type { BucketChoice } from '../../core/services/proxy/storage.ts';
 
 const installed = fileURLToPath(new URL('../../build/bucket-servers/bin', import.meta.url));
 const howToGet = 'micromamba create -y -p ./build/bucket-servers -c conda-forge minio-server seaweedfs';

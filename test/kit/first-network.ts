@@ -11,11 +11,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import type { Hex } from '../../core/base/bytes.ts';
-import { networkFolders } from '../../core/services/network-folders.ts';
-import { upgradeNetwork } from '../../core/services/network-upgrade.ts';
-import type { Participant } from '../../core/services/participant.ts';
-import { openParticipant } from '../../core/services/participant-home.ts';
-import { type Running, startService } from '../../core/services/service-home.ts';
+import { type Running, startService } from '../../core/services/hosting/service-home.ts';
+import type { Participant } from '../../core/services/member/home/participant.ts';
+import { openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { networkFolders } from '../../core/services/network/folders.ts';
+import { upgradeNetwork } from '../../core/services/operator/changes/upgrade.ts';
 import { unpack } from './archive.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 

@@ -2,7 +2,7 @@
  * Runs a validator in its own process, for tests that kill the validator. Prints the validator's URL as one line of JSON.
  * Usage: ledger-process.ts <folder> <port>
  */
-import { start } from '../../core/services/validator.ts';
+import { start } from '../../core/services/validator/validator.ts';
 import { testGenesis } from './ledger-network.ts';
 import { alone } from './local-proposer.ts';
 

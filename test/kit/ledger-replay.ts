@@ -10,7 +10,7 @@ import type { GenesisDocument } from '../../core/ledger/genesis.ts';
 import { Ledger } from '../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../core/ledger/ledger-store.ts';
 import { ledgerCommon, transactionDecoder } from '../../core/ledger/transaction.ts';
-import { verifyBlock } from '../../core/services/block-verification.ts';
+import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
 import { memoryStore } from './ledger-network.ts';
 
 /** Replays the ledger in `folder` and returns the head's height and state root. Throws at the first block that differs. */

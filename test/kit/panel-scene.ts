@@ -9,7 +9,7 @@ import { randomScalar } from '../../core/crypto/scalar.ts';
 import { makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../core/crypto/sealed-shares.ts';
 import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from '../../core/services/authority/keys.ts';
 import { Shares } from '../../core/services/authority/shares.ts';
-import { MemberAuthorities } from '../../core/services/member-authorities.ts';
+import { MemberAuthorities } from '../../core/services/member/home/member-authorities.ts';
 import type { AuthoritiesState } from '../../core/sharing/authorities/reader.ts';
 import type { AuthorityCard } from '../../core/sharing/network-file.ts';
 import { repeated } from './network-file.ts';

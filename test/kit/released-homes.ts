@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { restoreBackup } from '../../core/services/backup.ts';
+import { restoreBackup } from '../../core/services/backup/backup.ts';
 import { unpack } from './archive.ts';
 import { cheapCost, makeOpeningCheap } from './cheap-passphrase.ts';
 import { serve, vouchsafe } from './command-line.ts';

@@ -14,8 +14,8 @@ import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
 import { startKeeper } from '../../core/services/authority/keeper-client.ts';
-import { startPkg } from '../../core/services/pkg.ts';
-import { startProxy } from '../../core/services/proxy.ts';
+import { startPkg } from '../../core/services/authority/pkg/pkg.ts';
+import { startProxy } from '../../core/services/proxy/proxy.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';
 import { MemoryChain, network } from './services-scene.ts';
 

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { pseudonymSigner, signRequest } from '../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { toHex } from '../../core/base/bytes.ts';
-import { type BucketChoice, moveStorage } from '../../core/services/proxy-storage.ts';
+import { type BucketChoice, moveStorage } from '../../core/services/proxy/storage.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { codeOf, createWorld, freshPseudonym, MemoryDocuments } from './services-scene.ts';
 

@@ -2,9 +2,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { createNetwork } from '../../core/services/network-creation.ts';
-import { networkFolders } from '../../core/services/network-folders.ts';
-import type { ServiceName } from '../../core/services/service-home.ts';
+import type { ServiceName } from '../../core/services/hosting/service-home.ts';
+import { networkFolders } from '../../core/services/network/folders.ts';
+import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 

@@ -5,8 +5,8 @@ import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { DocumentLock } from '../../core/crypto/sealed-document.ts';
 import type { GenesisDocument } from '../../core/ledger/genesis.ts';
-import { networkFolders } from '../../core/services/network-folders.ts';
-import { makeValidatorHomes } from '../../core/services/validator-homes.ts';
+import { networkFolders } from '../../core/services/network/folders.ts';
+import { makeValidatorHomes } from '../../core/services/operator/founding/validator-homes.ts';
 import { freePortsInARow } from './story-network.ts';
 
 /** The homes and addresses of the validators, ordered by group and member. */

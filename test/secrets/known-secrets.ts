@@ -30,7 +30,7 @@ import {
   type ProxyShare,
 } from '../../core/crypto/scheme-encodings.ts';
 import { type DocumentLock, openDocument } from '../../core/crypto/sealed-document.ts';
-import type { networkFolders } from '../../core/services/network-folders.ts';
+import type { networkFolders } from '../../core/services/network/folders.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { Secret } from './encodings.ts';

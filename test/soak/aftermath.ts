@@ -1,6 +1,6 @@
 /** Checks the validators over JSON-RPC after a soak run. */
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
-import { verifyBlock } from '../../core/services/block-verification.ts';
+import { verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
 import type { ValidatorNetwork } from '../kit/validators.ts';
 import { type Acknowledged, counterAbi } from './transfer-load.ts';
 import { ask, type Member } from './validator-processes.ts';

@@ -12,8 +12,8 @@ import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { type AuthorityInfo, authorityInfoSchema, fingerprintOf } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, isAllowedUrl, type Network } from '../../sharing/network-file.ts';
-import { networkIn } from '../network-renewal.ts';
-import { readServiceDescription } from '../service-home.ts';
+import { readServiceDescription } from '../hosting/service-home.ts';
+import { networkIn } from '../network/renewal.ts';
 
 /**
  * Fetches the card (name, URL and public keys) of the authority at `address`.

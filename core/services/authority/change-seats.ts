@@ -27,7 +27,7 @@ import { hasCard, requireOnlyListChanged, wrongCard } from '../../sharing/author
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { hexUpTo } from '../../sharing/enrolment.ts';
 import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
-import { requireKnownContracts } from '../network-renewal.ts';
+import { requireKnownContracts } from '../network/renewal.ts';
 import type { AuthorityBase, AuthorityContext } from './context.ts';
 import type { Signatures } from './signatures.ts';
 

@@ -11,10 +11,10 @@ import type { ChainReader } from '../../sharing/chain-reader.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import type { Outbox } from '../../sharing/outbox.ts';
 import type { Markets } from '../../sharing/trade/markets.ts';
-import type { FollowedNetwork } from '../network-following.ts';
-import type { Applications } from '../pkg-state.ts';
-import type { RequestAuthentication } from '../request-authentication.ts';
+import type { RequestAuthentication } from '../hosting/request-authentication.ts';
+import type { FollowedNetwork } from '../network/following.ts';
 import type { AuthorityKeys } from './keys.ts';
+import type { Applications } from './pkg/state.ts';
 import type { Keeper } from './share-keeper.ts';
 
 /** The dependencies that are available before the authority joins a network. */

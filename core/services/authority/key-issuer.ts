@@ -16,11 +16,11 @@ import { type KeyPartAnswer, keyPartLabel, keyPartRequestSchema, shareMissing } 
 import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { ChainEntity } from '../../sharing/chain-reader.ts';
 import { identityKeyLabel, identityKeyRequestSchema, type PkgInfo, pkgMessagesVersion, updateNeeded } from '../../sharing/pkg-messages.ts';
-import { recordIssuance } from '../pkg-state.ts';
-import type { EntityTerms } from '../request-authentication.ts';
+import type { EntityTerms } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 import { KeyRights } from './key-rights.ts';
+import { recordIssuance } from './pkg/state.ts';
 
 const anyPseudonym: EntityTerms = { roles: 0, expiredAllowed: true, revokedAllowed: true };
 

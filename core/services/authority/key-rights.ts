@@ -17,7 +17,7 @@ import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import type { ChainEntity } from '../../sharing/chain-reader.ts';
 import { identityOfDataset } from '../../sharing/trade/header-check.ts';
 import { isServed } from '../../sharing/trade/market.ts';
-import { enrolmentRevoked } from '../request-authentication.ts';
+import { enrolmentRevoked } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 

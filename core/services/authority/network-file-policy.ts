@@ -19,7 +19,7 @@ import {
   readNetworkFile,
   type TradeMarket,
 } from '../../sharing/network-file.ts';
-import { nextNodes, requireServingNodes } from '../chain-nodes.ts';
+import { nextNodes, requireServingNodes } from '../operator/changes/chain-nodes.ts';
 import type { AuthorityContext } from './context.ts';
 import { storeNetworkFile } from './network-files.ts';
 import type { CallPolicy, Ruling } from './signatures.ts';

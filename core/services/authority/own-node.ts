@@ -8,8 +8,8 @@ import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { serviceUrl } from '../../sharing/network-file.ts';
-import { networkIn } from '../network-renewal.ts';
-import { readServiceDescription, writeServiceDescription } from '../service-home.ts';
+import { readServiceDescription, writeServiceDescription } from '../hosting/service-home.ts';
+import { networkIn } from '../network/renewal.ts';
 import { hasJoined } from './home.ts';
 
 /** Returns the URL of the node that is set. Returns null if the authority uses the nodes that the network file lists. */

@@ -13,7 +13,7 @@ import { say } from '../../base/sentence.ts';
 import { type CallProgress, proposalSchema } from '../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
 import type { AuthorityCard } from '../../sharing/network-file.ts';
-import { requireSignedBody } from '../request-authentication.ts';
+import { requireSignedBody } from '../hosting/request-authentication.ts';
 import { type Approvals, isOpen, type StoredApproval } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 import { CALL_BODY_BYTES_MAX, callRefused, type Signatures } from './signatures.ts';

@@ -13,7 +13,7 @@ import { listed, say } from '../../base/sentence.ts';
 import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
 import { type Proposal, proposalCode, termsOf } from '../../sharing/authorities/change-document.ts';
 import { type ChangeProgress, changeProgressSchema } from '../../sharing/authorities/change-progress.ts';
-import { ownAuthority } from '../own-authority.ts';
+import { ownAuthority } from '../operator/own-authority.ts';
 
 interface ChangeOrder {
   /** The folder of the operator's company or network. */

@@ -15,11 +15,10 @@ import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import { issuanceSchema } from '../pkg-state.ts';
-import { RequestAuthentication } from '../request-authentication.ts';
-
+import { RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { AuthorityBase } from './context.ts';
 import { openAuthorityKeys } from './keys.ts';
+import { issuanceSchema } from './pkg/state.ts';
 
 export interface ServerConfig
   extends Pick<AuthorityBase, 'home' | 'rpcUrl' | 'documents' | 'keeper' | 'engine' | 'clock' | 'random' | 'log'> {

@@ -24,7 +24,7 @@ import {
 } from '../../sharing/authorities/calls.ts';
 import type { AuthoritiesReader, AuthoritiesState } from '../../sharing/authorities/reader.ts';
 import { type AuthorityCard, NETWORK_FILE_BYTES_MAX } from '../../sharing/network-file.ts';
-import { requireSignedBody } from '../request-authentication.ts';
+import { requireSignedBody } from '../hosting/request-authentication.ts';
 import type { Approvals } from './approvals.ts';
 import type { AuthorityContext } from './context.ts';
 

@@ -6,7 +6,7 @@ import type { ArtifactSource } from '../../adapters/proving/artifact-store.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hosted, keysId } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { proxyClients } from '../proxy-clients.ts';
+import { proxyClients } from '../network/proxy-clients.ts';
 
 export interface OpenCeremony extends Hosted {
   /** The name of the company that hosts the ceremony. */

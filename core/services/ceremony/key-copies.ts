@@ -3,7 +3,7 @@ import type { ServiceLog } from '../../adapters/http/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
 import type { CeremonyFile } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { FOLLOW_MS } from '../network-following.ts';
+import { FOLLOW_MS } from '../network/following.ts';
 import { ceremonySources } from './hosts.ts';
 
 /** Lists the proving keys and phase 1 files of the network's ceremonies, newest first. */

@@ -25,7 +25,7 @@ import {
   turnSchema,
   usesPublicFile,
 } from '../../sharing/ceremony.ts';
-import type { Participant } from '../participant.ts';
+import type { Participant } from '../member/home/participant.ts';
 import { allContributors, checkFiles, fetchKeys, requireListed } from './checks.ts';
 import { ceremonyNotOpen } from './errors.ts';
 import { firstKeysOf, powersContributors } from './first-keys.ts';

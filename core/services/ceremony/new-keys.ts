@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { keysId } from '../../sharing/ceremony.ts';
-import { datasets } from '../datasets.ts';
-import type { Participant } from '../participant.ts';
+import { datasets } from '../member/datasets/datasets.ts';
+import type { Participant } from '../member/home/participant.ts';
 
 const seenDocument = 'keys-seen';
 const seenSchema = z.object({ version: z.literal(1), keys: z.string() });

@@ -24,9 +24,9 @@ import {
   tokenSchema,
 } from '../../sharing/ceremony.ts';
 import type { Network, TradeMarket } from '../../sharing/network-file.ts';
-import { publishNetworkFile } from '../network-publishing.ts';
-import { type HeldNetwork, renewedNetwork } from '../network-renewal.ts';
-import { requireUpgraded } from '../trade-tools.ts';
+import { requireUpgraded } from '../member/trade/tools.ts';
+import { type HeldNetwork, renewedNetwork } from '../network/renewal.ts';
+import { publishNetworkFile } from '../operator/changes/publishing.ts';
 import { ceremonyExists, ceremonyNotOpen, fileSizeInvalid } from './errors.ts';
 import { findCeremony, type OpenCeremony } from './hosts.ts';
 

@@ -10,9 +10,9 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ChainProvider } from '../../../core/adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../../core/adapters/chain/network-check.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { createNetwork } from '../../../core/services/network-creation.ts';
-import { networkFolders } from '../../../core/services/network-folders.ts';
-import { type Running, startService } from '../../../core/services/service-home.ts';
+import { type Running, startService } from '../../../core/services/hosting/service-home.ts';
+import { networkFolders } from '../../../core/services/network/folders.ts';
+import { createNetwork } from '../../../core/services/operator/founding/creation.ts';
 import type { Network, TradeMarket } from '../../../core/sharing/network-file.ts';
 import { cheapCost } from '../../kit/cheap-passphrase.ts';
 

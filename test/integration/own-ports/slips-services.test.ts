@@ -18,7 +18,7 @@ import { ArtifactStore } from '../../../core/adapters/proving/artifact-store.ts'
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../core/adapters/system/system-random.ts';
 import { english } from '../../../core/base/sentence.ts';
-import { type Running, startService } from '../../../core/services/service-home.ts';
+import { type Running, startService } from '../../../core/services/hosting/service-home.ts';
 import { readNetworkFile } from '../../../core/sharing/network-file.ts';
 import { vouchsafe } from '../../kit/command-line.ts';
 import { testWallet } from '../../kit/ledger-network.ts';

@@ -22,7 +22,7 @@ it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the
 
 it('lists datasets without loading the chain client, service clients or prover', () => {
   const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
-  expect(loaded).toContainEqual(expect.stringContaining('/core/services/person-home.ts'));
+  expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
   expect(
     loaded.filter((url) => /\/core\/(?:adapters\/chain|adapters\/proving|services\/participant)|\/ethers\/lib.esm\/providers\//.test(url)),
   ).toEqual([]);

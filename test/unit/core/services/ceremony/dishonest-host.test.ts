@@ -11,7 +11,7 @@ import { sha256OfFile } from '../../../../../core/adapters/proving/artifact-stor
 import { findCeremony } from '../../../../../core/services/ceremony/hosts.ts';
 import { ceremonyState, contribute } from '../../../../../core/services/ceremony/member.ts';
 import { Workspace } from '../../../../../core/services/ceremony/workspace.ts';
-import type { Participant } from '../../../../../core/services/participant.ts';
+import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { contributionCode, contributorName, digestOf } from '../../../../../core/sharing/ceremony.ts';
 
 vi.mock('../../../../../core/services/ceremony/hosts.ts');

@@ -1,0 +1,22 @@
+/**
+ * This worker thread decrypts two datasets and compares them for the judge.
+ * The thread has a memory limit, because it parses untrusted data.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
+import { openTable } from '../../../adapters/datasets/received-table.ts';
+import { withTable } from '../../../adapters/datasets/table-folder.ts';
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { compareTables } from '../../../dataset/table/compare.ts';
+import type { JudgedFile } from './judge-thread.ts';
+
+const { files } = workerData as { files: readonly [JudgedFile, JudgedFile] };
+const hash = await loadPoseidon();
+const originals: (string | null)[] = [];
+for (const { ciphertext, folder, key, expected } of files) {
+  const verdict = await openTable(ciphertext, folder, key, expected, hash, {});
+  if (!verdict.ok) throw new Error(verdict.reason);
+  originals.push(verdict.document.original?.sha256 ?? null);
+}
+const [first, second] = files;
+const comparison = await withTable(first.folder, (one) => withTable(second.folder, (other) => compareTables(one, other)));
+parentPort?.postMessage({ isSameFile: originals[0] !== null && originals[0] === originals[1], ...comparison });

@@ -1,0 +1,317 @@
+/**
+ * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
+ * Invariant: the judge decides against an owner only if the same step of the check fails in two attempts.
+ * Each attempt uses a fresh download that matches the hash recorded on the chain.
+ * After any other failure, such as a failed download, the judge retries until the sale's deadline.
+ */
+
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import type { PayloadVerdict } from '../../../adapters/datasets/received-table.ts';
+import { ProxyClient } from '../../../adapters/http/proxy-client.ts';
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { english, type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { fileLabelOf } from '../../../crypto/file-stream.ts';
+import { decapsulate } from '../../../crypto/identity-encryption.ts';
+import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import { readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
+import { readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
+import { textsAsked } from '../../../proofs/conditions/texts.ts';
+import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
+import type { NetworkAuthority, NetworkProxy } from '../../../sharing/network-file.ts';
+import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
+import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
+import type { TradeOffer } from '../../../sharing/trade/market.ts';
+import type { ComparisonAnswer, Judgement } from '../../../sharing/trade/messages.ts';
+import type { AuthorityContext } from '../context.ts';
+import type { JudgeAccess } from '../judge-access.ts';
+import type { Verdicts } from '../verdicts.ts';
+import type { JudgedFile } from './judge-thread.ts';
+
+export interface JudgeOptions extends Pick<AuthorityContext, 'engine' | 'applications' | 'chain' | 'trade' | 'clock' | 'random' | 'log'> {
+  readonly parameters: PublicParameters;
+  readonly access: JudgeAccess;
+  readonly verdicts: Verdicts;
+  readonly certificateAuthority?: NetworkAuthority | undefined;
+  readonly network: RecordPlace;
+  /** Working folder for downloaded files. */
+  readonly folder: string;
+  /** Returns the download timeout per proxy for a file of this size. */
+  readonly patienceMs?: (bytes: number) => number;
+}
+
+const LOOK_MS = 10 * 60 * 1000;
+/**
+ * Returns the download timeout per proxy: five minutes, plus the time that the transfer takes at 250 kB/s.
+ * The transfer time is capped at a day. Even if two proxies stall, the judge can therefore still meet the sale's deadline.
+ * The result is rounded, because timers need whole milliseconds.
+ */
+const downloadTimeoutMs = (bytes: number) => 5 * 60 * 1000 + Math.min(Math.ceil(bytes / 250), 24 * 3600 * 1000);
+/** The maximum number of owners whose sales are judged at the same time. */
+const PERSONS_AT_ONCE = 4;
+/** The memory limit of the thread that parses untrusted data. */
+export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
+
+type Asked = JudgedFile['expected']['asked'];
+
+export class Judge {
+  readonly #options: JudgeOptions;
+  readonly #stopped = new AbortController();
+  /** Judgements in progress, by offer. */
+  readonly #running = new Map<bigint, Promise<Judgement>>();
+  /**
+   * Decisions in progress, keyed by the person who owns the data.
+   * The judge handles only one sale per owner at a time. An owner with many sales or huge sales therefore cannot block the judge.
+   */
+  readonly #atWork = new Map<string, Promise<void>>();
+  /** The owners, ordered by when the judge last worked on one of their sales. The owner who has waited longest goes next. */
+  readonly #served = new Set<string>();
+  /** Sales that could not be judged at the last attempt. The judge retries them at the next poll. */
+  readonly #postponed = new Set<bigint>();
+  /**
+   * The cache keys ({@link judgedOf}) of the offers that passed the check.
+   * Another offer with the same cache key passes without a new download.
+   */
+  readonly #passed = new Set<string>();
+  #looking: Promise<void> = Promise.resolve();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: JudgeOptions) {
+    this.#options = options;
+  }
+
+  /** Deletes data left by a crash, then starts polling for sales to judge. */
+  async start(): Promise<void> {
+    await rm(this.#options.folder, { recursive: true, force: true });
+    const look = () => {
+      this.#postponed.clear();
+      this.#look();
+    };
+    this.#timer = setInterval(look, LOOK_MS);
+    look();
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#stopped.abort();
+    await this.#looking;
+    await Promise.all(this.#atWork.values());
+    await Promise.allSettled(this.#running.values());
+  }
+
+  /** Returns the stored verdict on an offer. If there is none, checks the offer's data. Sends nothing to the chain. */
+  judge(offerId: bigint): Promise<Judgement> {
+    const running = this.#running.get(offerId) ?? this.#judgeTwice(offerId).finally(() => this.#running.delete(offerId));
+    this.#running.set(offerId, running);
+    return running;
+  }
+
+  /** Judges a sold offer and sends the verdict to the chain. @throws AppError `AUTHORITIES_WAITING` if too few judges agree so far */
+  async decide(offerId: bigint): Promise<Judgement> {
+    return this.#options.verdicts.send(offerId, await this.judge(offerId));
+  }
+
+  /** Compares two recorded datasets, for an operator who suspects that they hold the same data. */
+  async compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>> {
+    const place = join(this.#options.folder, `${datasets[0].slice(2, 18)}-${datasets[1].slice(2, 18)}`);
+    await rm(place, { recursive: true, force: true });
+    try {
+      const files: JudgedFile[] = [];
+      for (const [index, datasetId] of datasets.entries()) {
+        const record = await this.#options.chain.dataRecord(datasetId);
+        if (record === null) throw notComparable(say`The chain has no dataset ${datasetId}.`);
+        const key = await this.#options.access.comparisonKey(identityOfDataset(this.#options.network, record), datasets);
+        const opened = await this.#open(record, key, join(place, String(index)), proxiesOfAll(this.#options.trade.markets()));
+        if ('reason' in opened) throw notComparable(say`The dataset ${datasetId} cannot be opened: ${verbatim(opened.reason)}.`);
+        files.push({ ...opened, expected: { datasetId, datasetRoot: record.datasetRoot, asked: null } });
+      }
+      return await this.#inThread(new URL('./comparison-thread.ts', import.meta.url), { files });
+    } finally {
+      await rm(place, { recursive: true, force: true });
+    }
+  }
+
+  #logRetry(error: unknown): void {
+    if (this.#stopped.signal.aborted) return;
+    const reason = isAppError(error) ? `${error.code}: ${english(error.sentences.what)}` : String(error);
+    this.#options.log({ event: 'judge-tries-again', data: { reason } });
+  }
+
+  #look(): void {
+    this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
+  }
+
+  /** Starts judging the sales whose buyers have not confirmed in time. At most `PERSONS_AT_ONCE` sales are judged at the same time. */
+  async #beginDue(): Promise<void> {
+    if (this.#stopped.signal.aborted) return;
+    const { access, applications } = this.#options;
+    const due = (await access.dueSales()).filter(({ offerId }) => !this.#postponed.has(offerId));
+    const byPerson = Map.groupBy(due, ({ owner }) => applications.byPseudonym(owner)?.applicationId ?? owner);
+    const order = [...this.#served];
+    const waiting = [...byPerson]
+      .filter(([person]) => !this.#atWork.has(person))
+      .sort(([left], [right]) => order.indexOf(left) - order.indexOf(right));
+    for (const [person, [offer]] of waiting.slice(0, PERSONS_AT_ONCE - this.#atWork.size)) {
+      assert(offer !== undefined, 'a waiting owner must have an offer');
+      this.#served.delete(person);
+      this.#served.add(person);
+      this.#atWork.set(person, this.#decideFor(person, offer.offerId));
+    }
+  }
+
+  async #decideFor(person: string, offerId: bigint): Promise<void> {
+    try {
+      await this.decide(offerId);
+    } catch (error) {
+      this.#postponed.add(offerId);
+      this.#logRetry(error);
+    }
+    this.#atWork.delete(person);
+    this.#look();
+  }
+
+  /** Judges an offer. A failure counts only if the same step fails again on a fresh download. */
+  async #judgeTwice(offerId: bigint): Promise<Judgement> {
+    const offer = await this.#options.trade.offer(offerId);
+    if (offer === null)
+      throw new AppError('OFFER_UNKNOWN', {
+        what: 'There is no such offer on the chain.',
+        consequence: 'Nothing was judged.',
+        remedy: 'Look up the id in the list of offers, and try again.',
+      });
+    const stored = await this.#options.verdicts.stored(offerId);
+    if (stored !== undefined) return stored;
+    const asked = await this.#askedOf(offer);
+    const judged = judgedOf(offer, asked);
+    if (this.#passed.has(judged)) return { ok: true };
+    const first = await this.#judgeOnce(offer, asked);
+    const second = first.ok ? first : await this.#judgeOnce(offer, asked);
+    if (second.ok) this.#passed.add(judged);
+    if (first.ok || second.ok || second.step === first.step) return second;
+    throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
+  }
+
+  async #judgeOnce(offer: TradeOffer, asked: Asked): Promise<Judgement> {
+    const { access, chain, trade, network, folder } = this.#options;
+    const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
+    const record = await chain.dataRecord(offer.datasetId);
+    assert(record !== null, 'an offered dataset must be recorded');
+    const place = join(folder, offer.offerId.toString());
+    await rm(place, { recursive: true, force: true });
+    try {
+      const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), place, proxies);
+      if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
+      const { datasetId, datasetRoot } = record;
+      const file: JudgedFile = { ...opened, expected: { datasetId, datasetRoot, asked } };
+      return await this.#inThread<PayloadVerdict>(new URL('./judge-thread.ts', import.meta.url), file);
+    } finally {
+      await rm(place, { recursive: true, force: true });
+    }
+  }
+
+  /**
+   * Downloads a dataset's encrypted file into the folder `place`.
+   * Returns the key that decrypts the file, or the reason why the header cannot be decrypted.
+   */
+  async #open(
+    record: ChainDataRecord,
+    identityKey: IdentityKey,
+    place: string,
+    proxies: readonly NetworkProxy[],
+  ): Promise<Omit<JudgedFile, 'expected'> | { readonly reason: string }> {
+    const { engine, parameters, network } = this.#options;
+    await mkdir(place, { recursive: true, mode: 0o700 });
+    const ciphertext = join(place, 'file');
+    const encoded = await this.#download(record, ciphertext, proxies);
+    const reading = readHeader(engine, network, record, encoded);
+    if (reading.kind !== 'recorded') return { reason: english(reading.reason) };
+    const { header, context } = reading;
+    const key = decapsulate(engine, parameters, identityKey, header, context);
+    if (key === null) return { reason: 'the header cannot be decrypted' };
+    return { ciphertext, folder: join(place, 'table'), key: { key, label: fileLabelOf(context) } };
+  }
+
+  /**
+   * Returns the requirement and the positions of the offered columns, as read from the published JSON of the request and the offer.
+   * Returns null if either JSON text does not match its hash on the chain.
+   * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
+   */
+  async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
+    const { trade } = this.#options;
+    const hash = await loadPoseidon();
+    const request = await trade.request(requestId);
+    const requirement = readPublishedRequirement(await trade.requestWords(requestId), request?.requirementHash ?? 0n, hash);
+    const { words, answer } = await trade.offerWords(offerId);
+    const columns = requirement === null ? null : readPublishedAnswer(words, requirement, answer, hash);
+    return requirement === null || columns === null ? null : { requirement, positions: columns.columns.map(({ position }) => position) };
+  }
+
+  async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
+    this.#stopped.signal.throwIfAborted();
+    const thread = new Worker(script, {
+      // The Poseidon library loads a package that mistakes every thread for one of its own workers.
+      // That package then runs the script at the URL `mod`, so pass an empty script.
+      workerData: { ...data, mod: 'data:,' },
+      resourceLimits: JUDGE_LIMITS,
+    });
+    const stop = () => void thread.terminate();
+    this.#stopped.signal.addEventListener('abort', stop, { once: true });
+    try {
+      return await new Promise((resolve, reject) => {
+        thread.once('message', (answer: Answer) => resolve(answer));
+        thread.once('error', reject);
+        thread.once('exit', () => reject(new Error("the judge's thread exited without a verdict")));
+      });
+    } finally {
+      this.#stopped.signal.removeEventListener('abort', stop);
+      await thread.terminate();
+    }
+  }
+
+  /** Downloads a dataset's encrypted file and its header. Tries the proxies in order until one delivers both. */
+  async #download(
+    record: ChainDataRecord,
+    destination: string,
+    proxies: readonly NetworkProxy[],
+  ): Promise<{ readonly header: Hex; readonly context: Hex }> {
+    const { engine, network, clock, random, patienceMs = downloadTimeoutMs } = this.#options;
+    const signer = await this.#options.access.signer();
+    const bytes = Number(record.ciphertextSize);
+    let failure: unknown = new Error('no storage node has the recorded header');
+    for (const { url, index, signingKey, authority = this.#options.certificateAuthority } of proxies) {
+      const proxy = new ProxyClient({ url, authority, index, signingKey, clock, random, signer });
+      // After a timeout, the download resumes at the next proxy.
+      const timeout = AbortSignal.timeout(patienceMs(bytes));
+      const signal = AbortSignal.any([this.#stopped.signal, timeout]);
+      try {
+        const given = await proxy.getHeader(record.headerHash, signal);
+        const encoded = { header: toHex(given.header), context: toHex(given.context) };
+        if (readHeader(engine, network, record, encoded).kind === 'other') continue;
+        await proxy.downloadCiphertext({ sha256: record.ciphertextHash, bytes, destination, signal });
+        return encoded;
+      } catch (error) {
+        if (!isAppError(error) && !timeout.aborted) throw error;
+        this.#stopped.signal.throwIfAborted();
+        failure = error;
+      }
+    }
+    throw failure;
+  }
+}
+
+/** Returns the cache key of a judgement. It consists of the dataset id and the text values that the request asks for. */
+function judgedOf({ datasetId }: TradeOffer, asked: Asked): string {
+  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions)]);
+}
+
+function notComparable(what: Sentence): AppError {
+  return new AppError('DATASETS_NOT_COMPARABLE', {
+    what,
+    consequence: 'Nothing was compared.',
+    remedy: 'Use the ids of datasets that were recorded in this network. A buyer finds them with `vouchsafe purchase list`.',
+  });
+}

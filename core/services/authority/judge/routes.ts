@@ -1,0 +1,87 @@
+/** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
+import { join } from 'node:path';
+import type { FastifyInstance } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/http-service.ts';
+import {
+  type ComparisonAnswer,
+  comparisonRequestSchema,
+  type Judgement,
+  type JudgementAnswer,
+  judgementRequestSchema,
+  tradeMessagesVersion,
+} from '../../../sharing/trade/messages.ts';
+import type { AuthorityContext } from '../context.ts';
+import { JudgeAccess } from '../judge-access.ts';
+import type { KeyIssuer } from '../key-issuer.ts';
+import type { Signatures } from '../signatures.ts';
+import { Verdicts } from '../verdicts.ts';
+import { Judge } from './judge.ts';
+
+/** How long a finished answer stays in the cache. */
+const CACHE_MS = 10 * 60 * 1000;
+
+/**
+ * Creates the authority's judge and adds the judge's HTTP routes.
+ * Also registers the policy that decides whether this authority signs a verdict.
+ */
+export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer: KeyIssuer, signatures: Signatures): Judge {
+  const { chain, contracts, authority } = context.followed.network;
+  const verdicts = new Verdicts(context, signatures);
+  signatures.addPolicy(verdicts);
+  const judge = new Judge({
+    ...context,
+    parameters: issuer.parameters,
+    access: new JudgeAccess(context, issuer),
+    verdicts,
+    certificateAuthority: authority,
+    network: { chainId: BigInt(chain.chainId), ...contracts },
+    folder: join(context.home, 'judge'),
+  });
+  addRoutes(app, judge, context);
+  return judge;
+}
+
+function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: AuthorityContext): void {
+  const judgements = new SlowAnswers<Judgement>();
+  const comparisons = new SlowAnswers<NonNullable<ComparisonAnswer['comparison']>>();
+  app.post('/v2/judgements', async (request): Promise<JudgementAnswer> => {
+    await requireOperator(request);
+    const { offerId, decide } = readJsonBody(bodyBytes(request), judgementRequestSchema);
+    const work = () => (decide ? judge.decide(BigInt(offerId)) : judge.judge(BigInt(offerId)));
+    return { version: tradeMessagesVersion, judgement: judgements.ask(`${offerId} ${decide}`, work) };
+  });
+  app.post('/v2/comparisons', async (request): Promise<ComparisonAnswer> => {
+    await requireOperator(request);
+    const { datasets } = readJsonBody(bodyBytes(request), comparisonRequestSchema);
+    return { version: tradeMessagesVersion, comparison: comparisons.ask(datasets.join(' '), () => judge.compare(datasets)) };
+  });
+}
+
+/** A cache of pending and recent answers. */
+class SlowAnswers<Answer> {
+  readonly #asked = new Map<string, { result?: Answer; error?: unknown }>();
+
+  /** Returns the answer, or null while `work` is still running. @throws the error that `work` threw */
+  ask(name: string, work: () => Promise<Answer>): Answer | null {
+    const known = this.#asked.get(name) ?? this.#begin(name, work);
+    if (known.error === undefined) return known.result ?? null;
+    this.#asked.delete(name);
+    throw known.error;
+  }
+
+  #begin(name: string, work: () => Promise<Answer>): { result?: Answer; error?: unknown } {
+    const begun: { result?: Answer; error?: unknown } = {};
+    this.#asked.set(name, begun);
+    work()
+      .then(
+        (result) => {
+          begun.result = result;
+        },
+        (error: unknown) => {
+          begun.error = error;
+        },
+      )
+      .finally(() => setTimeout(() => this.#asked.delete(name), CACHE_MS).unref());
+    return begun;
+  }
+}

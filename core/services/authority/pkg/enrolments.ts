@@ -1,0 +1,384 @@
+/**
+ * Handles enrolment at the PKG (paper, section 6.1). People apply under their real names.
+ * The operator approves or refuses each application. The PKG then enrols the pseudonyms of approved applicants.
+ */
+
+import { sha256 } from '@noble/hashes/sha2.js';
+import { verifyTypedData, Wallet } from 'ethers';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody, takeFromRate } from '../../../adapters/http/http-service.ts';
+import { networkOf, type RateLimit, RateLimiter } from '../../../adapters/http/rate-limiter.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { fromHex, type Hex, isHex, toHex } from '../../../base/bytes.ts';
+import { withoutJoiners } from '../../../base/names.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import {
+  contractDomain,
+  type Enrolment,
+  enrolmentBatchMax,
+  enrolmentTypes,
+  type Pseudonym,
+  possessionTypes,
+  revocationTypes,
+  type SignedEnrolment,
+} from '../../../sharing/enrolment.ts';
+import {
+  type Applicant,
+  type ApplicationStatus,
+  applicationRequestSchema,
+  decisionRequestSchema,
+  enrolmentsRequestSchema,
+  type PseudonymList,
+  pkgMessagesVersion,
+  type RevocationList,
+  updateNeeded,
+} from '../../../sharing/pkg-messages.ts';
+import type { AuthorityContext } from '../context.ts';
+import type { Application } from './state.ts';
+
+export interface EnrolmentLimits {
+  /** The maximum number of pending applications. */
+  readonly applicationsMax: number;
+  /** The maximum number of pseudonyms per person. */
+  readonly pseudonymsMax: number;
+  readonly enrolmentSeconds: number;
+  /** Limits the rate of new applications per IP address, because an applicant has no pseudonym yet. */
+  readonly applicationRate: RateLimit;
+}
+
+const defaultLimits: EnrolmentLimits = {
+  applicationsMax: 10_000,
+  pseudonymsMax: 1024,
+  enrolmentSeconds: 365 * 24 * 3600,
+  applicationRate: { burst: 50, perSecond: 0.05 },
+};
+
+interface EnrolmentsOptions extends AuthorityContext {
+  /** Signs enrolments. */
+  readonly account: Wallet;
+  readonly domain: ReturnType<typeof contractDomain>;
+  readonly applicationLimiter: RateLimiter;
+  readonly limits: EnrolmentLimits;
+}
+
+export class PkgEnrolments {
+  readonly #options: EnrolmentsOptions;
+
+  constructor(context: AuthorityContext, changedLimits: Partial<EnrolmentLimits> = {}) {
+    const { chain, contracts } = context.followed.network;
+    const limits = { ...defaultLimits, ...changedLimits };
+    this.#options = {
+      ...context,
+      account: new Wallet(toHex(context.keys.account.privateKey)),
+      domain: contractDomain(BigInt(chain.chainId), contracts.entityRegistry),
+      applicationLimiter: new RateLimiter(limits.applicationRate, context.clock),
+      limits,
+    };
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    type ApplicationRoute = { Params: { id: string } };
+    app.post('/v1/applications', async (request) => this.#apply(request));
+    app.get<ApplicationRoute>('/v1/applications/:id', async (request) =>
+      statusOf(this.#ownApplication(request.params.id, await this.#applicant(request))),
+    );
+    app.get('/v3/applicant', async (request): Promise<Applicant> => {
+      const id = this.#options.applications.byApplicant(await this.#applicant(request))?.applicationId;
+      const { name, contact, roles } = this.#applicationNamed(id ?? '');
+      return { name, contact, roles };
+    });
+    app.get('/v1/applications', async (request) => {
+      await this.#options.requireOperator(request);
+      return this.#list();
+    });
+    app.post<ApplicationRoute>('/v1/applications/:id/decision', async (request) => this.#decide(request, request.params.id));
+    app.post('/v1/enrolments', { bodyLimit: enrolmentBatchMax * 1024 }, async (request) => this.#enrol(request));
+    app.get('/v2/pseudonyms', async (request): Promise<PseudonymList> => {
+      await this.#options.requireOperator(request);
+      const listed = ({ applicationId, enrolments }: Application) => [
+        applicationId,
+        enrolments.map(({ enrolment }) => enrolment.pseudonym),
+      ];
+      return { pseudonyms: Object.fromEntries(this.#options.applications.all().map(listed)) };
+    });
+    app.get('/v1/revocations', async (request) => {
+      await this.#options.requireOperator(request);
+      return this.#signRevocations();
+    });
+  }
+
+  async #applicant(request: FastifyRequest): Promise<Hex> {
+    const { authentication } = this.#options;
+    return authentication.signer(request, (keyId) => {
+      if (keyId.length !== 66) throw unknownKey(say`an applicant must sign with the key of the application`);
+      return keyId;
+    });
+  }
+
+  #list() {
+    return {
+      version: pkgMessagesVersion,
+      applications: this.#options.applications
+        .all()
+        .map(({ applicationId, state, roles, reason, name, contact, submittedAtMs, enrolments }) => ({
+          applicationId,
+          state,
+          roles,
+          reason,
+          name,
+          contact,
+          submittedAtMs,
+          pseudonyms: enrolments.length,
+        })),
+    };
+  }
+
+  async #apply(request: FastifyRequest): Promise<ApplicationStatus> {
+    const { applications, applicationLimiter, limits, clock, log } = this.#options;
+    const applicantKey = await this.#applicant(request);
+    const { name, contact, roles } = readJsonBody(bodyBytes(request), applicationRequestSchema);
+    return applications.exclusively(async () => {
+      const existing = applications.byApplicant(applicantKey);
+      if (existing !== undefined) {
+        // If this PKG got the application while it ran an older version, it has the spelling without joiners.
+        const isSame = (kept: string, sent: string) => kept === sent || kept === withoutJoiners(sent);
+        if (isSame(existing.name, name) && isSame(existing.contact, contact)) return statusOf(existing);
+        throw new AppError('PKG_APPLICATION_EXISTS', {
+          what: 'There is an application with this key already, with another name or contact.',
+          consequence: 'The first application is unchanged.',
+          remedy: "Ask the PKG's operator to refuse the first application. Then apply with a new key.",
+        });
+      }
+      takeFromRate(applicationLimiter, networkOf(request.ip), say`PKG`);
+      if (applications.waiting() >= limits.applicationsMax)
+        throw new AppError('PKG_APPLICATIONS_FULL', {
+          what: 'The PKG takes no more applications.',
+          consequence: 'Your application was not kept.',
+          remedy: 'Ask its operator to decide the pending applications, and apply again later.',
+        });
+      const application: Application = {
+        version: 1,
+        // The id depends only on the applicant's key. So all authorities use the same id, and their operators can discuss the application.
+        applicationId: toHex(sha256(fromHex(applicantKey)).subarray(0, 16)),
+        applicantKey,
+        name,
+        contact,
+        submittedAtMs: clock.nowMs(),
+        state: 'pending',
+        roles,
+        reason: '',
+        enrolments: [],
+      };
+      await applications.save(application);
+      log({ event: 'application-received', data: { applicationId: application.applicationId } });
+      return statusOf(application);
+    });
+  }
+
+  #applicationNamed(id: string): Application {
+    const { applications } = this.#options;
+    const application = isHex(id) ? applications.byId(id) : undefined;
+    if (application === undefined)
+      throw new AppError('PKG_APPLICATION_UNKNOWN', {
+        what: 'The application does not exist, or it belongs to someone else.',
+        consequence: 'Nothing was changed.',
+        remedy: 'Check the number of the application and the key that you use.',
+      });
+    return application;
+  }
+
+  /** Returns the application only to its applicant. Any other signer gets the same error as for an application that does not exist. */
+  #ownApplication(id: string, applicantKey: Hex): Application {
+    const application = this.#applicationNamed(id);
+    return application.applicantKey === applicantKey ? application : this.#applicationNamed('');
+  }
+
+  #approvedApplication(id: string, applicantKey: Hex): Application {
+    const application = this.#ownApplication(id, applicantKey);
+    if (application.state === 'approved') return application;
+    throw new AppError('PKG_NOT_APPROVED', {
+      what: say`The application is ${stateWords[application.state]}.`,
+      consequence: 'No pseudonym was enrolled.',
+      remedy: application.state === 'pending' ? "Wait until the PKG's operator has approved it." : "Ask the PKG's operator.",
+    });
+  }
+
+  async #decide(request: FastifyRequest, id: string): Promise<ApplicationStatus> {
+    const { applications, log } = this.#options;
+    await this.#options.requireOperator(request);
+    const { outcome, roles, reason } = readJsonBody(bodyBytes(request), decisionRequestSchema);
+    if (outcome === 'approve' && roles === 0)
+      throw new AppError('REQUEST_MALFORMED', {
+        what: 'An approval must include a role.',
+        consequence: 'The application stays as it was.',
+        remedy: 'Approve it for at least one role, or refuse it.',
+      });
+    return applications.exclusively(async () => {
+      const application = this.#applicationNamed(id);
+      const state = ({ approve: 'approved', refuse: 'refused', revoke: 'revoked' } as const)[outcome];
+      // After a refusal or revocation, keep the requested roles, because the operator may still approve the applicant later.
+      const decided: Application = { ...application, state, reason, roles: outcome === 'approve' ? roles : application.roles };
+      await applications.save(decided);
+      log({ event: 'application-decided', data: { applicationId: decided.applicationId, state } });
+      return statusOf(decided);
+    });
+  }
+
+  async #enrol(request: FastifyRequest): Promise<{ version: 1; enrolments: SignedEnrolment[] }> {
+    const { applications, limits, clock, log } = this.#options;
+    const applicantKey = await this.#applicant(request);
+    const { applicationId, pseudonyms, expiry: proposed } = readJsonBody(bodyBytes(request), enrolmentsRequestSchema);
+    // Each pseudonym comes with a signature by its own key (a proof of possession), and each signature takes a millisecond to verify.
+    // So first check that the application is approved. Otherwise anybody could keep the PKG busy with verifying signatures.
+    this.#approvedApplication(applicationId, applicantKey);
+    for (const { possession, ...pseudonym } of pseudonyms) this.#requirePossession(pseudonym, possession, applicantKey);
+    return applications.exclusively(async () => {
+      const application = this.#approvedApplication(applicationId, applicantKey);
+      const answer: SignedEnrolment[] = [];
+      const kept = new Map(application.enrolments.map((entry) => [entry.enrolment.pseudonym, entry]));
+      for (const { possession: _, ...pseudonym } of pseudonyms) {
+        this.#requireEnrollable(pseudonym, application);
+        const earlier = kept.get(pseudonym.pseudonym);
+        const [nowMs, seconds] = [clock.nowMs(), limits.enrolmentSeconds];
+        const own = reusable(earlier, pseudonym, nowMs, seconds)?.enrolment.expiry ?? nextExpiry(earlier, nowMs, seconds);
+        const expiry = proposed !== undefined && isRecentExpiry(proposed, nowMs, seconds) ? proposed : own;
+        // Always sign the enrolment again.
+        // A stored signature may be for an old `EntityRegistry`, because the split (pkg-split.ts) deploys a new registry.
+        const entry = await this.#signEnrolment({ ...pseudonym, expiry, secretCommitment: '0' });
+        kept.set(pseudonym.pseudonym, entry);
+        answer.push(entry);
+      }
+      if (kept.size > limits.pseudonymsMax)
+        throw new AppError('PKG_PSEUDONYMS_FULL', {
+          what: say`One person can have at most ${limits.pseudonymsMax} pseudonyms in this network.`,
+          consequence: 'No pseudonym of this request was enrolled; earlier ones stay.',
+          remedy: 'Use pseudonyms that are enrolled already.',
+        });
+      await applications.save({ ...application, enrolments: [...kept.values()] });
+      log({ event: 'pseudonyms-enrolled', data: { count: answer.length } });
+      return { version: pkgMessagesVersion, enrolments: answer };
+    });
+  }
+
+  #requirePossession(pseudonym: Pseudonym, possession: Hex, applicantKey: Hex): void {
+    const { domain, followed } = this.#options;
+    const isSignedFor = (verifyingContract: Hex) => {
+      try {
+        const signer = verifyTypedData(
+          { ...domain, verifyingContract },
+          possessionTypes,
+          { ...pseudonym, applicant: applicantKey },
+          possession,
+        );
+        return signer.toLowerCase() === pseudonym.pseudonym;
+      } catch {
+        return false; // ethers throws on a malformed signature
+      }
+    };
+    if (isSignedFor(domain.verifyingContract)) return;
+    const { earlier } = followed.network;
+    if (earlier !== undefined && isSignedFor(earlier.entityRegistry)) throw updateNeeded();
+    throw new AppError('PKG_POSSESSION_UNPROVEN', {
+      what: say`The proof that you hold the chain key of ${pseudonym.pseudonym} is invalid.`,
+      consequence: 'No pseudonym of this request was enrolled.',
+      remedy: 'Sign the keys and roles of the pseudonym with its own chain key.',
+    });
+  }
+
+  #requireEnrollable(pseudonym: Pseudonym, application: Application): void {
+    const { applications } = this.#options;
+    const holder = applications.byPseudonym(pseudonym.pseudonym);
+    if (holder !== undefined && holder.applicationId !== application.applicationId)
+      throw new AppError('PKG_PSEUDONYM_TAKEN', {
+        what: say`The pseudonym ${pseudonym.pseudonym} is enrolled already.`,
+        consequence: 'No pseudonym of this request was enrolled.',
+        remedy: 'Use a fresh pseudonym.',
+      });
+    if ((pseudonym.roles & ~application.roles) !== 0)
+      throw new AppError('PKG_ROLES_NOT_APPROVED', {
+        what: 'You requested a role for a pseudonym, but that role was not approved for you.',
+        consequence: 'No pseudonym of this request was enrolled.',
+        remedy: 'Ask for the approved roles only, or ask the operator to approve more.',
+      });
+  }
+
+  async #signEnrolment(enrolment: Enrolment): Promise<SignedEnrolment> {
+    const { account, domain } = this.#options;
+    return { enrolment, signature: (await account.signTypedData(domain, enrolmentTypes, enrolment)) as Hex };
+  }
+
+  /**
+   * Signs a revocation for each pseudonym of every revoked member.
+   * Only the operator may see the revocations, because they reveal which pseudonyms belong to the same person.
+   */
+  async #signRevocations(): Promise<RevocationList> {
+    const { applications, account, domain } = this.#options;
+    const revoked = applications.all().filter(({ state }) => state === 'revoked');
+    const revocations = revoked.flatMap(({ enrolments }) =>
+      enrolments.map(async ({ enrolment: { pseudonym } }) => ({
+        pseudonym,
+        signature: (await account.signTypedData(domain, revocationTypes, { pseudonym })) as Hex,
+      })),
+    );
+    return { version: pkgMessagesVersion, revocations: await Promise.all(revocations) };
+  }
+}
+
+function statusOf(application: Application): ApplicationStatus {
+  const { applicationId, state, roles, reason } = application;
+  return { version: pkgMessagesVersion, applicationId, state, roles, reason };
+}
+
+const stateWords: Readonly<Record<ApplicationStatus['state'], Sentence>> = {
+  pending: say`pending`,
+  approved: say`approved`,
+  refused: say`refused`,
+  revoked: say`revoked`,
+};
+
+function unknownKey(reason: Sentence): AppError {
+  return new AppError('REQUEST_KEY_UNKNOWN', {
+    what: say`The signer is not known here: ${reason}.`,
+    consequence: 'The request was refused and changed nothing.',
+    remedy: 'Sign with the right key.',
+  });
+}
+
+/**
+ * Returns the earlier enrolment if it has the wanted keys and roles, and more than half of its lifetime is left. Otherwise returns null.
+ * A repeated request therefore gets the same enrolment.
+ */
+function reusable(
+  earlier: SignedEnrolment | undefined,
+  wanted: Pseudonym,
+  nowMs: number,
+  enrolmentSeconds: number,
+): SignedEnrolment | null {
+  if (earlier === undefined) return null;
+  const { requestKey, messageKey, roles, expiry } = earlier.enrolment;
+  const same = requestKey === wanted.requestKey && messageKey === wanted.messageKey && roles === wanted.roles;
+  return same && expiry - nowMs / 1000 > enrolmentSeconds / 2 ? earlier : null;
+}
+
+/**
+ * Returns the expiry of a new enrolment. All enrolments that are made in one calendar quarter (UTC) get the same expiry.
+ * So the expiry does not reveal which pseudonyms belong to the same person.
+ * A renewed enrolment always expires later than the previous one, as the contract `EntityRegistry` requires.
+ */
+function nextExpiry(earlier: SignedEnrolment | undefined, nowMs: number, enrolmentSeconds: number): number {
+  const from = new Date(Math.max(nowMs, ((earlier?.enrolment.expiry ?? 0) - enrolmentSeconds + 1) * 1000));
+  const nextQuarterMs = Date.UTC(from.getUTCFullYear(), 3 * Math.floor(from.getUTCMonth() / 3) + 3);
+  return nextQuarterMs / 1000 - 1 + enrolmentSeconds;
+}
+
+/**
+ * Returns whether the PKG can accept an expiry that the applicant proposes. Two conditions must hold:
+ * - {@link nextExpiry} returns this expiry for enrolments that are made in the current calendar quarter, or in an earlier one.
+ * - More than half of the enrolment's lifetime is left.
+ */
+function isRecentExpiry(expiry: number, nowMs: number, enrolmentSeconds: number): boolean {
+  const expiryAt = (atMs: number) => nextExpiry(undefined, atMs, enrolmentSeconds);
+  return (
+    expiry <= expiryAt(nowMs) && expiry - nowMs / 1000 > enrolmentSeconds / 2 && expiry === expiryAt((expiry - enrolmentSeconds) * 1000)
+  );
+}

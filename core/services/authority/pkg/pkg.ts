@@ -1,0 +1,71 @@
+/**
+ * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md).
+ * If a network has only one authority, that authority is the PKG.
+ * This file creates the service's modules and connects them through a shared `AuthorityContext`.
+ */
+
+import type { FastifyInstance } from 'fastify';
+import type { RunningService } from '../../../adapters/http/http-service.ts';
+import type { TransactionSender } from '../../../sharing/chain.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { Outbox } from '../../../sharing/outbox.ts';
+import { tradeMessagesVersion } from '../../../sharing/trade/messages.ts';
+import { CeremonyHost } from '../../ceremony/host.ts';
+import { proposedKeysCheck } from '../../ceremony/proposed-keys.ts';
+import { addCeremonyRoutes } from '../../ceremony/routes.ts';
+import { Approvals } from '../approvals.ts';
+import { addMemberChanges } from '../changes.ts';
+import type { AuthorityContext } from '../context.ts';
+import { addInfo } from '../info.ts';
+import { addJudge } from '../judge/routes.ts';
+import { KeyIssuer } from '../key-issuer.ts';
+import { networkFilePolicy } from '../network-file-policy.ts';
+import { paymentPolicy, revocationPolicy, validatorPolicy } from '../operator-policies.ts';
+import { Proposals } from '../proposals.ts';
+import { type BackgroundTask, type ServerConfig, startAuthorityServer } from '../server.ts';
+import { Signatures } from '../signatures.ts';
+import { type EnrolmentLimits, PkgEnrolments } from './enrolments.ts';
+import { Applications } from './state.ts';
+
+export interface PkgConfig extends ServerConfig, Pick<AuthorityContext, 'followed' | 'provider' | 'chain' | 'trade' | 'authorities'> {
+  readonly card?: AuthorityCard | undefined;
+  readonly sender: TransactionSender;
+  readonly limits?: Partial<EnrolmentLimits>;
+}
+
+/**
+ * Starts the service.
+ * @throws AppError if the port or the home is unusable, or if the public parameters on the chain are not those of this authority
+ */
+export async function startPkg(config: PkgConfig): Promise<RunningService> {
+  const { followed, provider, chain, trade, authorities, documents, sender } = config;
+  return startAuthorityServer(config, async (app, base) => {
+    const [outbox, applications] = [new Outbox(documents, sender), await Applications.open(documents)];
+    return addModules(app, { ...base, followed, provider, chain, trade, authorities, outbox, applications }, config);
+  });
+}
+
+/** Adds the routes and signing policies of all modules. Returns their background tasks. */
+async function addModules(app: FastifyInstance, context: AuthorityContext, config: PkgConfig): Promise<BackgroundTask[]> {
+  addInfo(app, context, config.card);
+  const tasks: BackgroundTask[] = [];
+  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: context.followed.text }));
+  const approvals = new Approvals(context);
+  const signatures = new Signatures(context, approvals);
+  const proposals = new Proposals(context, approvals, signatures);
+  for (const module of [approvals, signatures, proposals]) module.addRoutes(app);
+  for (const policy of [paymentPolicy, revocationPolicy, validatorPolicy]) signatures.addPolicy(policy(context, signatures));
+  const ceremony = new CeremonyHost(context);
+  await ceremony.load();
+  addCeremonyRoutes(app, context, ceremony);
+  signatures.addPolicy(networkFilePolicy(context, proposedKeysCheck(ceremony)));
+  tasks.push(proposals, ceremony);
+  tasks.push(addMemberChanges(app, context, approvals, signatures));
+
+  new PkgEnrolments(context, config.limits).addRoutes(app);
+  const issuer = await KeyIssuer.open(context, approvals);
+  issuer.addRoutes(app);
+  if (context.followed.network.markets.length > 0) tasks.push(addJudge(app, context, issuer, signatures));
+
+  return tasks;
+}

@@ -1,0 +1,116 @@
+/**
+ * The PKG's stored state. Sealed documents store the members and their pseudonyms. A database logs each identity that was issued a key.
+ * Invariant: real names appear only in sealed documents, never in the database, the log or an error.
+ */
+
+import type { DatabaseSync } from 'node:sqlite';
+import { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
+import { applicationStates } from '../../../sharing/pkg-messages.ts';
+
+const applicationPrefix = 'pkg-application-';
+
+const applicationSchema = z.strictObject({
+  version: z.literal(1),
+  applicationId: hexOfLength(16),
+  /**
+   * The Ed25519 public key with which the applicant signs HTTP requests to the PKG.
+   * The applicant's pseudonyms sign their HTTP requests with other keys.
+   */
+  applicantKey: hexOfLength(32),
+  name: z.string(),
+  contact: z.string(),
+  submittedAtMs: z.int(),
+  state: z.enum(applicationStates),
+  roles: z.int(),
+  reason: z.string(),
+  enrolments: z.array(signedEnrolmentSchema),
+});
+/** A person's membership application, with that person's enrolled pseudonyms. */
+export type Application = z.infer<typeof applicationSchema>;
+
+/**
+ * Stores each application as a sealed document, and indexes all applications in memory.
+ * Callers must make their changes inside {@link exclusively}.
+ */
+export class Applications {
+  readonly #documents: Documents;
+  readonly #byId = new Map<Hex, Application>();
+  readonly #byApplicant = new Map<Hex, Hex>();
+  readonly #byPseudonym = new Map<Hex, Hex>();
+  #last: Promise<unknown> = Promise.resolve();
+
+  private constructor(documents: Documents) {
+    this.#documents = documents;
+  }
+
+  static async open(documents: Documents): Promise<Applications> {
+    const list = new Applications(documents);
+    for (const name of await documents.list(applicationPrefix)) {
+      const application = await documents.load(name, applicationSchema);
+      if (application !== undefined) list.#index(application);
+    }
+    return list;
+  }
+
+  all(): Application[] {
+    return [...this.#byId.values()].sort((left, right) => left.submittedAtMs - right.submittedAtMs);
+  }
+
+  /** Counts the pending applications. */
+  waiting(): number {
+    let count = 0;
+    for (const { state } of this.#byId.values()) if (state === 'pending') count++;
+    return count;
+  }
+
+  byId(applicationId: Hex): Application | undefined {
+    return this.#byId.get(applicationId);
+  }
+
+  byApplicant(applicantKey: Hex): Application | undefined {
+    const id = this.#byApplicant.get(applicantKey);
+    return id === undefined ? undefined : this.#byId.get(id);
+  }
+
+  byPseudonym(pseudonym: Hex): Application | undefined {
+    const id = this.#byPseudonym.get(pseudonym);
+    return id === undefined ? undefined : this.#byId.get(id);
+  }
+
+  /** Runs `change` with exclusive access to the applications. */
+  exclusively<Result>(change: () => Promise<Result>): Promise<Result> {
+    const run = this.#last.then(change);
+    this.#last = run.catch(() => undefined); // the failure reaches the caller through `run`
+    return run;
+  }
+
+  /** Seals and stores the application. Lookups see the change only after it is on disk. */
+  async save(application: Application): Promise<void> {
+    await this.#documents.save(`${applicationPrefix}${application.applicationId.slice(2)}`, applicationSchema, application);
+    this.#index(application);
+  }
+
+  #index(application: Application): void {
+    this.#byId.set(application.applicationId, application);
+    this.#byApplicant.set(application.applicantKey, application.applicationId);
+    for (const { enrolment } of application.enrolments) this.#byPseudonym.set(enrolment.pseudonym, application.applicationId);
+  }
+}
+
+/**
+ * The table of the identities for which the PKG has issued keys.
+ * The table needs no encryption, because identities are pseudonymous and public.
+ */
+export const issuanceSchema = `CREATE TABLE issued_identity_key (
+  number INTEGER PRIMARY KEY AUTOINCREMENT,
+  identity TEXT NOT NULL,
+  issued_at_ms INTEGER NOT NULL
+) STRICT`;
+
+/** Records on disk that a key for `identity` is about to be issued. */
+export function recordIssuance(database: DatabaseSync, identity: string, nowMs: number): void {
+  database.prepare('INSERT INTO issued_identity_key (identity, issued_at_ms) VALUES (?, ?)').run(identity, nowMs);
+}

@@ -1,0 +1,405 @@
+/**
+ * Saves a home, or all homes of a network, to one encrypted file. Also verifies and restores such backups.
+ * A backup never includes a validator's vote log. With an outdated log, a restored validator could cast two conflicting votes.
+ * Instead of using a saved log, a restored validator fetches its earlier votes from its peers.
+ * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
+ */
+
+import { createHash, randomUUID } from 'node:crypto';
+import { createReadStream, existsSync } from 'node:fs';
+import { type FileHandle, mkdir, open, readdir, readFile, rm, rmdir, stat, statfs } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { systemSealing } from '../../adapters/home/argon2id.ts';
+import { type BackupOptions, type BackupSink, readBackup, writeBackup } from '../../adapters/home/backup-file.ts';
+import {
+  type BackupEntry,
+  type BackupManifest,
+  documentAt,
+  type HomeKind,
+  isBackupPath,
+  isNetworkHome,
+  isValidatorHome,
+  keyOfDocuments,
+  kindOfBackup,
+} from '../../adapters/home/backup-manifest.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { documentFile, HomeStore } from '../../adapters/home/home-store.ts';
+import { restoringSuffix } from '../../adapters/home/interrupted-restores.ts';
+import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
+import { fileSource } from '../../adapters/system/encrypted-file.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError } from '../../base/app-error.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
+import { networkFolders } from '../network/folders.ts';
+import { beginVotesAnew } from '../validator/state.ts';
+import { type CopyRunning, contentOf, namesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
+
+/** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
+interface BackupProgress {
+  readonly step: 'read' | 'write' | 'verify';
+  readonly done: number;
+  readonly total: number;
+}
+
+interface BackupWatch {
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
+}
+
+export interface BackupSummary {
+  readonly kind: HomeKind;
+  readonly createdAtMs: number;
+  readonly files: number;
+  /** The total size of the files. */
+  readonly bytes: number;
+  readonly documents: number;
+  readonly datasets: number;
+  readonly received: number;
+  readonly ciphertexts: number;
+}
+
+/** A restore needs this much free disk space beyond the size of the files, for the file system's overhead. */
+const spareBytes = 64 << 20;
+
+/**
+ * Opens a home, or all homes in a network's folder. This works even while other processes use the homes.
+ * @throws the errors of {@link HomeStore.openForBackup}
+ */
+export async function openForBackup(
+  folder: string,
+  lock: DocumentLock,
+  copyRunning: CopyRunning = async () => false,
+): Promise<OpenHome | OpenNetwork> {
+  const { operator } = networkFolders(folder, { proxies: 0, groups: [] });
+  if ((await HomeStore.exists(folder)) || !(await HomeStore.exists(operator))) return HomeStore.openForBackup(folder, lock);
+  const homes = new Map<string, OpenHome>();
+  for (const name of await namesIn(folder))
+    if (isNetworkHome(name)) homes.set(name, await HomeStore.openForBackup(join(folder, name), lock));
+  return { folder, homes, copyRunning };
+}
+
+/**
+ * Saves a home or a network to `path`. Set `ciphertexts` to false to leave out the encrypted data files and the proving keys.
+ * The proxies also have copies of these files.
+ * @throws AppError `BACKUP_OF_VALIDATOR`, `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`,
+ * `FILE_NOT_READABLE`, and the errors of {@link writeBackup}
+ */
+export async function saveBackup(
+  opened: OpenHome | OpenNetwork,
+  path: string,
+  passphrase: string,
+  options: BackupWatch & {
+    readonly ciphertexts?: boolean;
+    readonly cost?: PassphraseCost;
+    /** Whether the user agreed to overwrite any file at `path`. */
+    readonly replaces?: boolean;
+  } = {},
+): Promise<{ bytes: number; summary: BackupSummary }> {
+  requireAcceptablePassphrase(passphrase);
+  const { signal, onProgress, ciphertexts = true, cost } = options;
+  const createdAtMs = systemClock.nowMs();
+  const staging = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
+  try {
+    const { owner, documents, sources: found } = await contentOf(opened, staging);
+    const { kind } = owner;
+    if (kind === 'validator') throw ofValidator();
+    if (!options.replaces) await requireReplaceable(path, passphrase, owner.homeKey);
+    // Skip files that `isBackupPath` rejects. Such files are incomplete or do not belong to Vouchsafe.
+    const sources = found.filter(
+      (source) => isBackupPath(kind, source.path) && (ciphertexts || !/(^|\/)(ciphertexts|artifacts)\//.test(source.path)),
+    );
+    const network = sources.find((source) => source.path === networkFile)?.place;
+    if (network === undefined || !existsSync(network)) throw notWhole();
+    readNetworkFile(await textFile(network, say`the file of the network`));
+    const inputs = [...documents];
+    const sizes = await Promise.all(sources.map(async ({ place }) => (await stat(place)).size));
+    const total = sizes.reduce((sum, size) => sum + size, 0);
+    let done = 0;
+    for (const source of sources) {
+      const { size, sha256 } = await digestOf(source.place, (bytes) => {
+        signal?.throwIfAborted();
+        done += bytes;
+        onProgress?.({ step: 'read', done, total });
+      });
+      inputs.push({ path: source.path, size, sha256, bytes: () => createReadStream(source.place) });
+    }
+    const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, createdAtMs }, inputs, {
+      signal,
+      ...(cost ? { cost } : {}),
+      onProgress: (written, all) => onProgress?.({ step: 'write', done: written, total: all }),
+    });
+    await notePkgBackup(kind, opened.folder, { path, savedAtMs: createdAtMs });
+    return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
+  } finally {
+    await rm(staging, { recursive: true, force: true });
+  }
+}
+
+/** Reads only the manifest of a backup. @throws the errors of {@link readBackup} */
+export async function readBackupManifest(file: string, passphrase: string): Promise<BackupManifest> {
+  const found = new Error('reading stopped after the manifest');
+  let manifest: BackupManifest | undefined;
+  const sink: BackupSink = {
+    begin: async (read) => {
+      manifest = read;
+      throw found;
+    },
+    file: async () => undefined,
+  };
+  await readBackup(file, passphrase, sink).catch((error: unknown) => {
+    if (error !== found) throw error;
+  });
+  return manifest as BackupManifest;
+}
+
+/** Throws if a file exists at `path`, unless that file is an earlier backup of the same home. */
+async function requireReplaceable(path: string, passphrase: string, homeKey: Hex): Promise<void> {
+  if (!existsSync(path)) return;
+  const known = await readBackupManifest(path, passphrase).catch((error: unknown) => {
+    if (error instanceof AppError) return undefined; // The file is not a backup, or has another passphrase.
+    throw error;
+  });
+  if (known?.homeKey === homeKey) return;
+  throw new AppError(
+    'BACKUP_PLACE_OCCUPIED',
+    {
+      what: say`${path} already exists, and is not a backup of this home with this passphrase.`,
+      consequence: 'It was not changed, and no backup was made.',
+      remedy: 'Choose another name, or move the file away first.',
+    },
+    { data: { path } },
+  );
+}
+
+/** Verifies a whole backup without writing anything. @throws AppError `BACKUP_CONTENT_INVALID`, and the errors of {@link readBackup} */
+export async function rehearseBackup(file: string, passphrase: string, options: BackupWatch = {}): Promise<BackupSummary> {
+  const sink: BackupSink = {
+    begin: async () => undefined,
+    file: async (entry, bytes, manifest) => {
+      for await (const _ of verified(entry, bytes, manifest));
+    },
+  };
+  const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+  return summaryOf(kindOfBackup(manifest), manifest);
+}
+
+/**
+ * Restores a backup into the folder `targetHome`, which must be empty or absent. `lock` is the passphrase or key for the restored home.
+ * @throws AppError `HOME_FOLDER_OCCUPIED`, `DISK_FULL`, `DISK_NOT_WRITABLE`, and the errors of {@link readBackup}
+ */
+export async function restoreBackup(
+  file: string,
+  passphrase: string,
+  targetHome: string,
+  lock: DocumentLock,
+  options: BackupWatch = {},
+): Promise<BackupSummary> {
+  if ('passphrase' in lock) requireAcceptablePassphrase(lock.passphrase);
+  const target = await behindLinks(resolve(targetHome));
+  await requireEmpty(target);
+  const parent = dirname(target);
+  const partial = join(parent, `.${basename(target)}${restoringSuffix}`);
+  const sink: BackupSink = {
+    begin: async (manifest) => {
+      await writing(parent, () => mkdir(parent, { recursive: true, mode: 0o700 }));
+      const bytes = manifest.files.reduce((sum, entry) => sum + entry.size * placesOf(entry, manifest).length, 0);
+      await requireRoom(parent, bytes + spareBytes);
+      await rm(partial, { recursive: true, force: true });
+      await writing(partial, () => mkdir(partial, { mode: 0o700 }));
+    },
+    file: (entry, bytes, manifest) =>
+      writeEntry(
+        placesOf(entry, manifest).map((place) => join(partial, place)),
+        isImmutable(entry),
+        verified(entry, bytes, manifest),
+      ),
+  };
+  try {
+    const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+    const homes = manifest.version === 3 ? Object.entries(manifest.homes) : [['', manifest.homeKey] as const];
+    for (const [name, key] of homes) {
+      const home = join(partial, name);
+      if (isValidatorHome(name)) await beginVotes(home, fromHex(key));
+      await HomeStore.adopt(home, lock, fromHex(key));
+    }
+    const kind = kindOfBackup(manifest);
+    await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
+    for (const folder of foldersOf(manifest)) await flushFolder(join(partial, folder));
+    await requireEmpty(target);
+    await writing(target, async () => {
+      if (existsSync(target)) await rmdir(target);
+      await renameDurably(partial, target);
+    });
+    if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);
+    return summaryOf(kind, manifest);
+  } finally {
+    await rm(partial, { recursive: true, force: true });
+  }
+}
+
+/** If the backup of `folder` contains a PKG, adds the backup to that PKG's list of known backups. */
+async function notePkgBackup(kind: BackupSummary['kind'], folder: string, backup: KnownBackup): Promise<void> {
+  if (kind === 'pkg' || kind === 'network') await noteBackup(kind === 'pkg' ? folder : join(folder, 'pkg'), backup);
+}
+
+async function beginVotes(home: string, key: Uint8Array): Promise<void> {
+  await HomeStore.adopt(home, { key }, key);
+  const store = await HomeStore.open(home, { key });
+  try {
+    await beginVotesAnew(homeDocuments(store), home, systemRandom);
+  } finally {
+    await store.close();
+  }
+}
+
+/**
+ * Copies the network file and the genesis document from a restored operator's home to its parent folder.
+ * The operator's commands look for both files there.
+ * Does not overwrite existing files.
+ */
+async function placeNetworkFiles(home: string): Promise<void> {
+  for (const name of networkFiles) {
+    const place = join(dirname(home), name);
+    if (existsSync(join(home, name)) && !existsSync(place)) await writeFileAtomically(place, await readFile(join(home, name)));
+  }
+}
+
+function watchOf({ signal, onProgress }: BackupWatch): BackupOptions {
+  return { signal, onProgress: (done, total) => onProgress?.({ step: 'verify', done, total }) };
+}
+
+function summaryOf(
+  kind: HomeKind,
+  { createdAtMs, files }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[] },
+): BackupSummary {
+  /** Counts the different names in all folders called `folder`. Copies count once, because all proxies store the same ciphertexts. */
+  const distinct = (folder: string): number =>
+    new Set(files.flatMap(({ path }) => new RegExp(`(?:^|/)${folder}/([^/]+)`).exec(path)?.[1] ?? [])).size;
+  return {
+    kind,
+    createdAtMs,
+    files: files.length,
+    bytes: files.reduce((sum, { size }) => sum + size, 0),
+    documents: distinct('documents'),
+    datasets: distinct('datasets'),
+    received: distinct('received'),
+    ciphertexts: distinct('ciphertexts'),
+  };
+}
+
+async function digestOf(path: string, onRead: (bytes: number) => void): Promise<{ size: number; sha256: Hex }> {
+  const hash = createHash('sha256');
+  let size = 0;
+  for await (const piece of fileSource(path)) {
+    hash.update(piece);
+    size += piece.length;
+    onRead(piece.length);
+  }
+  return { size, sha256: toHex(hash.digest()) };
+}
+
+/**
+ * Yields the bytes of a file. If the file is a sealed document or the network file, also validates its content after the last byte.
+ * If the content is invalid, the generator throws, and the backup is refused.
+ */
+async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>, manifest: BackupManifest): AsyncGenerator<Uint8Array> {
+  const document = documentAt(path);
+  if (document === null && basename(path) !== networkFile) {
+    yield* bytes;
+    return;
+  }
+  const pieces: Uint8Array[] = [];
+  for await (const piece of bytes) {
+    pieces.push(piece);
+    yield piece;
+  }
+  const whole = concatBytes(...pieces);
+  if (document !== null) await openDocument(systemSealing, document.name, { key: fromHex(keyOfDocuments(manifest, path) as Hex) }, whole);
+  else readNetworkFile(new TextDecoder().decode(whole));
+}
+
+function isImmutable({ path }: BackupEntry): boolean {
+  return path.startsWith('datasets/') || path.startsWith('received/');
+}
+
+/** Returns the paths to which a file is restored. In a network, every validator gets a copy of the ledger. */
+function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
+  const document = documentAt(path);
+  if (document !== null) return [join(document.home, documentFile(document.name))];
+  if (manifest.version !== 3 || !path.startsWith('ledger/')) return [path];
+  return Object.keys(manifest.homes)
+    .filter(isValidatorHome)
+    .map((home) => join(home, path));
+}
+
+/** Lists the folders of the restored home, with subfolders before their parents. */
+function foldersOf(manifest: BackupManifest): string[] {
+  const folders = new Set(['.']);
+  for (const entry of manifest.files)
+    for (const place of placesOf(entry, manifest))
+      for (let folder = dirname(place); folder !== '.'; folder = dirname(folder)) folders.add(folder);
+  return [...folders].sort((left, right) => right.length - left.length);
+}
+
+async function writeEntry(paths: readonly string[], immutable: boolean, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+  const files = new Map<string, FileHandle>();
+  try {
+    for (const path of paths) {
+      await writing(path, () => mkdir(dirname(path), { recursive: true, mode: 0o700 }));
+      files.set(path, await writing(path, () => open(path, 'wx', immutable ? 0o400 : 0o600)));
+    }
+    for await (const piece of bytes) for (const [path, file] of files) await writing(path, () => file.writeFile(piece));
+    for (const [path, file] of files) await writing(path, () => file.sync());
+  } finally {
+    for (const file of files.values()) await file.close();
+  }
+}
+
+async function requireEmpty(folder: string): Promise<void> {
+  let names: string[];
+  try {
+    names = await readdir(folder);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
+    names = [folder];
+  }
+  if (names.length === 0) return;
+  throw new AppError(
+    'HOME_FOLDER_OCCUPIED',
+    {
+      what: say`${folder} holds other files already, or is not a folder.`,
+      consequence: 'Nothing was restored and nothing was changed.',
+      remedy: 'Choose a folder that is empty or does not exist yet.',
+    },
+    { data: { folder } },
+  );
+}
+
+async function requireRoom(folder: string, bytes: number): Promise<void> {
+  const disk = await statfs(folder);
+  if (disk.bavail * disk.bsize >= bytes) return;
+  throw new AppError(
+    'DISK_FULL',
+    {
+      what: say`The restore needs ${bytes} bytes, but the disk of ${folder} has less free space.`,
+      consequence: 'Nothing was restored, and the backup was not changed.',
+      remedy: 'Free space or choose another folder, then restore it again.',
+    },
+    { data: { path: folder, bytes } },
+  );
+}
+
+function ofValidator(): AppError {
+  return new AppError('BACKUP_OF_VALIDATOR', {
+    what: 'A validator cannot be backed up. A validator restored from an old copy could vote twice, which counts as fraud.',
+    consequence: 'No backup was made. The other validators have all of its blocks.',
+    remedy: 'If a validator is lost, create a new one with `vouchsafe validator init`. Then run `vouchsafe network members replace`.',
+  });
+}

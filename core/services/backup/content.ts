@@ -1,0 +1,282 @@
+/**
+ * Selects the files for the backup of a home, or of all homes of a network.
+ * Files that can change during the backup are copied first, so that the backup is consistent.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { basename, dirname, join, resolve } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { z } from 'zod';
+import { systemSealing } from '../../adapters/home/argon2id.ts';
+import type { BackupInput, BackupOwner } from '../../adapters/home/backup-file.ts';
+import { type HomeKind, isValidatorHome } from '../../adapters/home/backup-manifest.ts';
+import type { HomeStore } from '../../adapters/home/home-store.ts';
+import { copyServiceDatabase } from '../../adapters/home/service-database.ts';
+import { copyLedger, openLedgerFolder } from '../../adapters/ledger/ledger-folder.ts';
+import { writing } from '../../adapters/system/atomic-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { openDocument } from '../../crypto/sealed-document.ts';
+import { decodeHeadRecord } from '../../ledger/head-record.ts';
+import { headKey, type LedgerStore } from '../../ledger/ledger-store.ts';
+import { artifactsOf, networkFolders } from '../network/folders.ts';
+
+export type OpenHome = Pick<HomeStore, 'folder' | 'snapshot'>;
+
+/** All homes of a network. */
+export interface OpenNetwork {
+  readonly folder: string;
+  /** Keyed by folder name. */
+  readonly homes: ReadonlyMap<string, OpenHome>;
+  readonly copyRunning: CopyRunning;
+}
+
+/**
+ * Asks a running validator to copy its ledger to a new folder.
+ * The validator must make the copy itself, because no other process can open its database while it runs.
+ * Returns false if no validator is running.
+ */
+export type CopyRunning = (folder: string) => Promise<boolean>;
+
+/** A file to save, with its path in the backup and its path on disk. */
+interface Source {
+  readonly path: string;
+  readonly place: string;
+}
+
+interface Content {
+  readonly owner: Omit<BackupOwner, 'kind'> & { readonly kind: HomeKind | 'validator' };
+  readonly documents: readonly BackupInput[];
+  readonly sources: readonly Source[];
+}
+
+export const networkFile = 'network.json';
+/** The files that an operator needs from the network's folder. */
+export const networkFiles = [networkFile, 'genesis.json'];
+const serviceFile = 'service.json';
+/** The fields of `service.json` that a backup needs. */
+const serviceShape = z.looseObject({
+  service: z.enum(['validator', 'pkg', 'proxy']),
+  artifactsFolder: z.string().optional(),
+  card: z.unknown().optional(),
+});
+/** The interval at which the backup checks whether a finished import has renamed the dataset's folder. */
+const settleMs = 100;
+const settleAttempts = 50;
+/** Suffix of a dataset's folder during the import. */
+const importSuffix = '.import';
+
+/**
+ * Lists the files to save. Files that can change are copied to the new folder `staging`.
+ * @throws AppError `BACKUP_OF_RUNNING_NETWORK`, `BACKUP_NOT_A_PERSONS_HOME`, `SEALED_DAMAGED`
+ */
+export function contentOf(opened: OpenHome | OpenNetwork, staging: string): Promise<Content> {
+  return 'homes' in opened ? contentOfNetwork(opened, staging) : contentOfHome(opened, staging);
+}
+
+async function contentOfHome(home: OpenHome, staging: string): Promise<Content> {
+  const { key, documents } = await home.snapshot();
+  try {
+    const kind = await kindOfHome(home.folder, documents);
+    const inputs: BackupInput[] = [];
+    for (const [name, sealed] of documents) {
+      // Check that each document can be decrypted. Otherwise the backup of a damaged home could overwrite a good backup.
+      await openDocument(systemSealing, name, { key }, sealed);
+      inputs.push({
+        path: `documents/${name}`,
+        size: sealed.length,
+        sha256: toHex(createHash('sha256').update(sealed).digest()),
+        bytes: async function* () {
+          yield sealed;
+        },
+      });
+    }
+    const sources = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
+    return { owner: { kind, homeKey: toHex(key) }, documents: inputs, sources };
+  } finally {
+    key.fill(0);
+  }
+}
+
+/**
+ * Lists the files to save for a whole network. Each home gets its own folder in the backup.
+ * Three things are saved only once, at the top level: the ledger, the proving keys, and the operator's copy of the network's files.
+ */
+async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, staging: string): Promise<Content> {
+  const keys: Record<string, Hex> = {};
+  const documents: BackupInput[] = [];
+  const sources = new Map<string, Source>();
+  for (const [name, home] of homes) {
+    const content = await contentOfHome(home, join(staging, name));
+    keys[name] = content.owner.homeKey;
+    documents.push(...content.documents.map((input) => ({ ...input, path: `${name}/${input.path}` })));
+    for (const { path, place } of content.sources) {
+      const isShared = content.owner.kind === 'operator' || path.startsWith('artifacts/');
+      const shared = isShared ? path : `${name}/${path}`;
+      sources.set(shared, { path: shared, place });
+    }
+  }
+  const validators = [...homes.keys()].filter(isValidatorHome);
+  if (validators.length > 0) {
+    // Copy the ledger last, so that it contains every block that the saved services have seen.
+    const ledger = join(staging, 'ledger');
+    if (!(await copyRunning(ledger))) await copyStopped(folder, validators, ledger);
+    for (const source of await filesIn(staging, 'ledger')) sources.set(source.path, source);
+  }
+  return { owner: { kind: 'network', homeKey: keys.operator as Hex, homes: keys }, documents, sources: [...sources.values()] };
+}
+
+/** Copies the ledger of the validator with the longest chain. @throws AppError `BACKUP_OF_RUNNING_NETWORK` */
+async function copyStopped(network: string, validators: readonly string[], target: string): Promise<void> {
+  const using = async <Result>(validator: string, work: (ledger: LedgerStore) => Result | Promise<Result>): Promise<Result> => {
+    const ledger = await openLedgerFolder(join(network, validator, 'ledger')).catch((error: unknown) => {
+      throw isAppError(error, 'LEDGER_FOLDER_LOCKED') ? networkRuns(network) : error;
+    });
+    try {
+      return await work(ledger);
+    } finally {
+      await ledger.close();
+    }
+  };
+  let highest = { validator: validators[0] as string, height: -1 };
+  for (const validator of validators) {
+    const head = await using(validator, (ledger) => ledger.get(headKey)).catch((error: unknown) => {
+      if (isAppError(error, 'LEDGER_STORE_CORRUPT')) return null;
+      throw error;
+    });
+    // Skip a damaged ledger, because one intact ledger is enough. If all ledgers are damaged, the copying below fails.
+    if (head === null) continue;
+    const height = head === undefined ? 0 : decodeHeadRecord(head).height;
+    if (height > highest.height) highest = { validator, height };
+  }
+  await using(highest.validator, (ledger) => copyLedger(ledger, target));
+}
+
+/** @throws AppError `BACKUP_NOT_A_PERSONS_HOME` */
+async function kindOfHome(home: string, documents: ReadonlyMap<string, unknown>): Promise<Exclude<HomeKind, 'network'> | 'validator'> {
+  if (documents.has('identity') && existsSync(join(home, networkFile))) return 'person';
+  if (documents.has('operator')) return 'operator';
+  const service = existsSync(join(home, serviceFile)) ? (await descriptionIn(home)).service : undefined;
+  if (service === undefined) throw notWhole();
+  return service;
+}
+
+async function descriptionIn(home: string): Promise<z.infer<typeof serviceShape>> {
+  try {
+    return serviceShape.parse(JSON.parse(await textFile(join(home, serviceFile), say`the description of a service`)));
+  } catch (cause) {
+    if (cause instanceof AppError) throw cause;
+    throw new AppError(
+      'HOME_NOT_A_SERVICE',
+      {
+        what: say`${home} is not the home of a service: its service.json is missing or malformed.`,
+        consequence: 'No backup was made.',
+        remedy:
+          'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
+      },
+      { data: { home }, cause },
+    );
+  }
+}
+
+/** Waits for imports that are just finishing. An import first saves the dataset's document and then renames the dataset's folder. */
+async function settled(home: string, documents: readonly string[]): Promise<void> {
+  const datasets = documents
+    .filter((name) => name.startsWith('dataset-'))
+    .map((name) => join(home, 'datasets', name.slice('dataset-'.length)));
+  for (let attempt = 0; attempt < settleAttempts && datasets.some((folder) => existsSync(folder + importSuffix)); attempt++)
+    await wait(settleMs);
+}
+
+/** Lists the files of a person's home, excluding the sealed documents. */
+async function personsFiles(home: string, documents: ReadonlyMap<string, unknown>): Promise<Source[]> {
+  await settled(home, [...documents.keys()]);
+  const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }, ...(await filesIn(home, 'ciphertexts'))];
+  for (const kind of ['datasets', 'received'])
+    for (const folder of await namesIn(join(home, kind))) {
+      // An interrupted import counts as complete if the dataset's document was saved.
+      // The folder of such an import would be renamed at the next use of the home, so save the folder under its final name.
+      const name = folder.endsWith(importSuffix) ? folder.slice(0, -importSuffix.length) : folder;
+      if (name !== folder && !documents.has(`dataset-${name}`)) continue;
+      for (const file of await namesIn(join(home, kind, folder)))
+        found.push({ path: `${kind}/${name}/${file}`, place: join(home, kind, folder, file) });
+    }
+  return found;
+}
+
+/**
+ * Lists the files of an operator's or service's home, excluding the sealed documents.
+ * Files that can change are first copied to the new folder `staging`.
+ */
+async function servicesFiles(home: string, kind: 'operator' | 'pkg' | 'proxy' | 'validator', staging: string): Promise<Source[]> {
+  // The operator's home has only sealed documents. The network's files are normally in the home's parent folder.
+  if (kind === 'operator')
+    return networkFiles.flatMap((path) => {
+      const place = [dirname(resolve(home)), home].map((folder) => join(folder, path)).find((candidate) => existsSync(candidate));
+      return place === undefined ? [] : [{ path, place }];
+    });
+  if (kind === 'validator') return [serviceFile, 'genesis.json'].map((path) => ({ path, place: join(home, path) }));
+  await writing(staging, () => mkdir(staging, { recursive: true, mode: 0o700 }));
+  const found: Source[] = [{ path: networkFile, place: join(home, networkFile) }];
+  const database = `${kind}.sqlite`;
+  if (existsSync(join(home, database))) {
+    await copyServiceDatabase(join(home, database), join(staging, database));
+    found.push({ path: database, place: join(staging, database) });
+  }
+  const description = await descriptionIn(home);
+  const { artifactsFolder, card } = description;
+  if (card !== undefined && !existsSync(join(home, networkFile))) throw notJoined();
+  if (artifactsFolder !== undefined) {
+    const folder = artifactsOf(home, artifactsFolder);
+    found.push(
+      ...(await filesIn(dirname(folder), basename(folder))).map(({ path, place }) => ({ path: `artifacts/${basename(path)}`, place })),
+    );
+  }
+  // A restored proxy keeps the proving keys inside its own home, so the saved `service.json` must point to that folder.
+  const restored = artifactsFolder === undefined ? description : { ...description, artifactsFolder: 'artifacts' };
+  await writing(staging, () => writeFile(join(staging, serviceFile), `${JSON.stringify(restored, null, 2)}\n`));
+  return [...found, { path: serviceFile, place: join(staging, serviceFile) }, ...(await filesIn(home, 'ciphertexts'))];
+}
+
+async function filesIn(home: string, folder: string): Promise<Source[]> {
+  return (await namesIn(join(home, folder))).map((name) => ({ path: `${folder}/${name}`, place: join(home, folder, name) }));
+}
+
+/** Returns an empty list if the folder does not exist. */
+export async function namesIn(folder: string): Promise<string[]> {
+  try {
+    return (await readdir(folder)).sort();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw error;
+  }
+}
+
+function networkRuns(folder: string): AppError {
+  const { operator, pkg } = networkFolders(folder, { proxies: 0, groups: [] });
+  return new AppError('BACKUP_OF_RUNNING_NETWORK', {
+    what: say`The network in ${folder} is running. Its chain can be saved only when the validators are stopped.`,
+    consequence: 'No backup was made.',
+    remedy: say`Stop the network and repeat the backup. While the network runs, you can save ${operator}, ${pkg} and each storage node separately.`,
+  });
+}
+
+function notJoined(): AppError {
+  return new AppError('BACKUP_BEFORE_JOINING', {
+    what: 'This authority has not joined a network yet.',
+    consequence: 'No backup was made.',
+    remedy: 'Save the backup after the authority has joined and holds its share.',
+  });
+}
+
+export function notWhole(): AppError {
+  return new AppError('BACKUP_NOT_A_PERSONS_HOME', {
+    what: 'This home holds no keys yet, because its creation was interrupted.',
+    consequence: 'No backup was made, because the home has nothing to save.',
+    remedy: 'Repeat the command that created it, which resumes where it stopped. Then save the backup.',
+  });
+}

@@ -1,0 +1,137 @@
+/**
+ * Authenticates an HTTP request: checks the signature, marks the nonce as used, and applies the signer's rate limit.
+ * For every request from a pseudonym, the service reads the pseudonym's key from the chain's final blocks.
+ * A revocation therefore takes effect at once.
+ */
+import type { FastifyRequest } from 'fastify';
+import { bodyBytes, takeFromRate } from '../../adapters/http/http-service.ts';
+import { type RateLimit, RateLimiter } from '../../adapters/http/rate-limiter.ts';
+import type { ReplayStore } from '../../adapters/http/replay-store.ts';
+import {
+  isSignedBy,
+  readSignatureClaim,
+  requireSignedDigest,
+  type SignableRequest,
+  signatureWindowMs,
+} from '../../adapters/http/request-signature.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { Clock } from '../../base/ports.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+
+/** The conditions that a signer must meet. */
+export interface EntityTerms {
+  /** Bit mask of roles. The signer needs at least one of these roles, unless the mask is 0. */
+  readonly roles: number;
+  /** Whether to accept an expired pseudonym. An expired pseudonym may still fetch the keys of its own datasets and purchases. */
+  readonly expiredAllowed: boolean;
+  /** Whether to accept a revoked pseudonym. A revoked pseudonym may still fetch the data that it bought. */
+  readonly revokedAllowed?: boolean;
+  /** Set if the body has not been read yet. The route must then check the body later with {@link requireSignedBody}. */
+  readonly bodyFollows?: boolean;
+}
+
+interface RequestAuthenticationOptions {
+  readonly serviceName: Sentence;
+  readonly clock: Clock;
+  readonly replays: ReplayStore;
+  /** The rate limit per signer. */
+  readonly signerRate: RateLimit;
+}
+
+export class RequestAuthentication {
+  readonly #options: RequestAuthenticationOptions;
+  readonly #limiter: RateLimiter;
+
+  constructor(options: RequestAuthenticationOptions) {
+    this.#options = options;
+    this.#limiter = new RateLimiter(options.signerRate, options.clock);
+  }
+
+  /**
+   * Authenticates a request and returns the signer's key id. `keyOf` must return the Ed25519 key for a key id, or throw.
+   * @throws AppError `REQUEST_*`
+   */
+  async signer(request: FastifyRequest, keyOf: (keyId: Hex) => Promise<Hex> | Hex, bodyFollows = false): Promise<Hex> {
+    const { clock, replays, serviceName } = this.#options;
+    const signed = signable(request);
+    const claim = readSignatureClaim(signed, clock);
+    const key = await keyOf(claim.keyId);
+    if (!(await isSignedBy(signed, key)))
+      throw new AppError('REQUEST_SIGNATURE_INVALID', {
+        what: 'The signature is not valid for this request and key.',
+        consequence: 'The request was refused and changed nothing.',
+        remedy: 'Send the request again. If this repeats, your request key differs from the key that was enrolled for the pseudonym.',
+      });
+    if (!bodyFollows) requireSignedDigest(signed);
+    takeFromRate(this.#limiter, claim.keyId, serviceName);
+    // Mark the nonce as used before handling the request. If a copy of the request arrives meanwhile, the service refuses the copy.
+    if (!replays.admit(claim.keyId, claim.nonce, claim.createdMs + 2 * signatureWindowMs, clock.nowMs()))
+      throw new AppError('REQUEST_REPLAYED', {
+        what: 'The request was received before.',
+        consequence: 'This copy was refused and changed nothing. The first request is not affected.',
+        remedy: 'Sign a new request. If you did not send the request twice, somebody else has replayed it.',
+      });
+    return claim.keyId;
+  }
+
+  /** Authenticates a request and returns the enrolled pseudonym that signed it. Throws if the pseudonym does not meet `terms`. */
+  async entity(request: FastifyRequest, chain: ChainReader, terms: EntityTerms): Promise<ChainEntity> {
+    let found: ChainEntity | null = null;
+    await this.signer(
+      request,
+      async (keyId) => {
+        found = keyId.length === 42 ? await chain.entity(keyId) : null;
+        if (found === null)
+          throw new AppError('REQUEST_KEY_UNKNOWN', {
+            what: say`The signer ${keyId} is not recorded as an enrolled pseudonym.`,
+            consequence: 'The request was refused and changed nothing.',
+            remedy: 'Enrol the pseudonym and wait until the enrolment is final.',
+          });
+        return found.requestKey;
+      },
+      terms.bodyFollows,
+    );
+    // The cast is needed because the compiler does not see the assignment in the callback.
+    const entity = found as unknown as ChainEntity;
+    if (entity.revoked && terms.revokedAllowed !== true) throw enrolmentRevoked();
+    if (!terms.expiredAllowed && BigInt(Math.floor(this.#options.clock.nowMs() / 1000)) > entity.expiry)
+      throw new AppError('REQUEST_ENROLMENT_EXPIRED', {
+        what: 'The enrolment of this pseudonym has expired.',
+        consequence: 'The request was refused and changed nothing. Your data stays yours, and you can still get its keys.',
+        remedy: 'Enrol the pseudonym again.',
+      });
+    if (terms.roles !== 0 && (entity.roles & terms.roles) === 0)
+      throw new AppError('REQUEST_ROLE_MISSING', {
+        what: 'This pseudonym is not enrolled for the role that the request needs.',
+        consequence: 'The request was refused and changed nothing.',
+        remedy: 'Use a pseudonym with that role, or apply for it at the PKG.',
+      });
+    return entity;
+  }
+}
+
+export function enrolmentRevoked(): AppError {
+  return new AppError('REQUEST_ENROLMENT_REVOKED', {
+    what: 'The enrolment of this pseudonym was revoked.',
+    consequence: 'The request was refused and changed nothing.',
+    remedy: "Ask the PKG's operator for the reason.",
+  });
+}
+
+/** Checks the request's body against the digest that the sender signed. Routes need this if they authenticate before reading the body. */
+export function requireSignedBody(request: FastifyRequest): void {
+  requireSignedDigest(signable(request));
+}
+
+function signable(request: FastifyRequest): SignableRequest {
+  const headers: Record<string, string> = {};
+  for (const [name, value] of Object.entries(request.headers)) if (typeof value === 'string') headers[name] = value;
+  return {
+    method: request.method,
+    url: `${request.protocol}://${request.headers.host}${request.raw.url}`,
+    headers,
+    body: bodyBytes(request),
+  };
+}

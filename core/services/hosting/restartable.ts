@@ -1,0 +1,30 @@
+/** Lets a service restart while its process keeps running. The home stays unlocked, so nobody has to enter the passphrase again. */
+import { takeTurns } from '../../base/in-turn.ts';
+
+interface Stoppable {
+  stop(): Promise<void>;
+}
+
+/** Runs `start`, and runs it again when the service calls `restart`. `onFailure` receives the error of a failed restart. */
+export async function startRestartable<Service extends Stoppable>(
+  start: (restart: () => void) => Promise<Service>,
+  onFailure: (error: unknown) => void,
+): Promise<Stoppable & { current(): Promise<Service> }> {
+  const inTurn = takeTurns();
+  let service: Service;
+  let isRunning = false;
+  const begin = async () => {
+    service = await start(() => void inTurn(restart).catch(onFailure));
+    isRunning = true;
+  };
+  const end = async () => {
+    if (!isRunning) return;
+    isRunning = false;
+    await service.stop();
+  };
+  const restart = async (): Promise<void> => {
+    if (isRunning) await end().then(begin);
+  };
+  await inTurn(begin);
+  return { current: () => inTurn(async () => service), stop: () => inTurn(end) };
+}

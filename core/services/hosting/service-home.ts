@@ -1,0 +1,361 @@
+/**
+ * Starts a service from its home folder. In that folder, `service.json` specifies the kind of service and the listen address.
+ * `network.json` describes the network. A validator has `genesis.json` instead. The service's keys are stored in sealed documents.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { createEthersChainReader } from '../../adapters/chain/ethers-chain-reader.ts';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { createEthersMarkets } from '../../adapters/chain/ethers-trade.ts';
+import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/http-service.ts';
+import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import type { ProposedBlocks } from '../../adapters/validator/proposed-blocks.ts';
+import type { OrderingEvent, OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, utf8 } from '../../base/bytes.ts';
+import type { Clock } from '../../base/ports.ts';
+import { say } from '../../base/sentence.ts';
+import type { Verify } from '../../consensus/signing.ts';
+import { createMclEngine } from '../../crypto/mcl-engine.ts';
+import { decodePublicParameters } from '../../crypto/scheme-encodings.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { withJudges } from '../../sharing/authorities/judges.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import { authorityCard, serviceUrl } from '../../sharing/network-file.ts';
+import { startKeeper } from '../authority/keeper-client.ts';
+import type { Keeper } from '../authority/share-keeper.ts';
+import { copyCeremonyFiles } from '../ceremony/key-copies.ts';
+import { sealedCertificate } from '../network/certificates.ts';
+import { artifactsOf } from '../network/folders.ts';
+import { FollowedNetwork } from '../network/following.ts';
+import { networkIn } from '../network/renewal.ts';
+import type { ProxyStorage } from '../proxy/proxy.ts';
+import type { ValidatorConfig } from '../validator/validator.ts';
+import { startRestartable } from './restartable.ts';
+
+const listen = z.strictObject({
+  host: z.string().max(255),
+  port: z.int().min(0).max(65535),
+  /** Names under which clients reach the service, for example behind a reverse proxy that speaks TLS. */
+  publicHosts: z.array(z.string().max(261)).max(16).readonly().optional(),
+  /**
+   * The TLS certificate for serving other machines.
+   * The value is either the paths of the certificate and its private key, or `sealed` for the certificate that is stored in the home.
+   */
+  tls: z
+    .strictObject({ certificate: z.string().max(4096), privateKey: z.string().max(4096) })
+    .or(z.literal('sealed'))
+    .optional(),
+});
+/** The listen address in `service.json`. */
+export type ServicePlace = z.infer<typeof listen>;
+const serviceSchema = z.discriminatedUnion('service', [
+  z.strictObject({
+    version: z.literal(1),
+    service: z.literal('validator'),
+    listen,
+    /** The local address on which this validator listens for other validators. They find its public address in `genesis.json`. */
+    listenForPeers: z.strictObject({ host: z.string().max(255), port: z.int().min(0).max(65535) }),
+  }),
+  z.strictObject({
+    version: z.literal(1),
+    service: z.literal('pkg'),
+    listen,
+    operatorKey: hexOfLength(32),
+    /** The authority's name, URL and public keys. Set only if the authority was created on its own, before it joined a network. */
+    card: authorityCard.optional(),
+    /** If set, the authority reads the chain only through this node. Otherwise it uses the nodes that the network file lists. */
+    rpcUrl: serviceUrl.optional(),
+  }),
+  z.strictObject({ version: z.literal(1), service: z.literal('proxy'), listen, artifactsFolder: z.string().max(4096) }),
+]);
+/** The content of `service.json`. */
+type ServiceDescription = z.infer<typeof serviceSchema>;
+/** Kinds of service that have a home. */
+export type ServiceName = ServiceDescription['service'];
+
+/** A running service. */
+export interface Running {
+  readonly name: ServiceName;
+  readonly url: string;
+  /** Proxies only. */
+  readonly storage?: () => Promise<ProxyStorage>;
+  /** Validators only. */
+  readonly status?: () => OrderingStatus;
+  /** Validators only. Writes a snapshot of the ledger to a new folder. */
+  readonly copyLedger?: (folder: string) => Promise<void>;
+  stop(): Promise<void>;
+}
+
+export async function writeServiceDescription(home: string, description: ServiceDescription): Promise<void> {
+  await writeFileAtomically(join(home, 'service.json'), utf8(`${JSON.stringify(serviceSchema.parse(description), null, 2)}\n`));
+}
+
+/** Reads `service.json`. @throws AppError `HOME_NOT_A_SERVICE` */
+export async function readServiceDescription(home: string): Promise<ServiceDescription> {
+  const path = join(home, 'service.json');
+  const parsed = existsSync(path) ? serviceSchema.safeParse(jsonOf(await textFile(path, say`the description of a service`))) : undefined;
+  if (parsed?.success) return parsed.data;
+  throw new AppError(
+    'HOME_NOT_A_SERVICE',
+    {
+      what: say`${home} is not the home of a service: its service.json is missing or malformed.`,
+      consequence: 'Nothing was started and nothing was changed.',
+      remedy:
+        'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
+    },
+    { data: { home } },
+  );
+}
+
+/** Starts the service in `home`. If an error later ends the running service, `onFailure` is called with that error. */
+export async function startService(
+  home: string,
+  lock: DocumentLock,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void = () => undefined,
+): Promise<Running> {
+  await readServiceDescription(home); // fail before the passphrase is checked
+  return startOpened(await HomeStore.open(home, lock), log, onFailure);
+}
+
+/**
+ * Starts a service from a home that is already open. This avoids unlocking the home again, which is slow.
+ * The home is closed when the service stops.
+ * @param blockClock The clock from which a validator takes the timestamps of its blocks.
+ */
+export async function startOpened(
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void = () => undefined,
+  blockClock: Clock = systemClock,
+): Promise<Running> {
+  try {
+    const description = await readServiceDescription(store.folder);
+    const running =
+      description.service === 'validator'
+        ? await startOrderingValidator(description, store, log, onFailure, blockClock)
+        : await startPkgOrProxy(description, store, log, onFailure);
+    // With TLS, the service listens on all interfaces, so report the URL with the host name from its certificate.
+    return description.listen.tls === undefined ? running : { ...running, url: addressFor(description.listen) };
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+/** All validators in this process use the same signature cache. */
+let verify: Verify | undefined;
+/** All validators in this process use the same cache of decoded blocks. */
+let blocks: ProposedBlocks | undefined;
+
+async function startOrderingValidator(
+  { listen, listenForPeers }: Extract<ServiceDescription, { service: 'validator' }>,
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void,
+  clock: Clock,
+): Promise<Running> {
+  const home = store.folder;
+  // Import on demand, so a process loads only the code of the services that it runs.
+  const { start } = await import('../validator/validator.ts');
+  const { startRbftOrdering } = await import('../../adapters/validator/rbft-ordering.ts');
+  const { rememberingVerifier } = await import('../../adapters/system/node-ed25519.ts');
+  const { openValidatorKeys } = await import('../validator/state.ts');
+  const document = await readGenesisFile(join(home, 'genesis.json'));
+  const keys = await openValidatorKeys(homeDocuments(store), home);
+  const { ProposedBlocks } = await import('../../adapters/validator/proposed-blocks.ts');
+  verify ??= rememberingVerifier();
+  const shared = verify;
+  const { replacingDamaged } = await import('../../adapters/ledger/ledger-folder.ts');
+  const config: ValidatorConfig = {
+    folder: join(home, 'ledger'),
+    genesis: document,
+    clock,
+    verify: shared,
+    ...(await listenAddress(listen, store)),
+    log: (line) => log({ event: 'validator', data: { line } }),
+    onFailure,
+    order: (ledger, { keccak256, store: ledgerStore, copyPlace, onFailure: onOrderingFailure }) => {
+      blocks ??= new ProposedBlocks(keccak256);
+      return startRbftOrdering({
+        ledger,
+        store: ledgerStore,
+        copyPlace,
+        folder: home,
+        keys,
+        validators: document.validators,
+        listen: listenForPeers,
+        keccak256,
+        blocks,
+        verify: shared,
+        onEvent: (event) => log({ event: event.kind, data: loggedOf(event) }),
+        onFailure: onOrderingFailure,
+      });
+    },
+  };
+  const validator = await replacingDamaged(
+    config.folder,
+    () => start(config),
+    (keptIn) => log({ event: 'ledger-damaged', data: { keptIn } }),
+  );
+  return {
+    name: 'validator',
+    status: () => validator.status() as OrderingStatus,
+    url: validator.rpcUrl,
+    copyLedger: (folder) => validator.copyLedger(folder),
+    stop: async () => {
+      await validator.stop();
+      await store.close();
+    },
+  };
+}
+
+async function listenAddress({ host, port, publicHosts, tls }: ServicePlace, store: HomeStore): Promise<ListenAddress> {
+  return { host, port, ...(publicHosts && { publicHosts }), ...(tls && { tls: tls === 'sealed' ? await sealedCertificate(store) : tls }) };
+}
+
+/** Returns the log fields of an event. Proofs of misbehaviour are left out, because the chain records them. */
+function loggedOf(event: OrderingEvent): Record<string, string | number> {
+  if (event.kind !== 'misbehaviour') return { ...event };
+  return { kind: event.evidence.kind, accused: event.accused, epoch: event.epoch };
+}
+
+type PkgOrProxy =
+  (Extract<ServiceDescription, { service: 'pkg' }> & { readonly keeper: Keeper }) | Extract<ServiceDescription, { service: 'proxy' }>;
+
+async function startPkgOrProxy(
+  description: Exclude<ServiceDescription, { service: 'validator' }>,
+  store: HomeStore,
+  log: ServiceLog,
+  onFailure: (error: unknown) => void,
+): Promise<Running> {
+  const kind = description.service === 'pkg' ? { ...description, keeper: startKeeper(store) } : description;
+  const stopKeeper = async () => (kind.service === 'pkg' ? kind.keeper.stop() : undefined);
+  const service = await startRestartable(
+    async (restart) => (await startWithoutNetwork(kind, store, log, restart)) ?? startInNetwork(kind, store, log, restart),
+    onFailure,
+  ).catch(async (error: unknown) => {
+    await stopKeeper();
+    throw error;
+  });
+  const { name, url, storage } = await service.current();
+  return {
+    name,
+    url,
+    ...(storage && { storage: async () => ((await service.current()).storage ?? storage)() }),
+    stop: () =>
+      service
+        .stop()
+        .finally(stopKeeper)
+        .finally(() => store.close()),
+  };
+}
+
+/** Starts an authority that has not joined a network. Returns null for any other service. */
+async function startWithoutNetwork(
+  description: PkgOrProxy,
+  store: HomeStore,
+  log: ServiceLog,
+  restart: () => void,
+): Promise<Running | null> {
+  const home = store.folder;
+  if (description.service !== 'pkg' || description.card === undefined || existsSync(join(home, 'network.json'))) return null;
+  const { startNewcomer } = await import('../authority/newcomer.ts');
+  const ports = { documents: homeDocuments(store), engine: await createMclEngine(), clock: systemClock, random: systemRandom, log };
+  const config = { ...description, ...ports, home, listen: await listenAddress(description.listen, store) };
+  return { name: 'pkg', ...(await startNewcomer(config, description.card, restart)) };
+}
+
+/**
+ * Starts a PKG or proxy that belongs to a network.
+ * If the PKG is later split into several authorities, the network gets a new `EntityRegistry`.
+ * The service then calls `restart`, because its chain readers cannot switch to another registry.
+ */
+async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: ServiceLog, restart: () => void): Promise<Running> {
+  const home = store.folder;
+  const rpcUrl = description.service === 'pkg' ? description.rpcUrl : undefined;
+  const followed = new FollowedNetwork(home, await networkIn(home), rpcUrl);
+  const { network } = followed;
+  const { chainId, confirmations } = network.chain;
+  const provider = providerOf(network, rpcUrl);
+  const engine = await createMclEngine();
+  const hasMarket = network.markets.length > 0;
+  const trade = createEthersMarkets(provider, followed);
+  const common = {
+    listen: await listenAddress(description.listen, store),
+    networkFile: () => followed.text,
+    home,
+    documents: homeDocuments(store),
+    engine,
+    chain: createEthersChainReader(provider, network.contracts, confirmations),
+    network: { chainId: BigInt(chainId), ...network.contracts },
+    clock: systemClock,
+    random: systemRandom,
+    log,
+  };
+  const shutDown = async (running: RunningService): Promise<void> => {
+    await followed.stop();
+    await running.stop();
+    provider.destroy();
+  };
+  const onRenewed = () => {
+    if (rpcUrl === undefined) provider.setNodes(followed.network.chain.rpcUrls);
+    if (followed.network.contracts.entityRegistry !== network.contracts.entityRegistry) restart();
+  };
+  if (description.service === 'pkg') {
+    const { startPkg } = await import('../authority/pkg/pkg.ts');
+    const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    const pkg = await startPkg({
+      ...common,
+      followed,
+      provider,
+      trade,
+      sender,
+      authorities: network.authorities ? createAuthoritiesReader(provider, network.authorities.contract, confirmations) : null,
+      operatorKey: description.operatorKey,
+      card: description.card,
+      keeper: description.keeper,
+      rpcUrl,
+    });
+    followed.start('pkg', log, onRenewed);
+    return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
+  }
+  const { startProxy } = await import('../proxy/proxy.ts');
+  const artifactsFolder = artifactsOf(home, description.artifactsFolder);
+  const missing = Object.entries(network.circuits)
+    .filter(([, files]) =>
+      [files.witnessCalculator, files.provingKey].some(({ sha256 }) => !existsSync(join(artifactsFolder, sha256.slice(2)))),
+    )
+    .map(([circuit]) => circuit);
+  if (missing.length > 0) log({ event: 'proving-keys-missing', data: { folder: artifactsFolder, circuits: missing.join(', ') } });
+  const proxy = await startProxy({
+    ...common,
+    chain: withJudges(common.chain, followed),
+    artifactsFolder,
+    ...(hasMarket && { sales: { trade } }),
+    parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
+  });
+  followed.start('proxy', log, onRenewed);
+  const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
+  return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };
+}
+
+/** Returns undefined for invalid JSON. */
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined; // the caller's schema reports the error
+  }
+}

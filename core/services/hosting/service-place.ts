@@ -1,0 +1,29 @@
+/** Chooses the listen address of a service that a company adds to a network. */
+import { type CertificateFiles, readCertificate } from '../../adapters/http/service-certificate.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ServicePlace } from './service-home.ts';
+
+export interface PlacePlan {
+  readonly port: number;
+  /**
+   * The host name under which other machines reach the service.
+   * Without `tls`, the service creates its own certificate authority (CA), and the network file pins the certificate of that CA.
+   */
+  readonly reach?: { readonly host: string; readonly tls?: CertificateFiles } | undefined;
+}
+
+/**
+ * Returns the service's listen address. If the port or the host is invalid, throws an AppError with the error code `code`.
+ * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`
+ */
+export function placeOf({ port, reach }: PlacePlan, code: string): ServicePlace {
+  const invalid = (what: Sentence) =>
+    new AppError(code, { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
+  if (!(port >= 1 && port <= 65_535)) throw invalid(say`The port must be a number from 1 to 65535.`);
+  if (reach === undefined) return { host: '127.0.0.1', port };
+  const address = /^[0-9A-Za-z.-]{1,253}$/.test(reach.host) ? URL.parse(`https://${reach.host}:${port}`) : null;
+  if (address === null) throw invalid(say`"${reach.host}" is neither the name of a machine nor an IPv4 address.`);
+  if (reach.tls !== undefined) readCertificate(reach.tls);
+  return { host: '0.0.0.0', port, publicHosts: [address.host], tls: reach.tls ?? 'sealed' };
+}

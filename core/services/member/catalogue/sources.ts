@@ -1,0 +1,27 @@
+/** Connects a member to the proxies that store the catalogue and the terms of use. */
+import type { AppError } from '../../../base/app-error.ts';
+import { retiredProxies } from '../../../sharing/network-proxies.ts';
+import { answersOf, failureToTell } from '../../../sharing/service-ports.ts';
+import type { CatalogueProxy } from '../../../sharing/trade/ports.ts';
+import type { Participant } from '../home/participant.ts';
+import { requireUpgraded, tradeTools } from '../trade/tools.ts';
+import type { CatalogueSources } from './reading.ts';
+
+/** @throws AppError `NETWORK_NOT_UPGRADED` */
+export function catalogueSources(participant: Participant, pseudonymIndex: number): CatalogueSources {
+  requireUpgraded(participant);
+  const { place, documents } = tradeTools(participant);
+  const keys = participant.keysOf(pseudonymIndex);
+  const retired = participant.proxies(keys, retiredProxies(participant.network));
+  return { place, documents, proxies: participant.proxies(keys), retired, quorum: 2 * place.market.threshold - 1 };
+}
+
+/** Sends a change to all proxies. Returns an error if fewer than `quorum` proxies accept the change. */
+export async function leaveAtProxies(
+  { proxies, quorum }: CatalogueSources,
+  send: (proxy: CatalogueProxy) => Promise<void>,
+): Promise<AppError | undefined> {
+  const failures: AppError[] = [];
+  for await (const answer of answersOf(proxies, send)) if ('failure' in answer) failures.push(answer.failure);
+  return proxies.length - failures.length >= quorum ? undefined : failureToTell(failures);
+}

@@ -1,0 +1,60 @@
+/**
+ * Adds missing units of measurement to a dataset by making a copy, which is a new dataset with its own id and seed.
+ * The units cannot be changed in place, because they are hashed into the dataset's commitment.
+ */
+import { datasetPaths } from '../../../adapters/datasets/home-folders.ts';
+import { copyTable } from '../../../adapters/datasets/table-copy.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { toHex } from '../../../base/bytes.ts';
+import { unitForPeople } from '../../../dataset/units/for-people.ts';
+import { withAskedUnits } from '../../../proofs/conditions/missing-units.ts';
+import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import type { Requirement } from '../../../proofs/conditions/words.ts';
+import { datasetIdOf } from '../../../proofs/identifiers.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { attachedDocument, termsChoiceSchema, termsOfDataset } from '../catalogue/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+
+/**
+ * Copies a dataset and adds the units that `requirement` asks for.
+ * The copy keeps the readings, the original file, the pseudonym and the terms of use. Works offline.
+ * @throws AppError `OFFER_NOT_MET`
+ */
+export async function copyWithUnits(
+  participant: Participant,
+  source: DatasetWork,
+  known: readonly KnownColumn[],
+  requirement: Requirement,
+): Promise<DatasetWork> {
+  const { documents, random, clock, home } = participant;
+  const columns = withAskedUnits(requirement, known);
+  if (columns === null)
+    throw new AppError('OFFER_NOT_MET', {
+      what: 'The units of this request cannot be added to the dataset.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Import the file again and enter the units yourself.',
+    });
+  const added = new Set(columns.filter(({ unit }, position) => unit !== known[position]?.unit).map(({ unit }) => unitForPeople(unit)));
+  const { owner, pseudonymIndex, keywords } = source;
+  const salt = toHex(random.bytes(32));
+  const datasetId = datasetIdOf(owner, salt);
+  const work: DatasetWork = {
+    version: 2,
+    state: 'imported',
+    datasetId,
+    salt,
+    name: `${source.name} (${[...added].join(', ')})`.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
+    pseudonymIndex,
+    owner,
+    seed: toHex(random.bytes(32)),
+    keywords,
+    createdAtMs: clock.nowMs(),
+  };
+  await copyTable(datasetPaths.own(home, source.datasetId), datasetPaths.imported(home, datasetId), columns);
+  // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
+  const terms = await termsOfDataset(participant, source.datasetId);
+  if (terms !== null) await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+  await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+  await (await participant.tables).finishImport(datasetId);
+  return work;
+}

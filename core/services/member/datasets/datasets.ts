@@ -1,0 +1,74 @@
+/** Lists, loads and deletes the datasets of a home, for both version 1 and version 2. */
+
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import type { Participant } from '../home/participant.ts';
+
+export function datasets(participant: Participant): Promise<DatasetWork[]> {
+  return participant.records(datasetDocument('0x'), datasetWorkSchema);
+}
+
+/** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
+export async function datasetNamed({ documents }: Participant, datasetId: Hex): Promise<DatasetWork> {
+  return (await documents.load(datasetDocument(datasetId), datasetWorkSchema)) ?? unknown(datasetId);
+}
+
+/**
+ * Deletes a dataset that is not recorded on the chain. `stop` must cancel any background work on the dataset.
+ * @throws AppError `DATASET_UNKNOWN`, `DATASET_ON_CHAIN`
+ */
+export async function removeDataset(
+  participant: Participant,
+  datasetId: Hex,
+  stop: () => Promise<void> = async () => undefined,
+): Promise<void> {
+  await requireUnrecorded(participant, datasetId);
+  await stop();
+  await requireUnrecorded(participant, datasetId);
+  // Remove the document last. After a crash, the dataset is then still listed, and the user can delete it again.
+  await (await participant.tables).remove(datasetId);
+  await participant.removeDocument(datasetDocument(datasetId));
+}
+
+/**
+ * Returns whether a dataset can be deleted.
+ * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
+ */
+export async function isRemovable({ documents }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+  return state !== 'recorded' && state !== 'ready' && (await documents.list(`outbox-record-${datasetId.slice(2)}`)).length === 0;
+}
+
+async function requireUnrecorded(participant: Participant, datasetId: Hex): Promise<void> {
+  const work = await datasetNamed(participant, datasetId);
+  if (await isRemovable(participant, work)) return;
+  throw new AppError(
+    'DATASET_ON_CHAIN',
+    {
+      what: say`The dataset "${work.name}" is recorded on the chain, or is being recorded.`,
+      consequence: 'Nothing was removed. Without its files you could neither prove nor deliver it, and you could lose a deposit.',
+      remedy: 'Keep the dataset. Its record is permanent, but contains no readings.',
+    },
+    { data: { datasetId } },
+  );
+}
+
+function unknown(datasetId: Hex): never {
+  throw new AppError(
+    'DATASET_UNKNOWN',
+    {
+      what: say`There is no dataset ${datasetId} here.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    },
+    { data: { id: datasetId } },
+  );
+}
+
+/** Records the owner's word that the units of a dataset are right. @throws AppError `DATASET_UNKNOWN` */
+export async function confirmUnits(participant: Participant, datasetId: Hex): Promise<void> {
+  await datasetNamed(participant, datasetId);
+  const tables = await participant.tables;
+  if ((await tables.misreadUnits(datasetId)).length > 0) await tables.confirmUnits(datasetId);
+}

@@ -1,0 +1,230 @@
+/**
+ * The client through which a person applies for membership, enrols pseudonyms and gets identity keys from the authorities.
+ * If the list of authorities changes, the client switches to the new list.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { z } from 'zod';
+import { collectEnrolments } from '../../../adapters/http/enrolment-collector.ts';
+import { KeyCollector, type OnFaultyAuthority } from '../../../adapters/http/key-collector.ts';
+import { PanelClient } from '../../../adapters/http/panel-client.ts';
+import type { PkgClient } from '../../../adapters/http/pkg-client.ts';
+import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
+import { ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
+import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
+import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import { type Admission, jointStatus } from '../../../sharing/authorities/admission.ts';
+import { noMajority, type PanelMember, panelOf } from '../../../sharing/authorities/panel.ts';
+import type { AuthoritiesReader } from '../../../sharing/authorities/reader.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { type Applicant, type ApplicationStatus, applicantSchema } from '../../../sharing/pkg-messages.ts';
+import type { TradePkg } from '../../../sharing/trade/ports.ts';
+
+interface MemberOptions {
+  readonly network: Network;
+  readonly engine: PairingEngine;
+  readonly parameters: PublicParameters;
+  readonly documents: Documents;
+  readonly applicant: RequestSigner;
+  readonly readerAt: (contract: Hex) => AuthoritiesReader;
+  /** Fetches a newer network file. Returns undefined if there is none. */
+  readonly newerNetwork: () => Promise<Network | undefined>;
+  readonly onFaulty?: OnFaultyAuthority | undefined;
+}
+
+type StatusRequest = (client: PkgClient, signal: AbortSignal) => Promise<ApplicationStatus>;
+
+/** This document stores the applicant's details, so the application can also be sent to authorities that join later. */
+const applicantDocument = 'applicant';
+/** A request is retried if it fails because the list of authorities is changing. */
+const RETRIES_MAX = 2;
+const RETRY_MS = 500;
+
+const reportedDocument = 'pseudonyms-reported';
+/** `counts` maps each authority's account to the number of this member's pseudonyms that the authority has confirmed. */
+const reportedSchema = z.strictObject({ version: z.literal(1), triedAtMs: z.int(), counts: z.record(z.string(), z.int()) });
+/** The timeout and the minimum interval for `report`. Without these limits, an offline authority would delay every command. */
+const REPORT_MS = 3000;
+const REPORT_INTERVAL_MS = 10 * 60_000;
+
+export class MemberAuthorities implements TradePkg {
+  readonly #options: MemberOptions;
+  readonly #collector: KeyCollector;
+  #network: Network;
+
+  constructor(options: MemberOptions) {
+    this.#options = options;
+    this.#network = options.network;
+    this.#collector = new KeyCollector(options.engine, options.parameters, options.onFaulty ?? (() => undefined));
+  }
+
+  identityKey(keys: PseudonymKeys, identity: string): Promise<IdentityKey> {
+    return this.#withCurrent((authorities) => {
+      const [pkg] = authorities.panel.members;
+      // If the network has no `Authorities` contract, its PKG may run the first release. That release has no HTTP route for key parts.
+      if (authorities.panel.state === null && pkg !== undefined)
+        return authorities.clientOf(pkg).identityKey(keys, identity, this.#options);
+      return this.#collector.collect(authorities, { keys, identity, offerId: null });
+    });
+  }
+
+  datasetKey(keys: PseudonymKeys, identity: string, offerId: bigint): Promise<IdentityKey> {
+    return this.#withCurrent((authorities) => this.#collector.collect(authorities, { keys, identity, offerId: offerId.toString() }));
+  }
+
+  /** Returns whether a majority of the authorities is reachable. */
+  async isReachable(): Promise<boolean> {
+    const authorities = this.#listed();
+    return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
+  }
+
+  /** Sends the application to every authority. A majority must answer. Safe to repeat. */
+  async apply(person: Applicant): Promise<Admission> {
+    const { applicant, documents } = this.#options;
+    const admission = await admissionAt(this.#listed(), (client, signal) => client.apply(applicant, person, signal));
+    await documents.save(applicantDocument, applicantSchema, person);
+    return admission;
+  }
+
+  /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */
+  async admission(applicationId: Hex): Promise<Admission> {
+    return admissionAt(this.#listed(), this.#statusRequest(applicationId));
+  }
+
+  /**
+   * Returns an enrolment for each pseudonym, with the roles that the operators approved.
+   * A majority of the authorities signs each enrolment.
+   * @throws AppError `PKG_NOT_APPROVED`
+   */
+  enrol(applicationId: Hex, pseudonyms: readonly PseudonymKeys[]): Promise<SignedEnrolment[]> {
+    const statusAt = this.#statusRequest(applicationId);
+    return this.#withCurrent(async (authorities) => {
+      const admission = await admissionAt(authorities, statusAt);
+      if (admission.state === 'pending' && admission.needed > 1) throw approvalsNeeded(admission);
+      const wanted = pseudonyms.map((keys) => ({ keys, roles: admission.roles }));
+      const idAt = async (client: PkgClient, signal: AbortSignal) => (await statusAt(client, signal)).applicationId;
+      return collectEnrolments(authorities, this.#options.applicant, idAt, wanted);
+    });
+  }
+
+  /**
+   * Sends the member's first `count` pseudonyms to each authority that has not confirmed all of them yet.
+   * If the request to an authority fails, a later call of this method repeats the request.
+   */
+  async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
+    const { applicant, documents } = this.#options;
+    const authorities = this.#listed();
+    if (authorities.panel.size === 1) return;
+    const {
+      counts,
+      triedAtMs,
+    }: Omit<z.infer<typeof reportedSchema>, 'version'> = (await documents.load(reportedDocument, reportedSchema)) ?? {
+      counts: {},
+      triedAtMs: 0,
+    };
+    const isComplete = authorities.panel.members.every(({ account }) => counts[account] === count);
+    if (isComplete || Math.abs(nowMs - triedAtMs) < REPORT_INTERVAL_MS) return;
+    const statusAt = this.#statusRequest(applicationId);
+    const signal = AbortSignal.timeout(REPORT_MS);
+    const reportTo = async (member: PanelMember) => {
+      const client = authorities.clientOf(member);
+      for (let first = counts[member.account] ?? 0; first < count; first += enrolmentBatchMax) {
+        const { applicationId: id, state, roles } = await statusAt(client, signal);
+        if (state !== 'approved') return;
+        const batch = Array.from({ length: Math.min(count - first, enrolmentBatchMax) }, (_, at) => ({ keys: keysOf(first + at), roles }));
+        await client.enrol(applicant, id, batch, { signal });
+        counts[member.account] = first + batch.length;
+      }
+    };
+    for (const result of await Promise.allSettled(authorities.panel.members.map(reportTo)))
+      if (result.status === 'rejected' && !isAppError(result.reason) && result.reason !== signal.reason) throw result.reason;
+    await ifWritable(() => documents.save(reportedDocument, reportedSchema, { version: 1, triedAtMs: nowMs, counts }));
+  }
+
+  #statusRequest(applicationId: Hex): StatusRequest {
+    const { applicant } = this.#options;
+    let details: Promise<Applicant | undefined> | undefined;
+    return async (client, signal) => {
+      try {
+        return await client.application(applicant, applicationId, signal);
+      } catch (error) {
+        if (!isAppError(error, 'PKG_APPLICATION_UNKNOWN')) throw error;
+        details ??= this.#details();
+        const person = await details;
+        if (person === undefined) throw error;
+        return client.apply(applicant, person, signal);
+      }
+    };
+  }
+
+  /**
+   * Returns the applicant's details. The first release did not store them in the member's home.
+   * If the home lacks the details, this method fetches them from the authority that was originally the network's only PKG.
+   */
+  async #details(): Promise<Applicant | undefined> {
+    const { applicant, documents } = this.#options;
+    const stored = await documents.load(applicantDocument, applicantSchema);
+    const authorities = this.#listed();
+    const pkg = authorities.panel.members.find(({ account }) => account === this.#network.earlier?.enrolmentAddress);
+    if (stored !== undefined || pkg === undefined) return stored;
+    const person = await authorities.clientOf(pkg).applicant(applicant);
+    await documents.save(applicantDocument, applicantSchema, person);
+    return person;
+  }
+
+  /**
+   * Returns the authorities that the network file lists.
+   * This method does not read the chain, so a person can apply even while the chain is offline.
+   */
+  #listed(): PanelClient {
+    return new PanelClient(this.#network, panelOf(this.#network, null));
+  }
+
+  /** Runs `work` with the authorities that the chain currently lists. */
+  async #withCurrent<Result>(work: (authorities: PanelClient) => Promise<Result>): Promise<Result> {
+    for (let retries = 0; ; retries++) {
+      const contract = this.#network.authorities?.contract;
+      const state = contract === undefined ? null : await this.#options.readerAt(contract).state();
+      const { members, size } = panelOf(this.#network, state);
+      if (members.length < size) await this.#renew();
+      try {
+        return await work(new PanelClient(this.#network, panelOf(this.#network, state)));
+      } catch (error) {
+        if (retries === RETRIES_MAX || !isAppError(error)) throw error;
+        if (!error.data.isChanging && !['AUTHORITY_SHARE_MISSING', 'PKG_UPDATE_NEEDED'].includes(error.code)) throw error;
+        await delay(RETRY_MS);
+        await this.#renew();
+      }
+    }
+  }
+
+  async #renew(): Promise<void> {
+    this.#network = (await this.#options.newerNetwork()) ?? this.#network;
+  }
+}
+
+async function admissionAt(authorities: PanelClient, statusAt: StatusRequest): Promise<Admission> {
+  const { panel } = authorities;
+  const answers = await authorities.ask(
+    (client, _, signal) => statusAt(client, signal),
+    (statuses) => statuses.length >= panel.threshold && jointStatus(panel, statuses).state !== 'pending',
+  );
+  if (answers.values.size < panel.threshold) throw noMajority(panel, answers);
+  const companies = panel.members.map((member) => ({ name: member.name, state: answers.values.get(member)?.state ?? null }));
+  return { ...jointStatus(panel, [...answers.values.values()]), needed: panel.threshold, companies };
+}
+
+function approvalsNeeded({ needed, companies }: Admission): AppError {
+  const names = companies.flatMap(({ name, state }) => (state === 'approved' ? [] : [name]));
+  return new AppError('PKG_NOT_APPROVED', {
+    what: say`${needed} companies must approve your application for the same role. No approval came from: ${names.join(', ')}.`,
+    consequence: 'No pseudonym was enrolled.',
+    remedy: 'Ask their operators to approve the application, then repeat the step.',
+  });
+}

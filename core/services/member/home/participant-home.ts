@@ -1,0 +1,97 @@
+/**
+ * Creates and opens a person's home.
+ * When this module opens a home, it checks the signer of the network file and the hash of the PKG's public parameters.
+ * Both checks happen before the user can encrypt or pay anything.
+ */
+import { join } from 'node:path';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { HomeStore, homeExists } from '../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { fromHex, toHex, utf8 } from '../../../base/bytes.ts';
+import { createPhrase, parsePhrase, seedOfPhrase } from '../../../crypto/key-derivation.ts';
+import { createMclEngine } from '../../../crypto/mcl-engine.ts';
+import { decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
+import { readNetworkFile } from '../../../sharing/network-file.ts';
+import { Participant, type ParticipantConfig } from './participant.ts';
+import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
+
+interface JoiningConfig extends ParticipantConfig {
+  readonly networkFile: string;
+  /** An existing recovery phrase. If it is absent, a new phrase is generated. */
+  readonly phrase?: string;
+}
+
+/**
+ * Opens a home that was left behind by an interrupted attempt to join a network.
+ * Returns undefined if no such home exists for this network and recovery phrase, or if the user has already applied to the PKG.
+ */
+export async function openUnfinishedParticipant(config: JoiningConfig): Promise<Participant | undefined> {
+  if (!(await HomeStore.exists(config.home))) return undefined;
+  let participant: Participant;
+  try {
+    participant = await openParticipant(config);
+  } catch (error) {
+    if (isAppError(error, 'HOME_NOT_A_PARTICIPANT')) return undefined;
+    throw error;
+  }
+  if (participant.isOf(config)) return participant;
+  await participant.close();
+  return undefined;
+}
+
+/**
+ * Creates a home for the network in the given network file, or resumes an interrupted attempt.
+ * Returns the recovery phrase to show to the user.
+ * @throws AppError `HOME_FOLDER_OCCUPIED`, `HOME_EXISTS`
+ */
+export async function createParticipant(config: JoiningConfig): Promise<{ participant: Participant; phrase: string }> {
+  const { signer } = readNetworkFile(config.networkFile);
+  const phrase = config.phrase === undefined ? createPhrase(systemRandom) : parsePhrase(config.phrase);
+  const store = await HomeStore.openOrCreate(config.home, config.lock);
+  try {
+    if ((await store.list()).length > 0) throw homeExists(config.home);
+    const identity: Identity = { version: 1, phrase, networkSigner: signer, applicationId: null, roles: 0, pseudonyms: [] };
+    await writeFileAtomically(join(config.home, networkFileName), utf8(config.networkFile));
+    await homeDocuments(store).save(identityDocument, identitySchema, identity);
+    return { participant: await assemble(config, store), phrase };
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+/** Opens a home made by {@link createParticipant}. */
+export async function openParticipant(config: ParticipantConfig): Promise<Participant> {
+  const store = await HomeStore.open(config.home, config.lock);
+  try {
+    return await assemble(config, store);
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Participant> {
+  const { documents, identity, network } = await readHome(store);
+  const engine = await createMclEngine();
+  const parameters = decodePublicParameters(engine, fromHex(network.pkg.parameters));
+  if (toHex(publicParametersHash(engine, parameters)) !== network.pkg.parametersHash)
+    throw new AppError('NETWORK_FILE_MALFORMED', {
+      what: 'The public parameters in the network file do not match their stated hash.',
+      consequence: 'Nothing was encrypted with them.',
+      remedy: 'Ask the operator for a correct file.',
+    });
+  return new Participant({
+    config,
+    store,
+    documents,
+    identity,
+    network,
+    engine,
+    parameters,
+    seed: await seedOfPhrase(identity.phrase),
+  });
+}

@@ -1,0 +1,496 @@
+/**
+ * A person's open home on one network. The command line and the app both use this class.
+ * It provides the person's identity, the person's keys, and the clients that the workflows need.
+ * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
+ */
+
+import { join } from 'node:path';
+import type { z } from 'zod';
+import { BlockClock } from '../../../adapters/chain/block-clock.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
+import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { createEthersMarkets } from '../../../adapters/chain/ethers-trade.ts';
+import { EthersTransactionSender } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
+import { datasetPaths, settleFolders } from '../../../adapters/datasets/home-folders.ts';
+import { TableDatasets, type TableWorkshop } from '../../../adapters/datasets/table-datasets.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { OnFaultyAuthority } from '../../../adapters/http/key-collector.ts';
+import type { ProxyClient } from '../../../adapters/http/proxy-client.ts';
+import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { ArtifactStore, defaultArtifactFolder } from '../../../adapters/proving/artifact-store.ts';
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { createProver, type FilesOfCircuit, type ProvingFiles } from '../../../adapters/proving/prover.ts';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { say } from '../../../base/sentence.ts';
+import {
+  applicantKey,
+  type ChainAccount,
+  type PseudonymKeys,
+  parsePhrase,
+  pseudonymKeys,
+  type seedOfPhrase,
+} from '../../../crypto/key-derivation.ts';
+import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
+import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import type { Prover } from '../../../proofs/proof.ts';
+import type { Admission } from '../../../sharing/authorities/admission.ts';
+import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
+import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
+import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
+import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network-file.ts';
+import { Outbox } from '../../../sharing/outbox.ts';
+import type { Applicant } from '../../../sharing/pkg-messages.ts';
+import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
+import type { Markets } from '../../../sharing/trade/markets.ts';
+import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
+import { bring } from '../../../sharing/workflow.ts';
+import { FirstDatasets } from '../../../version-1/dataset-files.ts';
+import type { FirstWorkshop } from '../../../version-1/dataset-work.ts';
+import { createEthersMarket } from '../../../version-1/ethers-market.ts';
+import type { MarketReader } from '../../../version-1/market.ts';
+import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
+import { keySources } from '../../ceremony/hosts.ts';
+import { Workspace } from '../../ceremony/workspace.ts';
+import { proxyClients } from '../../network/proxy-clients.ts';
+import { renewNetworkFile } from '../../network/renewal.ts';
+import { MemberAuthorities } from './member-authorities.ts';
+import { type Identity, identityDocument, identitySchema, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
+
+export interface ParticipantConfig {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  /** Overrides the JSON-RPC URLs in the network file. */
+  readonly rpcUrl?: string;
+  /** Folder for circuits and proving keys. Defaults to the user's cache. */
+  readonly artifactFolder?: string;
+  readonly transfer?: TransferOptions;
+  /** Called for each unreadable record in the home. The other records are still used. */
+  readonly onUnreadable?: (error: AppError) => void;
+  /** Called when an authority's part of a key is invalid or missing. */
+  readonly onFaultyAuthority?: OnFaultyAuthority;
+  /** Without a workplace, this process reads and parses the files itself, and the default prover makes the proofs. */
+  readonly workplace?: Workplace;
+}
+
+/** Runs the heavy work: reading large files, parsing untrusted data, and proving. */
+export interface Workplace {
+  prover(filesOf: FilesOfCircuit): Prover;
+  /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` lists the datasets whose document is in the home. */
+  openTables(home: string, datasetIds: readonly Hex[]): Promise<TableWorkshop>;
+  /** Opens a home's version 1 datasets. Call {@link openTables} first. */
+  openFirstFiles(home: string): Promise<FirstWorkshop>;
+}
+
+/** The contents of an opened home. */
+interface Parts {
+  readonly config: ParticipantConfig;
+  readonly store: HomeStore;
+  readonly documents: Documents;
+  readonly identity: Identity;
+  readonly network: Network;
+  readonly engine: PairingEngine;
+  readonly parameters: PublicParameters;
+  readonly seed: Awaited<ReturnType<typeof seedOfPhrase>>;
+}
+
+/** The default number of pseudonyms to enrol at once. */
+const ENROLMENT_BATCH = 4;
+const RENEWAL_MS = 3000;
+
+const roleWords = { owner: say`owner`, consumer: say`buyer` };
+
+/** An open home with everything that the workflows need. Close it when done. */
+export class Participant {
+  readonly network: Network;
+  readonly engine: PairingEngine;
+  readonly parameters: PublicParameters;
+  readonly documents: Documents;
+  readonly chain: ChainReader;
+  readonly market: MarketReader;
+  /** The markets of version 2. */
+  readonly trade: Markets;
+  readonly blockClock: BlockClock;
+  readonly outbox: Outbox;
+  readonly prover: Prover;
+  /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
+  readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
+  readonly pkg: MemberAuthorities;
+  readonly transfer: TransferOptions;
+  readonly clock = systemClock;
+  readonly random = systemRandom;
+  readonly #store: HomeStore;
+  readonly #seed: Parts['seed'];
+  readonly #sender: EthersTransactionSender;
+  readonly #keys = new Map<number, PseudonymKeys>();
+  /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
+  readonly #enrolling = takeTurns();
+  readonly #checkingKeys = takeTurns();
+  #identity: Identity;
+  readonly #provider: ChainProvider;
+  readonly #rpcUrl: string | undefined;
+  readonly #workplace: Workplace;
+  readonly #filesOf: FilesOfCircuit;
+  readonly #onUnreadable: (error: AppError) => void;
+  readonly #proxyClients: readonly ProxyClient[];
+  #firstFiles: Promise<FirstWorkshop> | undefined;
+  #tables: Promise<TableWorkshop> | undefined;
+  #checked: Promise<void> | undefined;
+
+  /** The dependencies that are common to the owner's and the buyer's workflows. */
+  get tools() {
+    const { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf } = this;
+    return { documents, network, engine, parameters, chain, outbox, pkg, proxies, keysOf };
+  }
+
+  constructor(parts: Parts) {
+    const { config, network, engine, parameters } = parts;
+    this.network = network;
+    this.engine = engine;
+    this.parameters = parameters;
+    this.documents = parts.documents;
+    this.transfer = config.transfer ?? {};
+    this.#onUnreadable = config.onUnreadable ?? (() => undefined);
+    this.#store = parts.store;
+    this.#seed = parts.seed;
+    this.#identity = parts.identity;
+    const { confirmations } = network.chain;
+    const provider = providerOf(network, config.rpcUrl);
+    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    this.#provider = provider;
+    this.#rpcUrl = config.rpcUrl;
+    this.outbox = new Outbox(this.documents, this.#checkedSender());
+    this.chain = createEthersChainReader(provider, network.contracts, confirmations);
+    this.market = createEthersMarket(provider, network.contracts, confirmations);
+    this.trade = createEthersMarkets(provider, { network });
+    this.blockClock = new BlockClock(provider);
+    this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
+    this.#proxyClients = proxyClients(network, network.proxies);
+    const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
+    this.#workplace = config.workplace ?? {
+      prover: (filesOf) => createProver(filesOf),
+      openTables: async (home, datasetIds) => {
+        await settleFolders(home, datasetIds);
+        return new TableDatasets(home, loadPoseidon);
+      },
+      openFirstFiles: async (home) => new FirstDatasets(home, await loadPoseidon()),
+    };
+    this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
+    this.prover = this.#workplace.prover(this.#filesOf);
+    this.pkg = new MemberAuthorities({
+      network,
+      engine,
+      parameters,
+      documents: this.documents,
+      applicant: keySigner(applicantKey(parts.seed)),
+      readerAt: (contract) => createAuthoritiesReader(provider, contract, confirmations),
+      newerNetwork: async () => ((await this.renewNetwork(false)) ? (await readHome(this.#store)).network : undefined),
+      onFaulty: config.onFaultyAuthority,
+    });
+  }
+
+  /**
+   * Returns true if this home's user has not applied for membership yet, and the home matches both arguments.
+   * `networkFile` must have the same signer as the home's network file. `phrase`, if given, must be the home's recovery phrase.
+   */
+  isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
+    const { applicationId, networkSigner } = this.#identity;
+    const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
+    return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
+  }
+
+  /**
+   * Looks for a newer network file and stores it. If this method returns true, the caller must reopen the home.
+   * @param isNeeded If false, the method gives up after a short timeout. Slow services then cannot delay work that needs no network.
+   * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`
+   */
+  async renewNetwork(isNeeded = this.network.markets.length === 0): Promise<boolean> {
+    const { documents, identity, network, text } = await readHome(this.#store);
+    const known = { network, text, signer: identity.networkSigner };
+    const onAccepted = (next: { text: string }) => pinNetworkFiles(documents, [text, next.text]);
+    const signal = isNeeded ? undefined : AbortSignal.timeout(RENEWAL_MS);
+    const next = await renewNetworkFile(this.home, known, { rpcUrl: this.#rpcUrl, signal, onAccepted });
+    return next !== undefined || network.serial > this.network.serial;
+  }
+
+  /** Checks that the chain matches the network file. A successful check is cached. @throws AppError `NETWORK_CHAIN_MISMATCH` */
+  async checkNetwork(): Promise<void> {
+    this.#checked ??= checkNetworkOnChain(this.#provider, this.network);
+    try {
+      await this.#checked;
+    } catch (error) {
+      this.#checked = undefined;
+      throw error;
+    }
+  }
+
+  /**
+   * Checks the ceremony's contributions to a market's proving keys. By default, `market` is the newest market.
+   * @throws AppError `CEREMONY_*`
+   */
+  checkKeys(watch: CeremonyWatch = {}, market = this.network.markets.at(-1)): Promise<KeysOrigin> {
+    return this.#checkingKeys(() => checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch));
+  }
+
+  /** Returns a sender that signs nothing until {@link checkNetwork} has passed. */
+  #checkedSender(): TransactionSender {
+    const sender = this.#sender;
+    return {
+      nextNonce: async (account) => {
+        await this.checkNetwork();
+        return sender.nextNonce(account);
+      },
+      prepare: (call, privateKey, nonce) => sender.prepare(call, privateKey, nonce),
+      carries: (transaction, call) => sender.carries(transaction, call),
+      deliver: (transaction, signal) => sender.deliver(transaction, signal),
+    };
+  }
+
+  /** The files of this home's datasets. */
+  get tables(): Promise<TableWorkshop> {
+    this.#tables ??= this.#openTables();
+    return this.#tables;
+  }
+
+  /** The files of this home's version 1 datasets. */
+  get firstFiles(): Promise<FirstWorkshop> {
+    this.#firstFiles ??= this.tables.then(() => this.#workplace.openFirstFiles(this.home));
+    return this.#firstFiles;
+  }
+
+  /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
+  async fetchProvingFiles(transfer: TransferOptions): Promise<void> {
+    for (const circuit of Object.keys(this.network.markets.at(-1)?.circuits ?? {})) await this.#filesOf(circuit, transfer);
+  }
+
+  /** Returns the files needed to prove with the circuit `readings`. Returns undefined if they are not available within a second. */
+  async filesForReadings(): Promise<ProvingFiles | undefined> {
+    const here = { signal: AbortSignal.timeout(1000) };
+    return this.#filesOf('readings', here).catch((error: unknown) => {
+      // Missing files are not an error here. They are downloaded when a dataset is recorded.
+      if (here.signal.aborted || isAppError(error)) return undefined;
+      throw error;
+    });
+  }
+
+  /** Reports which services are reachable. `pkg` is true if a majority of the authorities answer. */
+  async servicesThatAnswer(): Promise<{ readonly pkg: boolean; readonly proxies: readonly boolean[] }> {
+    const answers = (service: { info(): Promise<unknown> }) =>
+      service.info().then(
+        () => true,
+        () => false, // A step that needs the service will report the error.
+      );
+    return { pkg: await this.pkg.isReachable(), proxies: await Promise.all(this.#proxyClients.map(answers)) };
+  }
+
+  /** The id and roles of the user's membership application, as stored in the home. */
+  get applied(): { readonly applicationId: Hex | null; readonly roles: number } {
+    const { applicationId, roles } = this.#identity;
+    return { applicationId, roles };
+  }
+
+  /** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+  records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]> {
+    return recordsIn(this.documents, prefix, schema, this.#onUnreadable);
+  }
+
+  removeDocument(name: string): Promise<void> {
+    return this.#store.remove(name);
+  }
+
+  /** Returns the time at which a document was last saved, in Unix milliseconds. */
+  async savedAtMs(name: string): Promise<number> {
+    return this.#store.savedAtMs(name);
+  }
+
+  /** Folder of the home. */
+  get home(): string {
+    return this.#store.folder;
+  }
+
+  /** Returns the folder that holds the data of a version 2 purchase after delivery. */
+  receivedFolder(offerId: string): string {
+    return datasetPaths.received(this.home, offerId);
+  }
+
+  /** Returns the keys of one of the user's pseudonyms. */
+  readonly keysOf = (index: number): PseudonymKeys => {
+    const known = this.#keys.get(index) ?? pseudonymKeys(this.#seed, index);
+    this.#keys.set(index, known);
+    return known;
+  };
+
+  /** The pseudonyms that are enrolled on the chain, sorted by key index. */
+  get pseudonyms(): readonly { readonly index: number; readonly address: Hex }[] {
+    return this.#identity.pseudonyms;
+  }
+
+  /** The recovery phrase. */
+  get phrase(): string {
+    return this.#identity.phrase;
+  }
+
+  /** Applies for membership under a real name, which only the authorities' operators see. Safe to repeat. */
+  async apply(person: Applicant): Promise<Admission> {
+    const status = await this.pkg.apply(person);
+    await this.#saveIdentity({ ...this.#identity, applicationId: status.applicationId, roles: person.roles });
+    return status;
+  }
+
+  /**
+   * Asks the authorities for the status of the application.
+   * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
+   */
+  async application(): Promise<Admission> {
+    const admission = await this.pkg.admission(this.#applicationId());
+    const isMember = this.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
+    return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
+  }
+
+  /** Enrols a batch of fresh pseudonyms at the PKG and records them on chain. Needs an approved application. */
+  enrol(count = ENROLMENT_BATCH): Promise<void> {
+    return this.#enrolling(() => this.#enrol(count));
+  }
+
+  /**
+   * Sends the user's pseudonyms to each authority that did not sign their enrolments.
+   * When an authority revokes a member, it can revoke only those of the member's pseudonyms that it knows.
+   */
+  async reportPseudonyms(): Promise<void> {
+    const { applicationId, pseudonyms } = this.#identity;
+    if (applicationId !== null && pseudonyms.length > 0)
+      await this.#enrolling(() => this.pkg.report(applicationId, pseudonyms.length, (index) => this.keysOf(index), this.clock.nowMs()));
+  }
+
+  /** Enrols the user's first pseudonyms. If the user already has pseudonyms, does nothing and returns false. */
+  enrolFirst(): Promise<boolean> {
+    return this.#enrolling(async () => {
+      if (this.pseudonyms.length > 0) return false;
+      await this.#enrol(ENROLMENT_BATCH);
+      return true;
+    });
+  }
+
+  async #enrol(count: number): Promise<void> {
+    if (count < 1 || count > enrolmentBatchMax)
+      throw new AppError(
+        'IDENTITY_BATCH_INVALID',
+        {
+          what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
+          consequence: 'No pseudonym was enrolled.',
+          remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
+        },
+        { data: { count } },
+      );
+    const first = this.#identity.pseudonyms.length;
+    const keys = Array.from({ length: count }, (_, offset) => this.keysOf(first + offset));
+    const enrolments = await this.pkg.enrol(this.#applicationId(), keys);
+    for (const [position, { enrolment, signature }] of enrolments.entries()) {
+      const { account, index } = keys[position] as PseudonymKeys;
+      // Skip the transaction if the pseudonym is already enrolled. This happens after a restore from the recovery phrase.
+      await bring(
+        async () => ((await this.chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
+        () =>
+          this.outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, {
+            contract: 'entityRegistry',
+            method: 'enrol',
+            arguments: [enrolment, signature],
+          }),
+      );
+      await this.#saveIdentity({ ...this.#identity, pseudonyms: [...this.#identity.pseudonyms, { index, address: account.address }] });
+    }
+  }
+
+  /**
+   * Checks that the pseudonym has a valid enrolment for `role`.
+   * Call this method before proving, to avoid making a proof that the contracts would refuse.
+   * @throws AppError `IDENTITY_NOT_LIVE`
+   */
+  async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
+    const { address } = this.keysOf(pseudonymIndex).account;
+    const entity = await this.chain.entity(address);
+    const live = entity !== null && !entity.revoked && entity.expiry >= (await this.market.timeSeconds());
+    if (live && (entity.roles & entityRoles[role]) !== 0) return;
+    throw new AppError(
+      'IDENTITY_NOT_LIVE',
+      {
+        what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
+        consequence: 'Nothing was proved and nothing was sent.',
+        remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
+      },
+      { data: { pseudonym: address, role } },
+    );
+  }
+
+  /** Returns an account's total balance on all markets, in wei. */
+  async credit(address: Hex): Promise<bigint> {
+    return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
+  }
+
+  /**
+   * Withdraws the balance of `account` from all markets, and sends it to the address `to`. Returns the last transaction.
+   * Calling this method again makes a new withdrawal.
+   */
+  async withdraw(account: ChainAccount, to: string): Promise<FinalTransaction> {
+    const credits = await this.#credits(account.address);
+    const held = credits.filter(({ wei }) => wei > 0n);
+    const payments = [];
+    // If there is no balance, call the newest market anyway, so that the contract reports the missing balance to the user.
+    for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
+      payments.push(
+        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
+      );
+    return payments.at(-1) as FinalTransaction;
+  }
+
+  /**
+   * Returns an account's balance on each market, newest market first.
+   * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
+   */
+  async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
+    const { markets, contracts } = this.network;
+    const credits = [];
+    for (const { address } of markets.toReversed())
+      credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
+    if (contracts.sharingMarket !== noContract)
+      credits.push({ contract: 'sharingMarket' as const, wei: await this.market.credit(account) });
+    return credits;
+  }
+
+  /** Stops the prover, erases the home's encryption key from memory, and releases the home's lock. */
+  async close(): Promise<void> {
+    await this.prover.close();
+    this.#sender.provider.destroy();
+    await this.#store.close();
+  }
+
+  async #openTables(): Promise<TableWorkshop> {
+    const prefix = datasetDocument('0x');
+    const datasetIds = (await this.documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
+    return this.#workplace.openTables(this.home, datasetIds);
+  }
+
+  #applicationId(): Hex {
+    const { applicationId } = this.#identity;
+    if (applicationId !== null) return applicationId;
+    throw new AppError('IDENTITY_NOT_APPLIED', {
+      what: 'This home has not applied at the PKG yet.',
+      consequence: 'Without an application, no pseudonym can be enrolled.',
+      remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
+    });
+  }
+
+  async #saveIdentity(identity: Identity): Promise<void> {
+    await this.documents.save(identityDocument, identitySchema, identity);
+    this.#identity = identity;
+  }
+}

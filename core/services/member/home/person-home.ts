@@ -1,0 +1,88 @@
+/**
+ * Reads a person's home without loading the modules for the chain, the services and the proofs.
+ * Where possible, use this module instead of participant-home.ts, which takes ten times as long to load.
+ */
+import { join } from 'node:path';
+import { z } from 'zod';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import { textFile } from '../../../adapters/system/text-file.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { say } from '../../../base/sentence.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+
+export const networkFileName = 'network.json';
+export const identityDocument = 'identity';
+
+export const identitySchema = z.strictObject({
+  version: z.literal(1),
+  phrase: z.string(),
+  /**
+   * The Ed25519 public key of the network file's signer, at the time when the user joined.
+   * The home accepts a network file from another signer only if {@link pinNetworkFiles} has stored the hash of that file.
+   */
+  networkSigner: hexOfLength(32),
+  applicationId: hexOfLength(16).nullable(),
+  roles: z.int(),
+  /** Pseudonyms whose enrolment is final on chain. */
+  pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })),
+});
+export type Identity = z.infer<typeof identitySchema>;
+
+const pinsDocument = 'network-pins';
+const pinsSchema = z.strictObject({ version: z.literal(1), hashes: z.array(hexOfLength(32)) });
+
+/**
+ * Stores the hashes of network files. The home then accepts these files, no matter who signed them.
+ * Pass both the current file and the next one, because a crash during the update may leave either file in the home.
+ */
+export function pinNetworkFiles(documents: Documents, texts: readonly string[]): Promise<void> {
+  return documents.save(pinsDocument, pinsSchema, { version: 1, hashes: texts.map(networkFileHash) });
+}
+
+/** @throws AppError `HOME_NOT_A_PARTICIPANT`, `NETWORK_FILE_OTHER_SIGNER` */
+export async function readHome(
+  store: HomeStore,
+): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
+  const documents = homeDocuments(store);
+  // The identity document is written last when a user joins a network.
+  // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.
+  const identity = await documents.load(identityDocument, identitySchema);
+  if (identity === undefined)
+    throw new AppError('HOME_NOT_A_PARTICIPANT', {
+      what: 'This home belongs to a service, or the attempt to join a network was interrupted.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Choose the home of a person, or join again in an empty folder.',
+    });
+  const text = await textFile(join(store.folder, networkFileName), say`the network file in this home`);
+  const { network, signer } = readNetworkFile(text);
+  if (signer !== identity.networkSigner && !(await documents.load(pinsDocument, pinsSchema))?.hashes.includes(networkFileHash(text)))
+    throw new AppError('NETWORK_FILE_OTHER_SIGNER', {
+      what: "The home's network file is not signed by the operator of the network that you joined.",
+      consequence: 'The file was not used, because it could send your keys and money to services that you did not choose.',
+      remedy: 'Restore the old network file, or join the new network in a home of its own.',
+    });
+  return { documents, identity, network, text };
+}
+
+/** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+export async function recordsIn<Record>(
+  documents: Documents,
+  prefix: string,
+  schema: z.ZodType<Record>,
+  onUnreadable: (error: AppError) => void,
+): Promise<Record[]> {
+  const found: Record[] = [];
+  for (const name of await documents.list(prefix)) {
+    try {
+      const record = await documents.load(name, schema);
+      if (record !== undefined) found.push(record);
+    } catch (error) {
+      if (!(error instanceof AppError)) throw error;
+      onUnreadable(error);
+    }
+  }
+  return found;
+}

@@ -1,0 +1,370 @@
+/**
+ * Rebuilds a home's history from its recovery phrase, using the chain, the proxies and the PKG. Reports each item that it cannot restore.
+ * Invariants: a restore never publishes, buys or pays, and it keeps existing documents.
+ * A restore saves a document only after it has all the data and has checked that data against the chain.
+ * So an interrupted restore is safe to repeat.
+ */
+
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
+import { renameDurably, writing } from '../../../adapters/system/atomic-file.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { DecodeError } from '../../../base/codec.ts';
+import { listed, type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { decodeSourceContext } from '../../../crypto/context.ts';
+import { fileLabelOf } from '../../../crypto/file-stream.ts';
+import { decapsulate } from '../../../crypto/identity-encryption.ts';
+import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
+import { decodeHeader, encodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
+import { headerHash } from '../../../crypto/scheme-hashes.ts';
+import { datasetIdOf } from '../../../proofs/identifiers.ts';
+import { noContract } from '../../../sharing/chain.ts';
+import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
+import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../sharing/dataset-record.ts';
+import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { everyProxy } from '../../../sharing/network-proxies.ts';
+import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
+import { restoreFirstOffer, restoreFirstPurchase, restoreFirstRequirement } from '../../../version-1/restore.ts';
+import type { Participant, ParticipantConfig } from '../home/participant.ts';
+import { openParticipant } from '../home/participant-home.ts';
+import { restoreTerms } from './terms.ts';
+import { restoreBought, restoreRequest, restoreSale } from './trades.ts';
+
+/** If this many consecutive pseudonym indices have no enrolment on the chain, the search for pseudonyms stops. */
+const PSEUDONYM_GAP = 20;
+
+/** The steps of a restore. */
+type RestoreStep = 'pseudonyms' | 'requirements' | 'datasets' | 'offers' | 'purchases';
+type RestoredKind = 'pseudonym' | 'requirement' | 'dataset' | 'offer' | 'purchase';
+
+/** An item that is now in the home, with its state. */
+interface RestoredItem {
+  readonly kind: RestoredKind;
+  readonly id: string;
+  readonly state: string;
+  /** Whether the home already had the item before the restore. */
+  readonly known: boolean;
+}
+
+/** An item on the chain that could not be fully restored. */
+interface MissingItem {
+  readonly kind: RestoredKind;
+  readonly id: string;
+  readonly what: string;
+  readonly why: string;
+}
+
+export interface RestoreReport {
+  readonly restored: RestoredItem[];
+  readonly missing: MissingItem[];
+}
+
+interface RestoreOptions {
+  readonly signal?: AbortSignal;
+  /** Reports how many items of a step are finished. In the step `pseudonyms`, `total` grows as the search finds pseudonyms. */
+  readonly onProgress?: (progress: { readonly step: RestoreStep; readonly done: number; readonly total: number }) => void;
+}
+
+/**
+ * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
+ * If the caller cancels the restore, the function throws `signal.reason`.
+ * @throws AppError `CHAIN_UNREACHABLE`, and the errors of {@link openParticipant}
+ */
+export async function restoreHome(
+  config: ParticipantConfig,
+  options: RestoreOptions = {},
+): Promise<{ participant: Participant; report: RestoreReport }> {
+  const report: RestoreReport = { restored: [], missing: [] };
+  let participant = await openParticipant(config);
+  try {
+    await participant.checkNetwork();
+    const isRenewed = await participant.renewNetwork(true);
+    if ((await findPseudonyms(participant, report, options)) || isRenewed) {
+      // Reopen the home, because a home's markets and pseudonyms are read only when the home is opened.
+      await participant.close();
+      participant = await openParticipant(config);
+    }
+    const provider = providerOf(participant.network, config.rpcUrl);
+    try {
+      const history = createChainHistory(provider, participant.network);
+      await new Restoration(participant, config.home, history, report, options).run();
+      await restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why }));
+    } finally {
+      provider.destroy();
+    }
+    return { participant, report };
+  } catch (error) {
+    await participant.close();
+    throw error;
+  }
+}
+
+/** The part of the identity document that `findPseudonyms` updates. */
+const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
+
+/**
+ * Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG.
+ * Returns whether any of the pseudonyms were new to this home.
+ */
+async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
+  const identity = await documents.load('identity', identityShape);
+  const known = new Map(identity?.pseudonyms.map(({ index, address }) => [index, address]));
+  const before = known.size;
+  let end = PSEUDONYM_GAP;
+  for (let index = 0; index < end; index++) {
+    options.signal?.throwIfAborted();
+    options.onProgress?.({ step: 'pseudonyms', done: index, total: end });
+    const { address } = keysOf(index).account;
+    const entity = await chain.entity(address);
+    if (entity === null) continue;
+    end = index + 1 + PSEUDONYM_GAP;
+    report.restored.push({ kind: 'pseudonym', id: address, state: entity.revoked ? 'revoked' : 'enrolled', known: known.has(index) });
+    known.set(index, address);
+  }
+  options.onProgress?.({ step: 'pseudonyms', done: end, total: end });
+  if (known.size === before) return false;
+  const pseudonyms = [...known].map(([index, address]) => ({ index, address })).sort((left, right) => left.index - right.index);
+  await documents.save('identity', identityShape, { ...identity, pseudonyms });
+  return true;
+}
+
+interface OwnFolder {
+  readonly version: 1 | 2;
+  readonly seed: Hex | null;
+  readonly fileName: string;
+  readonly keywords: string[];
+}
+
+/** Restores the requests, datasets, offers and purchases of all the user's pseudonyms. */
+class Restoration {
+  readonly #participant: Participant;
+  readonly #home: string;
+  readonly #history: ChainHistory;
+  readonly #report: RestoreReport;
+  readonly #options: RestoreOptions;
+
+  constructor(participant: Participant, home: string, history: ChainHistory, report: RestoreReport, options: RestoreOptions) {
+    this.#participant = participant;
+    this.#home = home;
+    this.#history = history;
+    this.#report = report;
+    this.#options = options;
+  }
+
+  async run(): Promise<void> {
+    const history = this.#history;
+    const { participant, miss } = { participant: this.#participant, miss: this.#miss.bind(this) };
+    await this.#each(
+      'requirements',
+      'requirement',
+      (address) => history.publications(address),
+      ({ requestId }) => requestId,
+      (keyed) => restoreFirstRequirement(participant, keyed),
+    );
+    await this.#each(
+      'datasets',
+      'dataset',
+      (address) => history.records(address),
+      ({ datasetId }) => datasetId,
+      this.#dataset,
+    );
+    await this.#each(
+      'offers',
+      'offer',
+      (address) => history.offersMade(address),
+      String,
+      (keyed) => restoreFirstOffer(participant, keyed, miss),
+    );
+    await this.#each(
+      'purchases',
+      'purchase',
+      (address) => history.acceptances(address),
+      String,
+      (keyed) => restoreFirstPurchase(participant, keyed, miss, this.#options.signal),
+    );
+    await this.#each(
+      'requirements',
+      'requirement',
+      (address) => history.requests(address),
+      ({ requestId }) => requestId,
+      (keyed) => restoreRequest(participant, history, keyed),
+    );
+    await this.#each(
+      'offers',
+      'offer',
+      (address) => history.sales(address),
+      String,
+      (keyed) => restoreSale(participant, keyed, miss),
+    );
+    await this.#each(
+      'purchases',
+      'purchase',
+      (address) => history.bought(address),
+      String,
+      (keyed) => restoreBought(participant, keyed, this.#options.signal),
+    );
+  }
+
+  /** Restores all items of one kind. If an item fails, the method adds it to the report and continues with the next item. */
+  async #each<Item>(
+    step: RestoreStep,
+    kind: RestoredKind,
+    find: (address: Hex) => Promise<Item[]>,
+    idOf: (item: Item) => string,
+    restore: (keyed: Keyed<Item>) => Promise<{ state: string; known: boolean }>,
+  ): Promise<void> {
+    const { signal, onProgress } = this.#options;
+    const found: Keyed<Item>[] = [];
+    for (const { index, address } of this.#participant.pseudonyms) {
+      signal?.throwIfAborted();
+      for (const item of await find(address)) found.push({ keys: this.#participant.keysOf(index), item });
+    }
+    for (const [done, keyed] of found.entries()) {
+      signal?.throwIfAborted();
+      onProgress?.({ step, done, total: found.length });
+      const id = idOf(keyed.item);
+      try {
+        this.#report.restored.push({ kind, id, ...(await restore.call(this, keyed)) });
+      } catch (error) {
+        signal?.throwIfAborted();
+        // Without the chain, no further item can be restored. Other AppErrors affect only this item.
+        if (!(error instanceof AppError) || error.code === 'CHAIN_UNREACHABLE') throw error;
+        this.#miss(kind, id, `The ${kind} ${id}`, error.text.what);
+      }
+    }
+    onProgress?.({ step, done: found.length, total: found.length });
+  }
+
+  #miss(kind: RestoredKind, id: string, what: string, why: string): void {
+    this.#report.missing.push({ kind, id, what, why });
+  }
+
+  async #dataset({ keys, item }: Keyed<RecordedDataset>): Promise<{ state: string; known: boolean }> {
+    const { documents, network, engine, parameters, chain, pkg } = this.#participant;
+    const { datasetId, recordedAt, blockNumber, transactionHash } = item;
+    const owner = keys.account.address;
+    const known = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+    const folder = await this.#ownFolder(datasetId);
+    if (known !== undefined && folder !== undefined) return { state: known.state, known: true };
+    const record = await chain.dataRecord(datasetId);
+    const salt = await this.#history.saltIn(transactionHash, (words) => datasetIdOf(owner, words) === datasetId);
+    if (record === null || salt === null) throw notRestorable(say`The salt of the dataset was not found on the chain.`);
+    const { header, context } = await this.#header(keys, record);
+    const sourceContext = decodeSourceContext(context);
+    const identityKey = await pkg.identityKey(keys, datasetIdentity(network, record));
+    const key = decapsulate(engine, parameters, identityKey, decodeHeader(engine, header), sourceContext);
+    const belongs = sourceContext.datasetId === datasetId && BigInt(sourceContext.datasetRoot) === record.datasetRoot;
+    if (key === null || !belongs) throw notRestorable(say`The recorded header cannot be decrypted with the dataset's key.`);
+    if (folder === undefined) await this.#fetchDataset(keys, record, key, context);
+    const found = folder ?? (await this.#ownFolder(datasetId));
+    if (found?.seed == null)
+      throw notRestorable(say`The import of this dataset was interrupted, so its folder lacks a secret that proofs need.`);
+    const work: ReadyDataset = {
+      version: found.version,
+      state: 'ready',
+      datasetId,
+      salt,
+      name: (known?.name ?? found.fileName).slice(0, 200),
+      pseudonymIndex: keys.index,
+      owner,
+      seed: found.seed,
+      keywords: found.keywords,
+      createdAtMs: known?.createdAtMs ?? recordedAt * 1000,
+      datasetRoot: record.datasetRoot.toString(),
+      payloadBytes: Number(sourceContext.plaintextLength),
+      context: toHex(context),
+      header: toHex(header),
+      headerHash: record.headerHash,
+      ciphertextHash: record.ciphertextHash,
+      ciphertextBytes: Number(record.ciphertextSize),
+      recordedAt,
+      recordedInBlock: blockNumber,
+      identityKey: toHex(encodeIdentityKey(engine, identityKey)),
+    };
+    await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
+    return { state: work.state, known: false };
+  }
+
+  /** Reads the description of a dataset (version 1 or 2) from the dataset's folder. Returns undefined if there is no description. */
+  async #ownFolder(datasetId: Hex): Promise<OwnFolder | undefined> {
+    const tables = await this.#participant.tables;
+    if (holdsTable(tables.ownFolder(datasetId))) {
+      const { seed, original } = await tables.document(datasetId);
+      return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [] };
+    }
+    const document = await (await this.#participant.firstFiles).description({ kind: 'own', datasetId });
+    if (document === undefined) return undefined;
+    const { received, file } = document;
+    return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
+  }
+
+  /** Fetches the header whose hash is recorded on the chain. Asks one proxy after another, until a proxy returns that header. */
+  async #header(keys: PseudonymKeys, { headerHash: recorded }: ChainDataRecord): Promise<{ header: Uint8Array; context: Uint8Array }> {
+    const { engine } = this.#participant;
+    return this.#fromProxies(keys, async (proxy, number) => {
+      const stored = await proxy.getHeader(recorded);
+      try {
+        if (toHex(headerHash(engine, decodeSourceContext(stored.context), decodeHeader(engine, stored.header))) === recorded) return stored;
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error;
+      }
+      throw notRestorable(say`The header from storage node ${number} is not the recorded one.`);
+    });
+  }
+
+  /**
+   * Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data.
+   * Then moves the dataset into the folder of the user's own datasets.
+   */
+  async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
+    const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
+    const tables = await this.#participant.tables;
+    const { signal } = this.#options;
+    const transfer = signal ? { signal } : {};
+    // Received data is stored under an offer id, but this download has no offer. So use the dataset id in its place.
+    // Both kinds of id are long hashes, so a collision is practically impossible.
+    const offerId = BigInt(datasetId).toString();
+    if (!existsSync(tables.receivedFolder(offerId))) {
+      const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
+      await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
+    }
+    const label = fileLabelOf(decodeSourceContext(context));
+    const verdict = existsSync(tables.ciphertextPath(datasetId))
+      ? await tables.bringBack(datasetId, key, label, datasetRoot, transfer)
+      : undefined;
+    if (verdict?.ok === true) return;
+    if (verdict !== undefined && this.#participant.network.contracts.sharingMarket === noContract)
+      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
+    // The data is not a version 2 table, so unpack it as version 1.
+    await (await this.#participant.firstFiles).unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
+    const place = join(this.#home, 'datasets', datasetId.slice(2));
+    await writing(place, async () => {
+      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
+      await renameDurably(tables.receivedFolder(offerId), place);
+    });
+  }
+
+  /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons. */
+  async #fromProxies<Result>(
+    keys: PseudonymKeys,
+    ask: (proxy: ReturnType<Participant['proxies']>[number], number: number) => Promise<Result>,
+  ): Promise<Result> {
+    const reasons: Sentence[] = [];
+    for (const [position, proxy] of this.#participant.proxies(keys, everyProxy(this.#participant.network)).entries())
+      try {
+        return await ask(proxy, position + 1);
+      } catch (error) {
+        this.#options.signal?.throwIfAborted();
+        if (!(error instanceof AppError)) throw error;
+        reasons.push(say`storage node ${position + 1}: ${error.sentences.what}`);
+      }
+    throw notRestorable(say`No storage node could deliver it: ${listed(reasons, ' ')}`);
+  }
+}

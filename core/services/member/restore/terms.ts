@@ -1,0 +1,36 @@
+/** Recovers the terms of use of restored datasets. Without this step, new offers of those datasets would have no terms. */
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import type { Miss } from '../../../sharing/restored.ts';
+import { statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import { ownListing } from '../catalogue/catalogue.ts';
+import { attachedDocument, termsChoiceSchema } from '../catalogue/terms-of-use.ts';
+import { datasets } from '../datasets/datasets.ts';
+import type { Participant } from '../home/participant.ts';
+import { sales } from '../trade/selling.ts';
+
+/**
+ * Attaches terms of use to each restored dataset. The terms come from the dataset's newest offer.
+ * If the dataset has no offer, or the newest offer has no terms, they come from the dataset's catalogue entry.
+ */
+export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
+  const { documents } = participant;
+  for (const dataset of await datasets(participant)) {
+    const { datasetId, version, state } = dataset;
+    if (version !== 2 || state !== 'ready' || (await documents.list(attachedDocument(datasetId))).length > 0) continue;
+    try {
+      const terms = (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
+      await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
+    } catch (error) {
+      if (!isAppError(error, 'CATALOGUE_UNREACHABLE')) throw error;
+      miss('dataset', datasetId, `The terms of use of dataset ${datasetId}`, error.text.what);
+    }
+  }
+}
+
+async function termsOfNewestOffer(participant: Participant, { datasetId, owner }: DatasetWork): Promise<Hex | null> {
+  const own = new Set((await sales(participant)).flatMap((sale) => (sale.datasetId === datasetId ? sale.offerId : [])));
+  const newest = (await participant.trade.offerIds({ owner })).findLast((offerId) => own.has(String(offerId)));
+  return newest === undefined ? null : statedIn((await participant.trade.offerWords(newest)).words).terms;
+}

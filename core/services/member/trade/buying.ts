@@ -1,0 +1,319 @@
+/** Implements a buyer's actions in a version 2 network: request, buy, receive, check and pay. Every action is safe to repeat. */
+
+import { existsSync } from 'node:fs';
+import type { Exported, ExportTarget } from '../../../adapters/export/export-table.ts';
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { type Answer, readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
+import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
+import { exampleFor } from '../../../proofs/conditions/example.ts';
+import { tradeBinding, tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
+import { requirementStatement } from '../../../proofs/conditions/statements.ts';
+import type { Requirement } from '../../../proofs/conditions/words.ts';
+import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
+import type { Offered } from '../../../sharing/trade/as-requested.ts';
+import type { TradeOffer } from '../../../sharing/trade/market.ts';
+import { requireFreeElsewhere } from '../../../sharing/trade/markets.ts';
+import { describedHash } from '../../../sharing/trade/messages.ts';
+import { type OfferNotes, offerNotes } from '../../../sharing/trade/offer-notes.ts';
+import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
+import {
+  draftRequest,
+  impossibleRequirement,
+  type RequestWork,
+  requestDocument,
+  requestMachine,
+  requestWorkSchema,
+  requirementOf,
+  type StoredTerms,
+} from '../../../sharing/trade/request-workflow.ts';
+import { type Stated, statedIn } from '../../../sharing/trade/terms-of-use.ts';
+import { transferOf, type Watch } from '../../../sharing/watch.ts';
+import { advance } from '../../../sharing/workflow.ts';
+import { requireAgreed } from '../catalogue/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+import { requireOfferAsRead } from './offers-read.ts';
+import { keepOrigin, provedPositions } from './origin.ts';
+import { requestNamed } from './selling.ts';
+import { provingKeyOf, tradeTools } from './tools.ts';
+
+/** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
+export async function requirementProblem({ random }: Pick<Participant, 'random'>, requirement: Requirement): Promise<AppError | null> {
+  try {
+    return exampleFor(requirement, random, await loadPoseidon()) === null ? impossibleRequirement() : null;
+  } catch (error) {
+    if (!(error instanceof UnusableClaim)) throw error;
+    const { claim } = error;
+    return new AppError('REQUIREMENT_INVALID', {
+      what: say`"${'atMost' in claim ? claim.atMost : claim.atLeast}" is not a valid limit for this condition.`,
+      consequence: 'Nothing was published.',
+      remedy: 'Write a number such as -3.5, or a time such as 2026-01-31T00:00:00Z.',
+    });
+  }
+}
+
+/** Saves a draft of a request, without publishing it. @throws AppError `REQUIREMENT_*`, `TERMS_INVALID`, `IDENTITY_NOT_LIVE` */
+export async function askFor(
+  participant: Participant,
+  requirement: Requirement,
+  terms: StoredTerms,
+  pseudonymIndex: number,
+): Promise<RequestWork> {
+  const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
+  const problem = await requirementProblem(participant, requirement);
+  if (problem !== null) throw problem;
+  await participant.requireLive(pseudonymIndex, 'consumer');
+  await participant.documents.save(requestDocument(work.requestId), requestWorkSchema, work);
+  return work;
+}
+
+/** Publishes a drafted request, together with a proof that its conditions can be met. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function publishRequest(participant: Participant, requestId: Hex, watch: Watch = {}): Promise<RequestWork> {
+  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  if (work === undefined) throw unknownHere('REQUIREMENT_UNKNOWN', say`request`, requestId);
+  // The request's id is derived from the market's address.
+  // So publish the request on the market that was current when the request was drafted.
+  const tools = tradeTools(participant, watch, marketOfRequest(participant, work));
+  const prove = async () => {
+    const hash = await loadPoseidon();
+    const requirement = requirementOf(work);
+    const example = exampleFor(requirement, participant.random, hash);
+    if (example === null) throw impossibleRequirement();
+    const statement = requirementStatement(example, encodeSlots(requirement), [...requirement.slots.keys()], tradeBinding(requestId), hash);
+    return proveStatement(participant.prover, 'requirement', statement, { signal: watch.signal, key: provingKeyOf(tools, 'requirement') });
+  };
+  return advance(requestMachine(tools, prove), work, {
+    onState: ({ state }) => watch.onState?.(state),
+  });
+}
+
+function marketOfRequest({ network: { markets, chain } }: Participant, { requestId, buyer, salt }: RequestWork): Hex | undefined {
+  return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
+}
+
+/**
+ * Whether the request is on a market that was deployed before the PKG was split into authorities.
+ * A request on such a market gets no more offers. This function works offline.
+ */
+export function isMarketClosed(participant: Participant, work: RequestWork): boolean {
+  const market = marketOfRequest(participant, work);
+  return market !== undefined && isEarlierMarket(participant.network, market);
+}
+
+/** Lists the user's own requests. */
+export function requests(participant: Participant): Promise<RequestWork[]> {
+  return participant.records(requestDocument('0x'), requestWorkSchema);
+}
+
+/** An offer as a buyer sees it. */
+export interface OfferSeen extends TradeOffer, Stated {
+  /** The offered columns; null if the owner's description does not match the proof. */
+  readonly answer: Answer | null;
+  readonly described: Hex;
+  /** Null if `answer` is null. */
+  readonly notes: OfferNotes | null;
+}
+
+/** Lists the offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function offersFor(participant: Participant, requestId: Hex): Promise<OfferSeen[]> {
+  const { trade } = participant;
+  const { requirement } = await requestNamed(participant, requestId);
+  return Promise.all(
+    (await trade.offerIds({ requestId })).map(async (offerId) => {
+      const offer = await trade.offer(offerId);
+      assert(offer !== null, 'a published offer must be on the chain');
+      return offerSeen(participant, offer, requirement);
+    }),
+  );
+}
+
+/** Reads the description of an offer. `requirement` belongs to the offer's request. */
+export async function offerSeen({ trade }: Participant, offer: TradeOffer, requirement: Requirement): Promise<OfferSeen> {
+  const { words, answer: proved } = await trade.offerWords(offer.offerId);
+  const stated = statedIn(words);
+  const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
+  const notes = answer && offerNotes(requirement, answer, stated.rounding);
+  return { ...offer, ...stated, answer, described: describedHash(proved, words), notes };
+}
+
+/** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
+async function beginBuying(participant: Participant, offerId: bigint): Promise<BoughtWork> {
+  const { documents, trade, pseudonyms } = participant;
+  const known = await documents.load(boughtDocument(offerId.toString()), boughtWorkSchema);
+  if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
+  const offer = await trade.offer(offerId);
+  if (offer === null) throw unknownHere('OFFER_UNKNOWN', say`offer`, offerId.toString());
+  const pseudonym = pseudonyms.find(({ address }) => address === offer.buyer);
+  if (pseudonym === undefined)
+    throw new AppError('OFFER_NOT_YOURS', {
+      what: "The offer was made for another buyer's request.",
+      consequence: 'Nothing was fetched and nothing was paid.',
+      remedy: 'Use the home that published the request.',
+    });
+  const { requestId, datasetId } = offer;
+  const work: BoughtWork = {
+    version: 2,
+    state: 'found',
+    offerId: offerId.toString(),
+    requestId,
+    datasetId,
+    pseudonymIndex: pseudonym.index,
+  };
+  await documents.save(boughtDocument(work.offerId), boughtWorkSchema, work);
+  return work;
+}
+
+/** Returns the user's purchase of an offer, or undefined if there is none. */
+export function boughtNamed({ documents }: Participant, offerId: string): Promise<BoughtWork | undefined> {
+  return documents.load(boughtDocument(offerId), boughtWorkSchema);
+}
+
+export function boughtOffers(participant: Participant): Promise<BoughtWork[]> {
+  return participant.records(boughtDocument(''), boughtWorkSchema);
+}
+
+/**
+ * Advances a purchase through its steps: fetch, buy, decrypt, check and confirm.
+ * Unless `decided.buy` is set, a new purchase stops after the encrypted data is fetched.
+ * @throws AppError `OFFER_WORDS_WRONG`, and the errors of the steps
+ */
+export async function advanceBuying(
+  participant: Participant,
+  offerId: bigint,
+  decided: { readonly buy: boolean; readonly confirm: boolean },
+  watch: Watch = {},
+): Promise<BoughtWork> {
+  const work = await beginBuying(participant, offerId);
+  const tables = await participant.tables;
+  const { request, requirement } = await requestNamed(participant, work.requestId);
+  const { words, answer: proved } = await participant.trade.offerWords(offerId);
+  const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
+  // While the offer is open, the owner can still change the offer's description. So check the description on every attempt.
+  // Once the offer is bought, a wrong description must not block delivery.
+  if (answer === null && (await participant.trade.offer(offerId))?.state === 'open')
+    throw new AppError('OFFER_WORDS_WRONG', {
+      what: 'The columns that the owner describes differ from those that were proved.',
+      consequence: 'Nothing was paid.',
+      remedy: 'Do not buy this offer.',
+    });
+  const asked = answer === null ? null : { requirement, positions: answer.columns.map(({ position }) => position) };
+  const machine = boughtMachine(tradeTools(participant, watch, request.market), {
+    decided,
+    onFaultyProxy: watch.onFaultyProxy,
+    requireAgreed: async () => {
+      await requireFreeElsewhere(participant.trade, request, work.datasetId);
+      await requireAgreed(participant, work.offerId, words);
+      const described = describedHash(proved, words);
+      await requireOfferAsRead(participant, work.offerId, described);
+      return described;
+    },
+    ciphertextPath: tables.ciphertextPath(work.datasetId),
+    hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
+    unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
+      const folder = tables.receivedFolder(id);
+      // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
+      // So if the folder exists, nothing is left to do.
+      if (existsSync(folder)) return null;
+      const stated = statedIn((await participant.trade.offerWords(offerId)).words);
+      await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
+      await provedPositions(participant, id, requirement);
+      const expected = { datasetId, datasetRoot, ciphertextHash, asked };
+      const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
+      return verdict.ok ? null : verdict.reason;
+    },
+  });
+  const { signal, onState } = watch;
+  return advance(machine, work, {
+    ...(signal ? { signal } : {}),
+    ...(onState ? { onState: ({ state }) => onState(state) } : {}),
+  });
+}
+
+/**
+ * Recomputes the hashes of received data. Returns each hash next to its expected value, for the caller to compare.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`
+ */
+export async function checkBought(
+  participant: Participant,
+  offerId: string,
+  watch: Watch = {},
+): Promise<readonly { readonly what: string; readonly local: string; readonly chain: string }[]> {
+  const work = await boughtNamed(participant, offerId);
+  const tables = await participant.tables;
+  const record = work && (await participant.chain.dataRecord(work.datasetId));
+  if (record === undefined || record === null || !existsSync(tables.receivedFolder(offerId))) throw notReceived(offerId);
+  const { root, fileSha256 } = await tables.recompute(offerId, record.datasetId, transferOf(participant, watch));
+  const { original } = await tables.received(offerId);
+  return [
+    { what: 'dataset-root', local: String(root), chain: String(record.datasetRoot) },
+    ...(original === null || fileSha256 === null ? [] : [{ what: 'file-sha256', local: fileSha256, chain: original.sha256 }]),
+  ];
+}
+
+/**
+ * Writes received data to a new file. The new file is either the owner's original file or the table as CSV.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `FILE_*`
+ */
+export async function saveBought(
+  participant: Participant,
+  offerId: string,
+  path: string,
+  watch: Watch = {},
+): Promise<{ readonly sha256: Hex; readonly bytes: number; readonly name: string }> {
+  const tables = await participant.tables;
+  if (existsSync(tables.receivedFolder(offerId))) return tables.save(offerId, path, transferOf(participant, watch));
+  throw notReceived(offerId);
+}
+
+/**
+ * Exports received data as a table for other programs. Works for trades of version 1 and 2.
+ * `asRequested` gives the requested columns the names and units of the request, and needs a trade of version 2.
+ * @throws AppError `PURCHASE_NOT_RECEIVED`, `EXPORT_NOT_POSSIBLE`, `FILE_*`
+ */
+export async function exportReceived(
+  participant: Participant,
+  offerId: string,
+  { asRequested = false, ...target }: Omit<ExportTarget, 'asked'> & { readonly asRequested?: boolean },
+  watch: Watch = {},
+): Promise<Exported> {
+  const tables = await participant.tables;
+  if (!existsSync(tables.receivedFolder(offerId))) throw notReceived(offerId);
+  const requested = asRequested ? { forPeople: true, asked: await offeredIn(participant, offerId) } : {};
+  return tables.export(offerId, { ...target, ...requested }, transferOf(participant, watch));
+}
+
+async function offeredIn(participant: Participant, offerId: string): Promise<Offered> {
+  const work = await boughtNamed(participant, offerId);
+  const requirement = work && (await requestNamed(participant, work.requestId)).requirement;
+  const positions = requirement && (await provedPositions(participant, offerId, requirement));
+  if (requirement && positions) return { requirement, positions };
+  throw new AppError('EXPORT_NOT_POSSIBLE', {
+    what: 'This offer does not say which of its columns answer your request.',
+    consequence: 'No file was written. The received data is kept.',
+    remedy: "Save the table with the owner's names and units.",
+  });
+}
+
+function notReceived(offerId: string): AppError {
+  return new AppError('PURCHASE_NOT_RECEIVED', {
+    what: say`The data of offer ${offerId} has not been received here.`,
+    consequence: 'Nothing was copied or changed.',
+    remedy: 'Receive the data first. You can then copy it as often as you like.',
+  });
+}
+
+function unknownHere(code: string, kind: Sentence, id: string): AppError {
+  return new AppError(
+    code,
+    {
+      what: say`There is no ${kind} ${id} here.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    },
+    { data: { id } },
+  );
+}

@@ -1,0 +1,184 @@
+/**
+ * Records the origin of bought data. When the user saves the data as a file, this module writes a note on the origin next to the file.
+ * The home stores the origin, so the user can save a file with its note while offline.
+ */
+import { basename } from 'node:path';
+import { z } from 'zod';
+import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { ifWritable, writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
+import { formatCoins } from '../../../base/coins.ts';
+import { type Said, type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { visibleLine, visibleText } from '../../../base/visible-text.ts';
+import { type Extent, isSameExtent } from '../../../dataset/table/extent.ts';
+import { roundingNote } from '../../../dataset/table/rounding.ts';
+import type { Column } from '../../../dataset/table/table.ts';
+import { readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
+import type { Requirement } from '../../../proofs/conditions/words.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { askedColumns } from '../../../sharing/trade/as-requested.ts';
+import { concealedIn } from '../../../sharing/trade/stated-rounding.ts';
+import { statedShape } from '../../../sharing/trade/terms-of-use.ts';
+import { termsText } from '../catalogue/terms-of-use.ts';
+import type { Participant } from '../home/participant.ts';
+import { type KnownRequest, requestNamed } from './selling.ts';
+
+const originDocument = (offerId: string) => `origin-${offerId}`;
+const originSchema = z.strictObject({
+  version: z.literal(1),
+  owner: hexOfLength(20),
+  requestId: hexOfLength(32),
+  datasetId: hexOfLength(32),
+  stated: statedShape,
+  receivedAtMs: z.number(),
+});
+type KeptOrigin = z.infer<typeof originSchema>;
+
+export interface Origin extends KeptOrigin, KnownRequest {
+  /** The row count and time period of the received data. */
+  readonly extent: Extent;
+  /** Whether the row count and the period of the received data match what the offer stated. Null if the offer did not state them. */
+  readonly isAsStated: boolean | null;
+  /** The columns of the received data. */
+  readonly columns: readonly Column[];
+  /** The position of each requested column. Null if the offer described its columns wrongly, or cannot be read now. */
+  readonly positions: readonly number[] | null;
+}
+
+const answerDocument = (offerId: string) => `answer-${offerId}`;
+const answerSchema = z.strictObject({ version: z.literal(1), positions: z.array(z.int().min(0)).nullable() });
+
+/**
+ * Returns the positions of the requested columns in a bought offer, or null if the offer's description does not match its proof.
+ * The first call reads the chain and stores the result. @throws AppError `CHAIN_UNREACHABLE`
+ */
+export async function provedPositions(
+  { documents, trade }: Participant,
+  offerId: string,
+  requirement: Requirement,
+): Promise<number[] | null> {
+  const kept = await documents.load(answerDocument(offerId), answerSchema);
+  if (kept !== undefined) return kept.positions;
+  const { words, answer } = await trade.offerWords(BigInt(offerId));
+  const positions = readPublishedAnswer(words, requirement, answer, await loadPoseidon())?.columns.map(({ position }) => position) ?? null;
+  await ifWritable(() => documents.save(answerDocument(offerId), answerSchema, { version: 1, positions }));
+  return positions;
+}
+
+/** Stores the details of an offer that the buyer has bought. These details cannot change after the sale. */
+export function keepOrigin(
+  { documents, clock }: Participant,
+  offerId: string,
+  facts: Omit<KeptOrigin, 'version' | 'receivedAtMs'>,
+): Promise<void> {
+  return documents.save(originDocument(offerId), originSchema, { version: 1, ...facts, receivedAtMs: clock.nowMs() });
+}
+
+/** Returns the origin of received data, or null for a version 1 trade. */
+export async function originOf(participant: Participant, offerId: string): Promise<Origin | null> {
+  const kept = await participant.documents.load(originDocument(offerId), originSchema);
+  if (kept === undefined) return null;
+  const { stated } = kept;
+  const tables = await participant.tables;
+  const extent = await tables.receivedExtent(offerId);
+  const isAsStated = stated.extent && isSameExtent(stated.extent, extent);
+  const known = await requestNamed(participant, kept.requestId);
+  const positions = await provedPositions(participant, offerId, known.requirement).catch((error: unknown) => {
+    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    return null;
+  });
+  return { ...kept, ...known, extent, isAsStated, columns: (await tables.received(offerId)).columns, positions };
+}
+
+/** What a buyer must know about the columns of received data. */
+export interface ColumnNotes {
+  /** The reasons why the proof may not mean what the buyer requested. */
+  readonly doubts: Sentence[];
+  /** One sentence for each column that the owner's import rounded. */
+  readonly rounding: Sentence[];
+  /** The part of `rounding` that the offer did not state. */
+  readonly concealed: Sentence[];
+}
+
+export function columnNotes({ requirement, positions, columns, stated }: Origin): ColumnNotes {
+  const described = (some: readonly Column[]) => some.flatMap((column) => roundingNote(column) ?? []);
+  if (positions === null) return { doubts: [], rounding: described(columns), concealed: [] };
+  return {
+    doubts: askedColumns({ requirement, positions }, columns).flatMap(({ doubt }) => doubt ?? []),
+    rounding: described(columns),
+    concealed: described(concealedIn(stated.rounding, positions, columns)),
+  };
+}
+
+/** Functions that render a note in the user's language. */
+export interface NoteWords {
+  readonly spoken: (said: Said) => string;
+  readonly conditions: (origin: Origin) => string;
+}
+
+/** A file with bought data. `notes` says how the file differs from the received table. */
+export interface SavedFile {
+  readonly path: string;
+  readonly notes?: readonly Said[];
+}
+
+/** Writes the note next to a saved file, and returns the path of the note. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+export async function writeOriginNote(participant: Participant, offerId: string, file: SavedFile, words: NoteWords): Promise<string> {
+  const origin = await originOf(participant, offerId);
+  const terms = origin?.stated.terms ?? null;
+  const paragraphs = [
+    [say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`],
+    [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
+    [
+      ...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions(origin)}`]),
+      say`Checked after delivery: the data is exactly what the owner recorded.`,
+      ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
+      ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
+      ...(origin === null ? [] : columnNotes(origin).doubts),
+      say`A proof cannot show that readings are genuine.`,
+    ],
+    origin === null ? [] : roundingLines(origin),
+    file.notes ?? [],
+    [terms === null ? say`The owner attached no terms of use.` : say`Terms of use (SHA-256 ${terms.slice(2)}):`],
+  ];
+  // Only the terms may have line breaks, and they come last. A title with a line break could otherwise forge a line of the note.
+  const text = paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.map((line) => visibleLine(words.spoken(line))).join('\n'));
+  const ending = terms === null ? '' : `${visibleText(words.spoken(await termsOrReason(participant, terms)))}\n`;
+  const path = `${file.path}.about.txt`;
+  await writeFileAtomically(path, utf8(`${text.join('\n\n')}\n${ending}`));
+  return path;
+}
+
+function roundingLines(origin: Origin): Said[] {
+  const { rounding, concealed } = columnNotes(origin);
+  if (rounding.length === 0) return [say`According to the owner's record, no column is rounded.`];
+  return [
+    ...rounding,
+    say`The proof and all exported tables use the rounded values. The owner's original file is not rounded.`,
+    ...(concealed.length === 0 ? [] : [say`The offer did not state this rounding:`, ...concealed]),
+  ];
+}
+
+function tradeLines({ owner, requirement, request, datasetId, receivedAtMs, extent: { rows, period } }: Origin): Said[] {
+  return [
+    say`Request: ${requirement.title ?? request.requestId}`,
+    say`Received: ${new Date(receivedAtMs)}`,
+    say`Price in coins: ${formatCoins(request.price)}`,
+    say`Rows: ${rows}`,
+    ...(period === null ? [] : [say`Period: ${period[0]} to ${period[1]} (UTC)`]),
+    say`Owner: ${owner}`,
+    say`Dataset: ${datasetId}`,
+  ];
+}
+
+function termsOrReason(participant: Participant, terms: Hex): Promise<Said> {
+  return termsText(participant, terms).then(verbatim, (error: unknown) => {
+    // After a restore, the home must fetch the text of the terms again. If that fetch fails, the buyer still gets the data.
+    // The note then contains the hash of the terms, but not their text.
+    if (!isAppError(error, 'TERMS_OF_USE_MISSING')) throw error;
+    return error.sentences.what;
+  });
+}

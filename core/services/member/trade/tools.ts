@@ -1,0 +1,72 @@
+/** Builds the dependencies of the version 2 workflows from an open home. */
+
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
+import type { ContractCall } from '../../../sharing/chain.ts';
+import type { TradeTools } from '../../../sharing/trade/tools.ts';
+import { transferOf, type Watch } from '../../../sharing/watch.ts';
+import type { Participant } from '../home/participant.ts';
+
+/**
+ * The names of the contract calls that begin a trade or lock money.
+ * Before it sends one of these calls, the client checks the ceremony's contributions to the market's proving keys.
+ * The client skips this check for calls that pay money back.
+ */
+const needCheckedKeys = ['publish', 'offer', 'buy'];
+
+/** Returns the workflow dependencies for the market at `address`. Defaults to the newest market. */
+export function tradeTools(participant: Participant, watch: Watch = {}, address = participant.network.contracts.tradeMarket): TradeTools {
+  const { documents, network, engine, parameters, chain, pkg, keysOf, random } = participant;
+  const market = network.markets.find((known) => known.address === address);
+  assert(market !== undefined, 'the address must be a version 2 market of this network');
+  const place = { chainId: BigInt(network.chain.chainId), ...network.contracts, market };
+  const transfer = transferOf(participant, watch);
+  const trade = participant.trade.at(market.address);
+  const proxies: TradeTools['proxies'] = (keys) => participant.proxies(keys, market.proxies);
+  const here = async (call: ContractCall): Promise<ContractCall> => {
+    if (call.contract !== 'tradeMarket') return call;
+    if (needCheckedKeys.includes(call.method)) await participant.checkKeys(keysWatch(watch), market);
+    return { ...call, address: market.address };
+  };
+  const outbox: TradeTools['outbox'] = {
+    perform: async (name, account, call, ...rest) => participant.outbox.perform(name, account, await here(call), ...rest),
+    performAgain: async (name, account, call, ...rest) => participant.outbox.performAgain(name, account, await here(call), ...rest),
+  };
+  return { documents, place, engine, parameters, chain, trade, outbox, pkg, proxies, keysOf, random, transfer };
+}
+
+function keysWatch({ signal, onState, onTransfer }: Watch): CeremonyWatch {
+  let isAnnounced = false;
+  return {
+    signal,
+    onProgress(_, fraction) {
+      if (!isAnnounced) onState?.('check-proving-keys');
+      isAnnounced = true;
+      onTransfer?.(Math.floor(100 * fraction), 100);
+    },
+  };
+}
+
+/** Whether the network has a market of version 2. */
+export function tradesByVersion2({ network }: Pick<Participant, 'network'>): boolean {
+  return network.markets.length > 0;
+}
+
+/** Checks that the network has a version 2 market, which new trades need. @throws AppError `NETWORK_NOT_UPGRADED` */
+export function requireUpgraded(participant: Pick<Participant, 'network'>): void {
+  if (tradesByVersion2(participant)) return;
+  throw new AppError('NETWORK_NOT_UPGRADED', {
+    what: 'This network has no market for new requests and offers yet.',
+    consequence: 'Nothing was sent. Open trades continue.',
+    remedy: 'Ask its operator to upgrade the network. Vouchsafe detects the upgrade automatically.',
+  });
+}
+
+/** Returns the SHA-256 of a market's proving key. Keys can differ between markets, because each ceremony makes new keys. */
+export function provingKeyOf({ place }: TradeTools, circuit: 'requirement' | 'readings'): Hex {
+  const entry = place.market.circuits[circuit];
+  assert(entry !== undefined, 'a market must have keys for both circuits');
+  return entry.provingKey.sha256;
+}

@@ -1,0 +1,71 @@
+/** Updates the network file of a running PKG or proxy. The service can therefore work with a new market without a restart. */
+import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
+
+/** The interval at which a service looks for a newer network file. */
+export const FOLLOW_MS = 10_000;
+
+export class FollowedNetwork {
+  readonly #home: string;
+  readonly #rpcUrl: string | undefined;
+  readonly #stopped = new AbortController();
+  #held: HeldNetwork;
+  #timer: NodeJS.Timeout | undefined;
+  #looking: Promise<void> | undefined;
+  #startLook: (() => void) | undefined;
+
+  /** @param rpcUrl The chain node to ask instead of the nodes that the network file lists. */
+  constructor(home: string, held: HeldNetwork, rpcUrl?: string) {
+    this.#rpcUrl = rpcUrl;
+    this.#home = home;
+    this.#held = held;
+  }
+
+  get network(): Network {
+    return this.#held.network;
+  }
+
+  get text(): string {
+    return this.#held.text;
+  }
+
+  start(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): void {
+    // A service in a version 1 network does not poll.
+    // After an upgrade of the network, the service needs a restart anyway, to add the HTTP routes of version 2.
+    if (this.network.markets.length === 0) return;
+    const look = () => {
+      this.#looking ??= this.#look(service, log, onRenewed)
+        .catch((error: unknown) => log({ event: 'network-file-not-used', data: { reason: String(error) } }))
+        .finally(() => {
+          this.#looking = undefined;
+        });
+    };
+    this.#timer = setInterval(look, FOLLOW_MS);
+    this.#startLook = look;
+    look();
+  }
+
+  /** Looks for a newer file now. Failures go to the log. */
+  async refresh(): Promise<void> {
+    // A lookup that is already running may miss the latest change on the chain. Wait for that lookup, then start a new one.
+    await this.#looking;
+    if (!this.#stopped.signal.aborted) this.#startLook?.();
+    await this.#looking;
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#stopped.abort();
+    await this.#looking;
+  }
+
+  async #look(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): Promise<void> {
+    const asking = { isPkg: service === 'pkg', rpcUrl: this.#rpcUrl, signal: this.#stopped.signal, stored: await networkIn(this.#home) };
+    const next = await renewNetworkFile(this.#home, this.#held, asking);
+    if (next === undefined) return;
+    this.#held = next;
+    log({ event: 'network-file-renewed', data: { serial: next.network.serial } });
+    onRenewed();
+  }
+}

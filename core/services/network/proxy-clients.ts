@@ -1,0 +1,15 @@
+/** Creates clients for a network's proxies. If another company runs a proxy, that proxy may have its own certificate authority. */
+import { ProxyClient } from '../../adapters/http/proxy-client.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import type { PseudonymKeys } from '../../crypto/key-derivation.ts';
+import type { Network, NetworkProxy } from '../../sharing/network-file.ts';
+
+/** Without `keys`, the clients can send only unsigned requests. */
+export function proxyClients(network: Network, proxies: readonly NetworkProxy[], keys?: PseudonymKeys): ProxyClient[] {
+  const signing = keys && { signer: { keyId: keys.account.address, key: keys.requestKey } };
+  return proxies.map(
+    ({ url, index, signingKey, authority = network.authority }) =>
+      new ProxyClient({ url, authority, index, signingKey, clock: systemClock, random: systemRandom, ...signing }),
+  );
+}

@@ -1,0 +1,250 @@
+/**
+ * Fetches a newer network file from the network's services.
+ * Invariant: if the contract `Authorities` stores the hash of a network file, this module accepts only that file, the *approved* file.
+ * If the contract stores no hash yet, a new file must have the same signer as the *known* file, the file that is in use.
+ * If a new file adds a contract, this program must know that contract's bytecode.
+ */
+
+import { addAbortListener } from 'node:events';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isKnownCode } from '../../adapters/chain/code-check.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { checkNetworkOnChain } from '../../adapters/chain/network-check.ts';
+import type { Destination } from '../../adapters/http/outgoing.ts';
+import { ServiceConnection } from '../../adapters/http/service-connection.ts';
+import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type Hex, utf8 } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import type { ContractName } from '../../sharing/chain.ts';
+import { type Network, networkFileHash, readNetworkFile, type SignedNetwork } from '../../sharing/network-file.ts';
+import { keepsContracts, mayReplace } from '../../sharing/network-succession.ts';
+import { networkAnswerSchema } from '../../sharing/trade/messages.ts';
+import { storedNetworkFile } from '../authority/network-files.ts';
+import { networkFileName } from '../member/home/person-home.ts';
+
+/** If the chain nodes in the known file do not answer within this time, this module looks for a newer file that lists other nodes. */
+const KNOWN_NODES_MS = 1000;
+
+/** A network with the text of its file. */
+export interface HeldNetwork extends SignedNetwork {
+  readonly text: string;
+}
+
+export async function networkIn(home: string): Promise<HeldNetwork> {
+  const text = await textFile(join(home, networkFileName), say`the network file in this home`);
+  return { ...readNetworkFile(text), text };
+}
+
+interface Asking {
+  readonly rpcUrl?: string | undefined;
+  /** Set if the caller is an authority. The PKG is then not asked for its latest file, because the caller may be that PKG. */
+  readonly isPkg?: boolean;
+  /**
+   * If true, the approved file's hash is read from the chain even if the known file lists only one authority.
+   * Asking that authority is not always enough, because the authority may still serve the old file for some seconds after a change.
+   */
+  readonly asksChain?: boolean;
+  /** Cancels the wait for services. */
+  readonly signal?: AbortSignal | undefined;
+  /** A file that the operator has put into the home of a running service. It is checked like a file fetched from a service. */
+  readonly stored?: HeldNetwork;
+  /** Runs before the new file is written. */
+  readonly onAccepted?: (next: HeldNetwork) => Promise<void>;
+}
+
+/** Replaces the network file in `home` if a newer file is available. Returns the file that is in the home afterwards. */
+export async function renewedNetwork(home: string, rpcUrl?: string): Promise<HeldNetwork> {
+  const known = await networkIn(home);
+  return (await renewNetworkFile(home, known, { asksChain: true, rpcUrl })) ?? known;
+}
+
+/**
+ * Looks for a newer file, stores it in the home and returns it. Unreachable services are ignored.
+ * @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `NETWORK_FILE_NOT_APPROVED`
+ */
+export async function renewNetworkFile(home: string, known: HeldNetwork, asking: Asking = {}): Promise<HeldNetwork | undefined> {
+  const next = await newerFile(home, known, asking);
+  if (next === undefined) return undefined;
+  await requireKnownContracts(next.network, known.network, asking.rpcUrl);
+  await asking.onAccepted?.(next);
+  await writeFileAtomically(join(home, networkFileName), utf8(next.text));
+  return next;
+}
+
+async function newerFile(home: string, known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+  const { network } = known;
+  const { stored = known } = asking;
+  const hasSeveral = (network.authorities?.members.length ?? 1) > 1;
+  let named = hasSeveral || asking.asksChain || asking.isPkg ? await currentHash(known, network, asking) : null;
+  // With several authorities, the chain always stores the approved file's hash. But if a node lags behind, it may report no hash.
+  // Do not fall back to checking the file's signer, because one operator's signature is not enough in such a network.
+  if (named === null && hasSeveral) return undefined;
+  let files = [stored];
+  if (named === null) {
+    if (!mayReplace(known, stored)) files.push(...(await servedFiles(network, asking)));
+    files = files.filter((file) => file.network.serial > network.serial && keepsContracts(known, file.network));
+    if (files.length === 0) return undefined;
+    files.sort((left, right) => right.network.serial - left.network.serial);
+    // The files are not verified yet. Only the address of the contract `Authorities` is taken from them,
+    // and `keepsContracts` has checked that address.
+    const authorities = files.find((file) => file.network.authorities)?.network.authorities;
+    named = await currentHash(known, { ...network, authorities }, asking);
+    if (named === null) return files.find((file) => mayReplace(known, file));
+  }
+  if (named === undefined || named === networkFileHash(known.text)) return undefined;
+  // Look for a local copy first. An operator's home has a copy of each file that the operator has proposed.
+  // If the operator runs an authority, the subfolder `pkg` has a copy of each file whose hash that authority has signed.
+  const copy = (await storedNetworkFile(home, named)) ?? (await storedNetworkFile(join(home, 'pkg'), named));
+  const text = files.find((file) => networkFileHash(file.text) === named)?.text ?? copy;
+  const services = [...(network.authorities?.members ?? []), ...network.proxies];
+  const next = text === undefined ? await fileNamed(named, services, network, asking.signal) : { ...readNetworkFile(text), text };
+  if (next === undefined || (next.network.serial >= network.serial && keepsContracts(known, next.network))) return next;
+  throw new AppError('NETWORK_FILE_NOT_APPROVED', {
+    what: 'The authorities have approved a network file that cannot replace the file in this home. The approved file is older, or it does not keep the existing contracts.',
+    consequence: 'The file in this home was kept. It may list markets that the authorities have not approved.',
+    remedy: 'Try again in a minute. If this repeats, start no trade and ask two of the companies for their network file.',
+  });
+}
+
+/**
+ * Fetches the network file from the PKG. If the PKG supplies no file, fetches the file from every proxy.
+ * The PKG is asked first, because a new market is unusable until the PKG knows that market.
+ */
+async function servedFiles(network: Network, { isPkg, signal }: Asking): Promise<HeldNetwork[]> {
+  const ofPkg = isPkg ? null : await networkAt(network.authorities?.members[0] ?? network.pkg, network, signal);
+  const files = ofPkg === null ? await Promise.all(network.proxies.map((proxy) => networkAt(proxy, network, signal))) : [ofPkg];
+  return files.filter((file) => file !== null);
+}
+
+/**
+ * Reads the approved file's hash from the chain nodes that the known file lists.
+ * If those nodes do not answer, also asks the nodes that a newer file lists.
+ */
+async function currentHash(known: HeldNetwork, network: Network, asking: Asking): Promise<Hex | null | undefined> {
+  if (asking.rpcUrl !== undefined) return namedHash(network, asking);
+  const done = new AbortController();
+  const limited = { ...asking, signal: AbortSignal.any([done.signal, ...(asking.signal ? [asking.signal] : [])]) };
+  const askNewerNodes = async () => {
+    const rpcUrls = (await vouchedFile(known, limited))?.network.chain.rpcUrls;
+    return rpcUrls && namedHash({ ...network, chain: { ...network.chain, rpcUrls } }, limited);
+  };
+  try {
+    const ofKnown = namedHash(network, limited);
+    const early = await Promise.race([ofKnown, delay(KNOWN_NODES_MS, undefined, { signal: done.signal })]);
+    if (early !== undefined) return early;
+    const answers = [ofKnown, askNewerNodes()];
+    const first = await Promise.race(answers);
+    return first === undefined ? (await Promise.all(answers)).find((hash) => hash !== undefined) : first;
+  } finally {
+    done.abort();
+  }
+}
+
+/**
+ * Asks the authorities in the known file for a newer file. If a majority of them serve the same newer file, returns that file.
+ * If there is only one authority, the newer file must instead have the same signer as the known file.
+ */
+async function vouchedFile(known: HeldNetwork, asking: Asking): Promise<HeldNetwork | undefined> {
+  const { network } = known;
+  const members = network.authorities?.members ?? [];
+  if (members.length <= 1) return [asking.stored ?? known, ...(await servedFiles(network, asking))].find((file) => mayReplace(known, file));
+  const texts: string[] = [];
+  const agreed = Promise.withResolvers<HeldNetwork>();
+  const asked = members.map(async (member) => {
+    const file = await networkAt(member, network, asking.signal);
+    if (file === null || file.network.serial <= network.serial) return;
+    texts.push(file.text);
+    if (2 * texts.filter((text) => text === file.text).length > members.length) agreed.resolve(file);
+  });
+  return Promise.race([agreed.promise, Promise.all(asked).then(() => undefined)]);
+}
+
+/**
+ * Returns the hash of the network file that the authorities have approved on the chain.
+ * Returns null if they have approved none, and undefined if the chain does not answer.
+ */
+async function namedHash(network: Network, { rpcUrl, signal }: Asking): Promise<Hex | null | undefined> {
+  if (network.authorities === undefined) return null;
+  const provider = providerOf(network, rpcUrl);
+  const aborted = Promise.withResolvers<undefined>();
+  const listener = signal && addAbortListener(signal, () => aborted.resolve(undefined));
+  try {
+    const reader = createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations);
+    return (await Promise.race([reader.state(), aborted.promise]))?.networkFile;
+  } catch (error) {
+    if (isAppError(error, 'CHAIN_UNREACHABLE')) return undefined;
+    throw error;
+  } finally {
+    listener?.[Symbol.dispose]();
+    provider.destroy();
+  }
+}
+
+/** Asks all services at once and returns the first file whose hash is `hash`. Returns undefined if no service has that file. */
+async function fileNamed(
+  hash: Hex,
+  services: readonly Destination[],
+  network: Pick<Network, 'authority'>,
+  signal?: AbortSignal,
+): Promise<HeldNetwork | undefined> {
+  const found = new AbortController();
+  const asked = services.map(async (service) => {
+    const file = await networkAt(service, network, AbortSignal.any([found.signal, ...(signal ? [signal] : [])]));
+    if (file === null || networkFileHash(file.text) !== hash) return undefined;
+    found.abort();
+    return file;
+  });
+  return (await Promise.all(asked)).find((file) => file !== undefined);
+}
+
+/** Fetches a service's network file. Returns null if the service is offline, runs version 1, or sends a file without a valid signature. */
+export async function networkAt(
+  service: Destination,
+  network: Pick<Network, 'authority'>,
+  signal?: AbortSignal,
+): Promise<HeldNetwork | null> {
+  const { url, authority = network.authority } = service;
+  const connection = new ServiceConnection({ url, authority, serviceName: say`network`, clock: systemClock, random: systemRandom });
+  try {
+    const { file: text } = await connection.requestJson({ method: 'GET', path: '/v2/network', signal }, networkAnswerSchema);
+    return text === null ? null : { ...readNetworkFile(text), text };
+  } catch (error) {
+    if (error instanceof AppError || signal?.aborted) return null;
+    throw error;
+  }
+}
+
+/** @throws AppError `NETWORK_CODE_UNKNOWN`, `NETWORK_CHAIN_MISMATCH`, `CHAIN_UNREACHABLE` */
+export async function requireKnownContracts(network: Network, known: Network, rpcUrl: string | undefined): Promise<void> {
+  const provider = providerOf(network, rpcUrl);
+  try {
+    await checkNetworkOnChain(provider, network);
+    for (const [name, address] of addedContracts(network, known)) {
+      if (await isKnownCode(provider, name, address)) continue;
+      throw new AppError('NETWORK_CODE_UNKNOWN', {
+        what: 'The operator has signed a network file with a contract that this program does not know.',
+        consequence: 'The new file was not used, because an unknown contract could put your money at risk.',
+        remedy: 'Update Vouchsafe. If you have the newest version, ask the operator through a channel that you trust.',
+      });
+    }
+  } finally {
+    provider.destroy();
+  }
+}
+
+function* addedContracts({ markets, contracts, authorities }: Network, known: Network): Generator<[ContractName, Hex]> {
+  for (const { address, verifier } of markets.slice(known.markets.length)) {
+    yield ['tradeMarket', address];
+    yield ['groth16Verifier', verifier];
+  }
+  if (authorities === undefined || known.authorities !== undefined) return;
+  yield ['authorities', authorities.contract];
+  yield ['entityRegistry', contracts.entityRegistry];
+  yield ['dataRecords', contracts.dataRecords];
+}

@@ -1,0 +1,206 @@
+/** Lets an operator add, remove and replace authorities (docs/authorities.md, "Changing the list"). */
+
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { Wallet } from 'ethers';
+import { z } from 'zod';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
+import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { createEthersMarkets } from '../../../adapters/chain/ethers-trade.ts';
+import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { loopbackHosts } from '../../../adapters/http/http-service.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { fromHex, type Hex } from '../../../base/bytes.ts';
+import { networkNameMax } from '../../../base/limits.ts';
+import { withoutJoiners } from '../../../base/names.ts';
+import { say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { cardAddress } from '../../../sharing/authorities/address.ts';
+import { changeInvalid } from '../../../sharing/authorities/change-document.ts';
+import { contentWithList, hasCard, nextList, requireDistinct } from '../../../sharing/authorities/change-list.ts';
+import { requireJudgeStays } from '../../../sharing/authorities/split.ts';
+import { type AuthorityCard, authorityCard, type Network, signNetworkFile } from '../../../sharing/network-file.ts';
+import { cardAt, infoAt, ownDestination } from '../../authority/cards.ts';
+import { storeNetworkFile } from '../../authority/network-files.ts';
+import { runChange } from '../../authority/run-change.ts';
+import { renewedNetwork } from '../../network/renewal.ts';
+import { JUDGE_WEI } from '../founding/deployment.ts';
+import { handOver, hasDeployed, requireUpdatedValidators } from '../founding/hand-over.ts';
+import { surveyAuthorities } from '../inspection/authorities.ts';
+import { openOperatorKeys } from '../operator.ts';
+
+/** The longest time to wait, after a change, until all authorities answer requests. */
+const JOIN_MS = 30_000;
+const POLL_MS = 500;
+
+/**
+ * The name of the document that stores the operator's last proposal.
+ * An operator may repeat an interrupted command that removes authorities or renews their shares.
+ * The document then shows whether that removal or renewal has already happened.
+ */
+const lastDocument = 'authorities-change';
+const lastSchema = z.strictObject({ version: z.literal(1), removed: z.array(z.string()), renewal: z.int().nullable() });
+
+export interface AuthoritiesChange {
+  /** The addresses of the joining authorities. */
+  readonly add?: readonly string[] | undefined;
+  /** The names of the leaving authorities. */
+  readonly remove?: readonly string[] | undefined;
+  /** A new name for the operator's own authority. */
+  readonly name?: string | undefined;
+  /** Gives all authorities new shares, even if the list of authorities stays the same. */
+  readonly renew?: boolean | undefined;
+}
+
+export interface ChangedAuthorities {
+  readonly network: Network;
+  /** False if there was nothing to change, for example because an earlier call already made the change. */
+  readonly isNew: boolean;
+  /** The companies that sent an invalid answer while the authorities carried out the change. */
+  readonly faulty: readonly string[];
+  /** The authorities that have no coins for fees. */
+  readonly unfunded: readonly AuthorityCard[];
+}
+
+/**
+ * Changes the list of authorities, and returns once the change is final. Safe to repeat.
+ * @throws AppError `AUTHORITIES_WAITING`, `CHANGE_*`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function changeAuthorities(
+  home: string,
+  lock: DocumentLock,
+  change: AuthoritiesChange,
+  signal?: AbortSignal,
+): Promise<ChangedAuthorities> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    const { network } = await renewedNetwork(home);
+    const provider = providerOf(network);
+    return await applyChange({ home, operator, network, provider, signal }, change).finally(() => provider.destroy());
+  } finally {
+    await operator.close();
+  }
+}
+
+/**
+ * A change of the authorities can become final after the operator's command has ended.
+ * This function runs the remaining steps: it sends coins to the authorities and completes the hand-over. Safe to repeat.
+ */
+export async function completeChange(home: string, lock: DocumentLock, signal?: AbortSignal): Promise<void> {
+  const { network } = await renewedNetwork(home);
+  if (network.authorities === undefined) return;
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  const keys = await openOperatorKeys(operator).finally(() => operator.close());
+  const provider = providerOf(network);
+  try {
+    if ((await createAuthoritiesReader(provider, network.authorities.contract, network.chain.confirmations).state()).networkFile === null)
+      return;
+    await fundAuthorities(provider, keys.treasuryKey, network);
+    await handOver(home, keys, signal);
+  } finally {
+    provider.destroy();
+  }
+}
+
+interface Operating {
+  readonly home: string;
+  readonly operator: HomeStore;
+  readonly network: Network;
+  readonly provider: ChainProvider;
+  readonly signal: AbortSignal | undefined;
+}
+
+async function applyChange(operating: Operating, change: AuthoritiesChange): Promise<ChangedAuthorities> {
+  const { home, operator, provider, signal } = operating;
+  const { contract } = authoritiesOf(operating.network);
+  const state = await createAuthoritiesReader(provider, contract, operating.network.chain.confirmations).state();
+  // The operator's authority may complete a pending change at any moment, so the network file that was read earlier can be out of date.
+  // Fetch the file again, to get one that is at least as new as `state`.
+  const known = await renewedNetwork(home);
+  const { members } = authoritiesOf(known.network);
+  const [keys, documents, removed] = [await openOperatorKeys(operator), homeDocuments(operator), (change.remove ?? []).map(withoutJoiners)];
+  const last = await documents.load(lastDocument, lastSchema);
+  for (const name of removed)
+    if (!members.some((member) => member.name === name) && !last?.removed.includes(name))
+      throw changeInvalid(say`No authority has the name "${name}".`);
+  const next = await wantedList(operating, members, change);
+  const number = state.changes + 1;
+  const renews = change.renew === true && last?.renewal !== state.changes;
+  const isNew = renews || next.length !== members.length || !next.every((card) => hasCard(members, card));
+  let faulty: string[] = [];
+  if (isNew) {
+    const registry = createEthersChainReader(provider, known.network.contracts, known.network.chain.confirmations);
+    await requireJudgeStays(known.network, next, createEthersMarkets(provider, known), registry);
+    if (state.networkFile === null) await requireUpdatedValidators(known.network);
+    await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
+    const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));
+    // Store a copy of the proposed file for the operator, because the change may remove every authority in the current file.
+    // In that case the operator knows no service that has the new file, and needs this copy.
+    await storeNetworkFile(home, file);
+    ({ faulty } = await runChange({ home, keys, proposal: { kind: 'change', number, file }, signal }));
+  }
+  const { network } = await renewedNetwork(home);
+  const unfunded = await fundAuthorities(provider, keys.treasuryKey, network);
+  if (isNew || state.networkFile !== null || members.length > 1) await handOver(home, keys, signal);
+  await untilServing(home, signal);
+  await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: null });
+  return { network, isNew, faulty, unfunded };
+}
+
+/** Returns the list of authorities as it will be after the change. Fetches each joining authority's card (name, URL and keys). */
+export async function wantedList(
+  { home, signal }: Pick<Operating, 'home' | 'signal'>,
+  members: readonly AuthorityCard[],
+  change: AuthoritiesChange,
+): Promise<AuthorityCard[]> {
+  const { add = [], remove = [] } = change;
+  const name = change.name && withoutJoiners(change.name);
+  const added = await Promise.all(add.map((address) => members.find((card) => cardAddress(card) === address) ?? cardAt(address, signal)));
+  const next = nextList(members, added, remove.map(withoutJoiners));
+  const isLocal = ({ url }: AuthorityCard) => loopbackHosts.includes(new URL(url).hostname);
+  const local = next.find(isLocal);
+  if (local && ![...members, ...next].every(isLocal)) throw changeInvalid(say`Other machines cannot reach the authority at ${local.url}.`);
+  if (name === undefined) return next;
+  if (!authorityCard.shape.name.safeParse(name.trim()).success)
+    throw changeInvalid(say`A name must have 1 to ${networkNameMax} visible characters.`);
+  const { account } = (await infoAt(await ownDestination(home), signal)).card;
+  const renamed = next.map((card) => (card.account === account ? { ...card, name: name.trim() } : card));
+  requireDistinct(renamed);
+  return renamed;
+}
+
+/**
+ * Sends coins to each authority that has none, if the operator still controls the treasury.
+ * Returns the authorities that still have no coins.
+ */
+const fundAuthorities = asking(async (provider: ChainProvider, treasuryKey: Hex, network: Network): Promise<AuthorityCard[]> => {
+  const { contract, members } = authoritiesOf(network);
+  const wallet = new Wallet(treasuryKey, provider);
+  const unfunded = [];
+  for (const member of members) {
+    if ((await provider.getBalance(member.account)) > 0n) continue;
+    if ((await provider.getBalance(wallet.address)) > 2n * JUDGE_WEI && (await hasDeployed(wallet, contract)))
+      await sendAndWait(provider, wallet, { to: member.account, value: JUDGE_WEI }, network.chain.confirmations);
+    else unfunded.push(member);
+  }
+  return unfunded;
+});
+
+async function untilServing(home: string, signal: AbortSignal | undefined): Promise<void> {
+  const late = AbortSignal.timeout(JOIN_MS);
+  while (!late.aborted && !(await surveyAuthorities(home)).members.every(({ answers }) => answers))
+    await delay(POLL_MS, undefined, { signal });
+}
+
+function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {
+  if (authorities !== undefined) return authorities;
+  throw new AppError('CHANGE_NEEDS_SPLIT', {
+    what: "This network's PKG has not been split into authorities.",
+    consequence: 'Nothing was changed.',
+    remedy: 'Split the PKG first, in the app or with `vouchsafe authorities split`.',
+  });
+}

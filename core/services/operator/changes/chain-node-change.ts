@@ -1,0 +1,56 @@
+/** Lists and changes the network file's chain nodes. These are the JSON-RPC addresses at which members and services reach the chain. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { ownNodeOf } from '../../authority/own-node.ts';
+import { requireUpgraded } from '../../member/trade/tools.ts';
+import { networkIn, renewedNetwork } from '../../network/renewal.ts';
+import { type NodeChange, nextNodes, requireServingNodes } from './chain-nodes.ts';
+import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+
+export async function listNodes(home: string): Promise<string[]> {
+  // Fetch a newer network file only for an operator. A member's home stores the hash of its network file in a sealed document.
+  // Replacing a member's file would therefore need the home to be unlocked, and this function does not unlock it.
+  const { network } = existsSync(join(home, 'operator')) ? await renewedNetwork(home, await ownNode(home)) : await networkIn(home);
+  return network.chain.rpcUrls;
+}
+
+/**
+ * Publishes a network file with the changed list of chain nodes. Safe to repeat.
+ * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`
+ */
+export async function changeNodes(home: string, lock: DocumentLock, change: NodeChange): Promise<{ network: Network; isNew: boolean }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    const rpcUrl = await ownNode(home);
+    const known = await renewedNetwork(home, rpcUrl);
+    requireUpgraded(known);
+    const rpcUrls = nextNodes(known.network, change);
+    if (isDeepStrictEqual(rpcUrls, known.network.chain.rpcUrls))
+      return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    await requireServingNodes(known.network, rpcUrls);
+    const network = await publishNetworkFile({
+      home,
+      operator,
+      known,
+      rpcUrl,
+      isFree: true,
+      intent: JSON.stringify({ rpcUrls }),
+      build: async (content) => ({ ...content, chain: { ...content.chain, rpcUrls } }),
+    });
+    return { network, isNew: true };
+  } finally {
+    await operator.close();
+  }
+}
+
+/**
+ * Returns the URL of the company's own chain node, if there is one.
+ * Through that node, the operator can reach the chain even if all nodes in the network file are offline.
+ */
+async function ownNode(home: string): Promise<string | undefined> {
+  return existsSync(join(home, 'pkg')) ? ((await ownNodeOf(home)) ?? undefined) : undefined;
+}

@@ -1,0 +1,147 @@
+/**
+ * Splits the master secret of a version 1 PKG among several authorities (docs/authorities.md, "Splitting a PKG").
+ * First the network moves to new contracts, with the PKG as its only authority.
+ * Then `changeAuthorities` adds the authorities of the other companies.
+ */
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { fromHex } from '../../../base/bytes.ts';
+import { listed, say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { changeInvalid } from '../../../sharing/authorities/change-document.ts';
+import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../../../sharing/network-file.ts';
+import { infoAt, ownDestination } from '../../authority/cards.ts';
+import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';
+import { requireUpgraded } from '../../member/trade/tools.ts';
+import { FOLLOW_MS } from '../../network/following.ts';
+import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
+import { requireUpdatedValidators } from '../founding/hand-over.ts';
+import { openOperatorKeys } from '../operator.ts';
+import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities, wantedList } from './authorities.ts';
+import { servicesBehind } from './proxies.ts';
+import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+
+const POLL_MS = 500;
+
+export type PkgSplit = Pick<AuthoritiesChange, 'add' | 'name'>;
+type Content = Extract<NetworkContent, { version: 2 }>;
+
+/** Whether the version 1 PKG is still the network's only authority. This stays true during a split, until the split is final. */
+export function needsSplit({ authorities, earlier }: Network): boolean {
+  return authorities === undefined || authorities.members.every(({ account }) => account === earlier?.enrolmentAddress);
+}
+
+/**
+ * Splits the PKG's master secret, and returns once the split is final on the chain. Safe to repeat.
+ * The result lists the known backups of the PKG. The operator must destroy them, because each one contains the whole master secret.
+ * @throws AppError `NETWORK_NOT_UPGRADED`, `SPLIT_PKG_BEHIND`, and the errors of {@link changeAuthorities}
+ */
+export async function splitPkg(
+  home: string,
+  lock: DocumentLock,
+  split: PkgSplit,
+  signal?: AbortSignal,
+): Promise<ChangedAuthorities & { readonly backups: readonly KnownBackup[] }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  await moveToNewContracts(home, operator, split, signal).finally(() => operator.close());
+  const changed = await changeAuthorities(home, lock, split, signal).catch(explainWaiting);
+  // Wait until the services have the new network file.
+  // Once the old PKG is gone, members with an older file can learn about the new authorities only from the proxies.
+  await servicesBehind(await distributeNetworkFile(home, (await networkIn(home)).text));
+  return { ...changed, backups: await knownBackups(join(home, 'pkg')) };
+}
+
+function explainWaiting(error: unknown): never {
+  if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+  const consequence = say`The contracts are ready, but the PKG still holds the whole secret.`;
+  const remedy = listed([error.sentences.remedy, say`After they approve, repeat the split to complete it.`], ' ');
+  throw new AppError(error.code, { what: error.sentences.what, consequence, remedy }, { data: error.data });
+}
+
+const moveToNewContracts = asking(async (home: string, operator: HomeStore, split: PkgSplit, signal: AbortSignal | undefined) => {
+  const known = await renewedNetwork(home);
+  requireUpgraded(known);
+  let { network } = known;
+  const { treasuryKey } = await openOperatorKeys(operator);
+  const deployer = { provider: providerOf(network), deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
+  try {
+    if (network.authorities === undefined) {
+      const pkg = await checkedPkgCard(home, network, split, signal);
+      const build = (content: Content) => deployContent(deployer, content, pkg);
+      network = await publishNetworkFile({ home, operator, known, intent: 'split', build, signal });
+    } else {
+      if ((await createAuthoritiesReader(deployer.provider, network.authorities.contract, 0).state()).changes > 0) return;
+      // An interrupted run may have written the new network file to only some of the homes.
+      await distributeNetworkFile(home, known.text);
+    }
+    await servicesBehind(network);
+    // Wait until the PKG has loaded the new network file, because until then it enrols members in the old `EntityRegistry`.
+    // Then copy any members that the new registry still lacks.
+    await untilPkgServes(network, signal);
+    await adoptMembers(deployer, network.contracts.entityRegistry);
+  } finally {
+    deployer.provider.destroy();
+  }
+});
+
+/**
+ * Checks the whole plan of the split, and returns the PKG's card, which is its entry in the list of authorities.
+ * This check must catch a mistyped address now, because the next step replaces the current market.
+ */
+async function checkedPkgCard(home: string, network: Network, split: PkgSplit, signal: AbortSignal | undefined): Promise<AuthorityCard> {
+  if (network.markets.length >= MARKETS_MAX) throw changeInvalid(say`A network can have at most ${MARKETS_MAX} markets.`);
+  await requireUpdatedValidators(network);
+  const card = { ...(await infoAt(await ownDestination(home), signal)).card, url: network.pkg.url };
+  const next = await wantedList({ home, signal }, [card], split);
+  const pkg = next.find(({ account }) => account === network.pkg.enrolmentAddress);
+  if (pkg === undefined) throw changeInvalid(say`The service at ${card.url} is not the PKG of this network.`);
+  if (next.length < 2) throw changeInvalid(say`A split needs at least one other company.`);
+  return pkg;
+}
+
+/**
+ * Deploys the new contracts, and returns the content of the next network file.
+ * The new market uses the same verifier contract as the old market, so stored proofs stay valid.
+ */
+async function deployContent(deployer: Deployer, content: Content, pkg: AuthorityCard): Promise<Content> {
+  const { entityRegistry, dataRecords, markets } = content.contracts;
+  const { parametersHash, enrolmentAddress } = content.pkg;
+  const earlier = { entityRegistry, dataRecords, enrolmentAddress, markets: markets.length };
+  const contract = await deployAuthorities(deployer, [pkg.account]);
+  const { development } = content;
+  const registers = await deployRegisters({ ...deployer, enrolmentAccount: contract, parametersHash, development }, earlier);
+  await adoptMembers(deployer, registers.entityRegistry);
+  const newest = markets.at(-1) as TradeMarket;
+  const address = await deployMarket(
+    { ...deployer, proxies: newest.proxies.map(({ account }) => account), threshold: newest.threshold },
+    { ...registers, groth16Verifier: newest.verifier },
+  );
+  return {
+    ...content,
+    earlier,
+    authorities: { contract, members: [pkg] },
+    pkg: { ...content.pkg, enrolmentAddress: contract },
+    contracts: { ...content.contracts, ...registers, markets: [...markets, { ...newest, address }] },
+  };
+}
+
+/** Waits until the PKG has restarted with the new contracts. */
+async function untilPkgServes(network: Network, signal: AbortSignal | undefined): Promise<void> {
+  const late = AbortSignal.timeout(2 * FOLLOW_MS);
+  while (!late.aborted) {
+    await delay(POLL_MS, undefined, { signal });
+    if ((await networkAt(network.pkg, network, late))?.network.authorities !== undefined) return;
+  }
+  throw new AppError('SPLIT_PKG_BEHIND', {
+    what: 'The PKG does not serve the new network file.',
+    consequence: 'The contracts are ready, but the PKG still holds the whole secret.',
+    remedy: 'Start or restart the PKG, then repeat the split.',
+  });
+}

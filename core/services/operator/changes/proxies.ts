@@ -1,0 +1,145 @@
+/**
+ * Changes the proxies of a network (docs/storage-nodes.md).
+ * The list of proxies in a deployed market cannot change, so each change deploys an additional market.
+ */
+
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { loopbackHosts } from '../../../adapters/http/http-service.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { fromHex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { MARKETS_MAX, type Network, type SignedNetwork, type TradeMarket } from '../../../sharing/network-file.ts';
+import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
+import { requireUpgraded } from '../../member/trade/tools.ts';
+import { FOLLOW_MS } from '../../network/following.ts';
+import { proxyClients } from '../../network/proxy-clients.ts';
+import { networkAt, renewedNetwork } from '../../network/renewal.ts';
+import type { ProxyFile } from '../../proxy/creation.ts';
+import { openOperatorKeys } from '../operator.ts';
+import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
+
+export interface ProxyChange {
+  readonly join: readonly ProxyFile[];
+  /** The URLs of the proxies to leave out of the new market. */
+  readonly retire: readonly string[];
+  readonly threshold?: number | undefined;
+}
+
+type ProxyGroup = Pick<TradeMarket, 'proxies' | 'threshold'>;
+
+/**
+ * Applies the change and distributes the new network file. Safe to repeat.
+ * @throws AppError `NETWORK_PLAN_INVALID`, `NETWORK_NOT_UPGRADED`, `AUTHORITIES_WAITING`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function changeProxies(home: string, lock: DocumentLock, change: ProxyChange): Promise<{ network: Network; isNew: boolean }> {
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    // Update the network file first, because a folder restored from a backup may have an older file than the services.
+    const known = await renewedNetwork(home);
+    requireUpgraded(known);
+    const group = nextProxies(known, change);
+    if (group === null) return { network: await distributeNetworkFile(home, known.text), isNew: false };
+    await requireAnswering(known.network, group, change);
+    const network = await publishNetworkFile({
+      home,
+      operator,
+      known,
+      intent: JSON.stringify(group),
+      build: async (content) => {
+        const markets = [...content.contracts.markets, await addMarket(known.network, group, operator)];
+        return { ...content, contracts: { ...content.contracts, markets } };
+      },
+    });
+    return { network, isNew: true };
+  } finally {
+    await operator.close();
+  }
+}
+
+/** Returns the proxies and threshold of the next market, or null if nothing changes. @throws AppError `NETWORK_PLAN_INVALID` */
+export function nextProxies({ network }: SignedNetwork, change: ProxyChange): ProxyGroup | null {
+  const { retire, threshold = network.threshold } = change;
+  const known: ProxyFile['proxy'][] = proxiesOfAll(network.markets);
+  for (const url of retire) if (!known.some((proxy) => proxy.url === url)) refuse(say`The network has no storage node at ${url}.`);
+  const isJoining = (key: string) => change.join.some(({ proxy }) => proxy.signingKey === key);
+  const staying = known.slice(0, network.proxies.length).filter(({ url, signingKey }) => !retire.includes(url) || isJoining(signingKey));
+  const isLocal = (url: string) => loopbackHosts.includes(new URL(url).hostname);
+  for (const { parametersHash, proxy } of change.join) {
+    const { url, signingKey, messageKey, account } = proxy;
+    if (parametersHash !== network.pkg.parametersHash) refuse(say`The storage node at ${url} was made for another network.`);
+    if (isLocal(url) && !isLocal(network.pkg.url)) refuse(say`Other machines cannot reach the storage node at ${url}.`);
+    const isSame = (other: typeof proxy) =>
+      other.url === url && other.signingKey === signingKey && other.messageKey === messageKey && other.account === account;
+    if (staying.some(isSame)) continue;
+    const sharesKey = (other: typeof proxy) => !isSame(other) && (other.signingKey === signingKey || other.account === account);
+    if ([...known, ...staying].some(sharesKey) || staying.some((other) => other.url === url))
+      refuse(say`The storage node at ${url} has the address or a key of another storage node.`);
+    staying.push(proxy);
+  }
+  const keysOf = (proxies: readonly { readonly signingKey: string }[]) => proxies.map(({ signingKey }) => signingKey).join();
+  if (threshold === network.threshold && keysOf(staying) === keysOf(network.proxies)) return null;
+  if (staying.length > 32) refuse(say`A network must have 1 to 32 storage nodes.`);
+  if (threshold < 1) refuse(say`The threshold must be between 1 and the number of storage nodes.`);
+  if (staying.length < 2 * threshold - 1)
+    refuse(say`With the threshold ${threshold}, a network needs at least ${2 * threshold - 1} storage nodes.`);
+  if (network.markets.length >= MARKETS_MAX) refuse(say`A network can have at most ${MARKETS_MAX} markets.`);
+  return { threshold, proxies: staying.map((proxy, position) => ({ ...proxy, index: position + 1 })) };
+}
+
+async function requireAnswering(network: Network, { proxies }: ProxyGroup, change: ProxyChange): Promise<void> {
+  const joining = proxies.filter(({ signingKey }) => change.join.some(({ proxy }) => proxy.signingKey === signingKey));
+  for (const [position, client] of proxyClients(network, joining).entries()) {
+    const { url, signingKey, messageKey, account } = joining[position] as ProxyGroup['proxies'][number];
+    const info = await client.info();
+    if (info.signingKey !== signingKey || info.messageKey !== messageKey || (await client.account()) !== account)
+      refuse(say`The keys of the storage node at ${url} do not match its file.`);
+  }
+}
+
+/**
+ * Deploys a market, and returns the market's entry for the network file.
+ * The new market reuses the verifier contract and the circuits, so the proofs that owners have already stored stay valid.
+ */
+async function addMarket(network: Network, group: ProxyGroup, operator: HomeStore): Promise<TradeMarket> {
+  const newest = network.markets.at(-1);
+  assert(newest !== undefined, 'the network must have a version 2 market');
+  const { treasuryKey } = await openOperatorKeys(operator);
+  const provider = providerOf(network);
+  try {
+    const deployer = { provider, deployerKey: fromHex(treasuryKey), confirmations: network.chain.confirmations };
+    const address = await deployMarket(
+      { ...deployer, proxies: group.proxies.map(({ account }) => account), threshold: group.threshold },
+      { ...network.contracts, groth16Verifier: newest.verifier },
+    );
+    return { ...newest, ...group, address };
+  } finally {
+    provider.destroy();
+  }
+}
+
+/**
+ * Waits until the running services have loaded the new network file, or until a timeout expires.
+ * Returns the URLs of the services that are offline, or that still have an older file at the timeout.
+ */
+export async function servicesBehind(network: Network): Promise<string[]> {
+  const signal = AbortSignal.timeout(6 * FOLLOW_MS);
+  const behind = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies].map(async (service) => {
+    for (;;) {
+      const served = await networkAt(service, network, signal);
+      if (served === null) return [service.url];
+      if (served.network.serial >= network.serial) return [];
+      await wait(1000);
+    }
+  });
+  return (await Promise.all(behind)).flat();
+}
+
+function refuse(what: Sentence): never {
+  throw new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}

@@ -1,0 +1,108 @@
+/**
+ * Publishes the next network file. Before the hand-over, the operator's signature is enough.
+ * After the hand-over, a majority of the authorities must approve the file by recording its hash on the chain.
+ * Invariant: this module saves a draft of the file in the operator's home before any service sees the file.
+ * A retry therefore publishes the same file, and does not deploy the contracts again.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { nameEffect } from '../../../adapters/chain/call-effects.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { addressOfPrivateKey } from '../../../crypto/key-derivation.ts';
+import { fundedWeiMin } from '../../../ledger/limits.ts';
+import { hexOfLength } from '../../../sharing/enrolment.ts';
+import { type Network, type NetworkContent, networkFileHash, readNetworkFile, signNetworkFile } from '../../../sharing/network-file.ts';
+import { firstProxies } from '../../../sharing/network-proxies.ts';
+import { signSplit } from '../../../sharing/network-succession.ts';
+import { networkFolders } from '../../network/folders.ts';
+import type { HeldNetwork } from '../../network/renewal.ts';
+import { majorityOf } from '../majority.ts';
+import { openOperatorKeys } from '../operator.ts';
+import { ownAuthority } from '../own-authority.ts';
+
+const draftDocument = 'network-draft';
+const draftSchema = z.strictObject({ version: z.literal(1), previous: hexOfLength(32), intent: z.string(), text: z.string() });
+
+type Content = Extract<NetworkContent, { version: 2 }>;
+
+interface Publication {
+  /** The folder of the network or company. */
+  readonly home: string;
+  readonly operator: HomeStore;
+  /** The current network file, from `renewedNetwork`. */
+  readonly known: HeldNetwork;
+  /** Identifies the change. A repeated call with the same `intent` reuses the stored draft of the network file. */
+  readonly intent: string;
+  /** Deploys the new contracts with the operator's account, and returns the changed content of the network file. */
+  build(content: Content): Promise<Content>;
+  /** True if `build` deploys nothing. The operator's account then needs no coins. */
+  readonly isFree?: boolean;
+  /** The chain node to use for this publication, instead of the nodes that the network file lists. */
+  readonly rpcUrl?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Publishes the next network file and returns the network that it describes. Safe to repeat.
+ * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`
+ */
+export async function publishNetworkFile(publication: Publication): Promise<Network> {
+  const { home, operator, known, intent, signal } = publication;
+  const keys = await openOperatorKeys(operator);
+  const documents = homeDocuments(operator);
+  const provider = providerOf(known.network, publication.rpcUrl);
+  try {
+    const majority = await majorityOf(provider, known.network, await ownAuthority(home, keys.decisionKey));
+    const previous = networkFileHash(known.text);
+    let draft = await documents.load(draftDocument, draftSchema);
+    if (draft?.previous !== previous || draft.intent !== intent) {
+      const deployer = addressOfPrivateKey(fromHex(keys.treasuryKey));
+      if (majority !== null && !publication.isFree) await requireFees(provider, deployer);
+      draft = { version: 1, previous, intent, text: await buildFile(publication, fromHex(keys.networkKey)) };
+      await documents.save(draftDocument, draftSchema, draft);
+    }
+    await majority?.make(nameEffect(majority.contract, previous, networkFileHash(draft.text)), draft.text, signal);
+    return await distributeNetworkFile(home, draft.text);
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Writes the current network file to `home`, and to the homes of the services inside that folder. */
+export async function distributeNetworkFile(home: string, text: string): Promise<Network> {
+  const { network } = readNetworkFile(text);
+  const { pkg, proxies } = networkFolders(home, { proxies: firstProxies(network).proxies.length, groups: [] });
+  for (const folder of [home, ...proxies, pkg].filter(existsSync)) await writeFileAtomically(join(folder, 'network.json'), utf8(text));
+  return network;
+}
+
+async function buildFile({ known, build }: Publication, networkKey: Uint8Array): Promise<string> {
+  const present = (JSON.parse(known.text) as { network: NetworkContent }).network;
+  assert(present.version === 2, 'the network file must have version 2');
+  const next = { ...(await build(present)), serial: present.serial + 1 };
+  if (next.earlier !== undefined && present.earlier === undefined)
+    next.earlier = { ...next.earlier, signature: signSplit(next, networkKey) };
+  return signNetworkFile(next, networkKey);
+}
+
+async function requireFees(provider: ChainProvider, account: Hex): Promise<void> {
+  if ((await asking(() => provider.getBalance(account))()) >= fundedWeiMin) return;
+  throw new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`Your operator account ${account} needs coins to deploy contracts.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Send one coin to this account, for example with `vouchsafe network fund`. Then repeat the step.',
+    },
+    { data: { account } },
+  );
+}

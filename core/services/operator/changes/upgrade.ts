@@ -1,0 +1,179 @@
+/**
+ * Adds a version 2 market to a version 1 network. The deployed contracts do not change, and open trades finish on the old market.
+ * Invariant: the upgrade writes the new network file last.
+ * After an interruption, the next run starts from the beginning. At worst, unused contracts remain on the chain.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Wallet } from 'ethers';
+import { deployNextMarket } from '../../../adapters/chain/contract-deployment.ts';
+import { ChainProvider } from '../../../adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { addressFor } from '../../../adapters/http/http-service.ts';
+import { ProxyClient } from '../../../adapters/http/proxy-client.ts';
+import { makeMissingCircuits } from '../../../adapters/proving/circuit-artifacts.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { freePorts } from '../../../adapters/system/free-ports.ts';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { textFile } from '../../../adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { DocumentLock } from '../../../crypto/sealed-document.ts';
+import { marketCircuits } from '../../../proofs/conditions/statements.ts';
+import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
+import { type Network, type NetworkContent, readNetworkFile, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
+import { readServiceDescription, writeServiceDescription } from '../../hosting/service-home.ts';
+import { openProxyKeys } from '../../proxy/state.ts';
+import { networkCircuits } from '../founding/creation.ts';
+import { JUDGE_WEI } from '../founding/deployment.ts';
+import { openOperatorKeys } from '../operator.ts';
+
+type MarketProxy = TradeMarket['proxies'][number];
+
+interface Upgrade {
+  /** Folder of the network. */
+  readonly home: string;
+  readonly lock: DocumentLock;
+  readonly onStep?: (step: Sentence) => void;
+  /** Reports progress while the upgrade builds missing proving keys. Keys are built only when the program runs from a source checkout. */
+  readonly onProvingKeys?: (text: string) => void;
+}
+
+/** Whether the network in the folder `home` has a version 2 market. */
+export async function isUpgraded(home: string): Promise<boolean> {
+  return (await networkOf(home)).network.markets.length > 0;
+}
+
+async function networkOf(home: string): Promise<{ readonly network: Network; readonly content: NetworkContent }> {
+  const text = await textFile(join(home, 'network.json'), say`the file of the network`);
+  return { network: readNetworkFile(text).network, content: (JSON.parse(text) as { network: NetworkContent }).network };
+}
+
+/**
+ * Upgrades the network, whose chain must be running. Safe to repeat. The PKG and the proxies read the new network file at their next start.
+ * @throws AppError `NETWORK_PROXIES_FEW`, `CHAIN_*`, `SERVICE_*`
+ */
+export async function upgradeNetwork({ home, lock, onStep, onProvingKeys = () => undefined }: Upgrade): Promise<Network> {
+  const { network, content } = await networkOf(home);
+  if (content.version !== 1) return network;
+  const proxies = await proxiesOf(home, lock, network);
+  const { threshold } = network;
+  if (proxies.length < 2 * threshold - 1)
+    throw new AppError('NETWORK_PROXIES_FEW', {
+      what: say`The network has ${proxies.length} storage nodes. With the threshold ${threshold}, version 2 needs ${2 * threshold - 1}.`,
+      consequence: 'Nothing was changed. The network works as before.',
+      remedy: 'Make a new network with more storage nodes.',
+    });
+  await makeMissingCircuits(marketCircuits, onProvingKeys);
+  const circuits = await networkCircuits(join(home, 'artifacts'), onStep ?? (() => undefined));
+  const operator = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    const { treasuryKey, networkKey } = await openOperatorKeys(operator);
+    const { chain, contracts, pkg } = network;
+    const provider = new ChainProvider(chain.rpcUrls, chain.chainId);
+    try {
+      await sendAndWait(provider, new Wallet(treasuryKey, provider), { to: pkg.enrolmentAddress, value: JUDGE_WEI }, 0);
+      const deployed = await deployNextMarket(
+        {
+          provider,
+          deployerKey: fromHex(treasuryKey),
+          verifyingKeys: Object.fromEntries(Object.entries(circuits).map(([name, entry]) => [name, entry.verifyingKey as VerifyingKey])),
+          proxies: proxies.map(({ account }) => account),
+          threshold,
+          ...(onStep ? { onStep } : {}),
+        },
+        contracts,
+      );
+      const market: TradeMarket = {
+        version: 2,
+        address: deployed.tradeMarket,
+        verifier: deployed.groth16Verifier,
+        circuits,
+        threshold,
+        proxies,
+      };
+      const text = signNetworkFile(
+        { ...content, version: 2, serial: 1, contracts: { ...content.contracts, markets: [market] } },
+        fromHex(networkKey),
+      );
+      await writeEverywhere(home, proxies.length, text);
+      onStep?.(say`signed network file`);
+      return readNetworkFile(text).network;
+    } finally {
+      provider.destroy();
+    }
+  } finally {
+    await operator.close();
+  }
+}
+
+/**
+ * Writes the network file to all local services.
+ * The copy in the network's own folder is written last, because that copy marks the upgrade as done.
+ */
+async function writeEverywhere(home: string, proxies: number, text: string): Promise<void> {
+  const services = ['pkg', ...Array.from({ length: proxies }, (_, position) => `proxy-${position + 1}`)];
+  for (const service of services)
+    if (existsSync(join(home, service))) await writeFileAtomically(join(home, service, 'network.json'), utf8(text));
+  await writeFileAtomically(join(home, 'network.json'), utf8(text));
+}
+
+/**
+ * Returns the proxies with their chain accounts.
+ * If all proxies have their homes inside the folder `home`, the function also adds proxies until there are (2 * threshold).
+ * An offer needs receipts from (2 * threshold - 1) proxies. With one proxy more, owners can still make offers while one proxy is offline.
+ */
+async function proxiesOf(home: string, lock: DocumentLock, network: Network): Promise<MarketProxy[]> {
+  const folderOf = (index: number) => join(home, `proxy-${index}`);
+  const proxies: MarketProxy[] = [];
+  for (const proxy of network.proxies) proxies.push({ ...proxy, account: await accountOf(folderOf(proxy.index), lock, proxy) });
+  if (!network.proxies.every(({ index }) => existsSync(folderOf(index)))) return proxies;
+  while (proxies.length < 2 * network.threshold)
+    proxies.push(await anotherProxy(folderOf(1), folderOf(proxies.length + 1), lock, proxies.length + 1));
+  return proxies;
+}
+
+/** Reads the account from the proxy's home. If the proxy is running or is on another machine, asks the proxy over HTTP instead. */
+async function accountOf(folder: string, lock: DocumentLock, { url, index, signingKey }: Network['proxies'][number]): Promise<Hex> {
+  const store = existsSync(folder) ? await HomeStore.open(folder, lock).catch(inUse) : undefined;
+  if (store !== undefined) {
+    try {
+      return (await openProxyKeys(homeDocuments(store), systemRandom)).account.address;
+    } finally {
+      await store.close();
+    }
+  }
+  return new ProxyClient({ url, index, signingKey, clock: systemClock, random: systemRandom }).account();
+}
+
+/** Ignores the error `HOME_IN_USE`, which means that a running service has locked the home. Rethrows all other errors. */
+function inUse(error: unknown): undefined {
+  if (!isAppError(error, 'HOME_IN_USE')) throw error;
+}
+
+/** Creates the home of an additional proxy on the same host as the first proxy. */
+async function anotherProxy(first: string, folder: string, lock: DocumentLock, index: number): Promise<MarketProxy> {
+  const { listen } = await readServiceDescription(first);
+  const [port] = await freePorts(1);
+  const publicHosts = listen.publicHosts?.map((host) => host.replace(/:\d+$/, `:${port}`));
+  const own = { ...listen, port: port as number, ...(publicHosts ? { publicHosts } : {}) };
+  const store = await HomeStore.openOrCreate(folder, lock);
+  try {
+    const { signing, message, account } = await openProxyKeys(homeDocuments(store), systemRandom);
+    await writeServiceDescription(folder, { version: 1, service: 'proxy', listen: own, artifactsFolder: '../artifacts' });
+    return {
+      index,
+      url: addressFor(own),
+      signingKey: toHex(signing.publicKey),
+      messageKey: toHex(message.publicKey),
+      account: account.address,
+    };
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Founds a network together with other companies (docs/authorities.md). The company that runs this module is the first founder.
+ * Invariant: the founders get joint control of the treasury and the validators only after the chain stores the network file's hash.
+ * Until then, the list of founders can still change.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { Wallet } from 'ethers';
+import { z } from 'zod';
+import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { authorityConnection } from '../../../adapters/http/authority-client.ts';
+import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { authoritiesMax } from '../../../base/limits.ts';
+import { withoutJoiners } from '../../../base/names.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { createMclEngine } from '../../../crypto/mcl-engine.ts';
+import { callDigest, orderedSignatures, signerOf } from '../../../sharing/authorities/calls.ts';
+import { proposalCode, proposalSchema, termsId, termsOf } from '../../../sharing/authorities/change-document.ts';
+import { requireDistinct } from '../../../sharing/authorities/change-list.ts';
+import { type FoundingProposal, foundingAnswerSchema, withHash } from '../../../sharing/authorities/founding-file.ts';
+import { type AuthorityCard, authorityCard } from '../../../sharing/network-file.ts';
+import { cardAt, infoAt } from '../../authority/cards.ts';
+import { firstFileCall } from '../../authority/first-file.ts';
+import { createAuthorityHome, storedAuthority } from '../../authority/home.ts';
+import { openAuthorityKeys } from '../../authority/keys.ts';
+import { runChange } from '../../authority/run-change.ts';
+import { networkIn } from '../../network/renewal.ts';
+import { deployerAt, deployNetwork, finalHeight, type NetworkSite } from './deployment.ts';
+import { passPowers } from './hand-over.ts';
+
+const APPROVAL_POLL_MS = 1000;
+const JOIN_POLL_MS = 200;
+const JOIN_MS = 30_000;
+/** The founders' signatures of the first network file are valid for this long. */
+const SIGNATURE_SECONDS = 3600;
+
+const draftDocument = 'founding';
+const draftSchema = z.strictObject({ version: z.literal(1), proposal: proposalSchema.options[0] });
+
+export interface Founding {
+  /**
+   * The company name of the first founder.
+   * If that company already has an authority, the default is the authority's name. Otherwise the default is the network's name.
+   */
+  readonly company?: string | undefined;
+  /** The addresses of the other founders' authorities. */
+  readonly founders: readonly string[];
+  /**
+   * Called with the names of the companies that have not approved yet. Called again whenever that list changes.
+   * `code` is a short fingerprint of the proposal. Before approving, the operators check that they all see the same code.
+   */
+  readonly onWaiting?: (names: readonly string[], code: string) => void;
+}
+
+interface FoundingPlan extends Omit<Parameters<typeof createAuthorityHome>[0], 'port'> {
+  readonly founding?: Founding;
+  readonly signal?: AbortSignal;
+  readonly onStep?: (step: Sentence) => void;
+}
+
+/**
+ * Fetches the other founders' cards (name, URL and public keys), and creates the first founder's authority on `port`. Returns all cards.
+ * @throws AppError `NETWORK_PLAN_INVALID`, `AUTHORITY_*`, `CHANGE_INVALID`, `SERVICE_*`
+ */
+export async function gatherFounders(plan: FoundingPlan, founding: Founding, port: number): Promise<AuthorityCard[]> {
+  const known = await storedAuthority(plan.home);
+  const { company = known?.card.name ?? plan.name, founders } = founding;
+  if (founders.length < 1 || founders.length >= authoritiesMax) throw planInvalid(say`Specify 1 to ${authoritiesMax - 1} other founders.`);
+  if (!authorityCard.shape.name.safeParse(withoutJoiners(plan.name)).success)
+    throw planInvalid(say`The name of the network must be one line of text.`);
+  const others = await Promise.all(founders.map((address) => cardAt(address, plan.signal)));
+  requireDistinct(others);
+  for (const { name, url } of others) {
+    if (name.toLowerCase() === withoutJoiners(company).toLowerCase()) throw planInvalid(say`Two founders have the name ${name}.`);
+    if (url.startsWith('https:') === (plan.reach !== undefined)) continue;
+    throw planInvalid(
+      plan.reach === undefined
+        ? say`The network needs a host name, because the authority of ${name} has one.`
+        : say`The authority of ${name} has no host name, so other machines cannot reach it.`,
+    );
+  }
+  const { card } = await createAuthorityHome({ ...plan, name: company, port: known?.listen.port ?? port });
+  return [card, ...others];
+}
+
+/**
+ * Founds the network and returns its file. The chain and the first founder's authority must be running.
+ * Waits for the founders' approvals without a time limit, unless `plan.signal` cancels the wait. Safe to repeat.
+ */
+export async function foundTogether(site: NetworkSite, founders: AuthorityCard[], plan: FoundingPlan): Promise<string> {
+  const proposal = await proposalOf(site, founders, plan.home);
+  if ((await stateOf(site, proposal)).networkFile === null) {
+    const parameters = withHash(await createMclEngine(), await foundSecret(site, proposal, plan));
+    plan.onStep?.(say`shared secret of ${founders.length} founders`);
+    const file = await deployNetwork(site, { contract: proposal.contract, ...parameters }, founders, proposal.network.firstBlock);
+    await recordFile(site, proposal, file, plan.signal);
+  }
+  await Promise.all(founders.map((card) => waitUntilJoined(card, plan.signal)));
+  const { network, text } = await networkIn(site.pkg.folder);
+  await passPowers(site.provider, site.keys.treasuryKey, network);
+  return text;
+}
+
+/**
+ * Returns the proposal for the founding. The proposal of an interrupted run is reused, so the existing approvals stay valid.
+ * If there is no such proposal or the settings have changed, deploys a new contract `Authorities` and creates a new proposal.
+ */
+async function proposalOf(site: NetworkSite, next: AuthorityCard[], home: string): Promise<FoundingProposal> {
+  const { provider, network } = site;
+  const documents = homeDocuments(site.operator);
+  const proposed = (contract: Hex, firstBlock: number): FoundingProposal => ({
+    kind: 'founding',
+    network: { ...network, firstBlock },
+    contract,
+    next,
+  });
+  const known = (await documents.load(draftDocument, draftSchema))?.proposal;
+  if (known !== undefined && (await asking(() => provider.getCode(known.contract))()) !== '0x') {
+    if (termsId(termsOf(known)) === termsId(termsOf(proposed(known.contract, known.network.firstBlock)))) return known;
+    if ((await stateOf(site, known)).networkFile !== null)
+      throw planInvalid(say`The founders have already signed the network in ${home}, so its settings cannot change.`);
+  }
+  const { confirmations } = network.chain;
+  const firstBlock = await finalHeight(site);
+  const accounts = next.map(({ account }) => account);
+  const contract = await deployAuthorities({ ...deployerAt(site), confirmations }, accounts);
+  const proposal = proposed(contract, firstBlock);
+  await documents.save(draftDocument, draftSchema, { version: 1, proposal });
+  return proposal;
+}
+
+function stateOf({ provider }: NetworkSite, { contract, network }: FoundingProposal) {
+  return createAuthoritiesReader(provider, contract, network.chain.confirmations).state();
+}
+
+/** Waits for all founders to approve, and creates the network's secret with them. Returns the public parameters. */
+async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { home, signal, founding }: FoundingPlan): Promise<Hex> {
+  let reported = '';
+  for (;;) {
+    try {
+      return (await runChange({ home, keys, proposal, signal })).parameters;
+    } catch (error) {
+      if (!isAppError(error, 'AUTHORITIES_WAITING')) throw error;
+      const missing = String(error.data.missing);
+      const names = proposal.next.map(({ name }) => name).filter((name) => `, ${missing}, `.includes(`, ${name}, `));
+      if (missing !== reported) founding?.onWaiting?.(names, proposalCode(proposal));
+      reported = missing;
+    }
+    await delay(APPROVAL_POLL_MS);
+    signal?.throwIfAborted();
+  }
+}
+
+/** Asks every founder to check and sign the network file, then records the file's hash on the chain. */
+async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: string, signal: AbortSignal | undefined): Promise<void> {
+  const { provider, keys } = site;
+  const { contract, next, network } = proposal;
+  const { accounts, blockSeconds } = await stateOf(site, proposal);
+  const until = Math.max(blockSeconds, Math.floor(systemClock.nowMs() / 1000)) + SIGNATURE_SECONDS;
+  const call = firstFileCall(contract, file, until);
+  const digest = callDigest({ chainId: BigInt(network.chain.chainId), contract }, call);
+  const signer = keySigner((await openAuthorityKeys(homeDocuments(site.pkg), systemRandom)).requestKey);
+  const signatures: Hex[] = [];
+  for (const card of next) {
+    const connection = authorityConnection(card);
+    const request = { method: 'POST', path: '/v3/founding', value: { version: 3, file, until }, signer, signal, isSlow: true };
+    const { signature } = await connection.requestJson(request, foundingAnswerSchema);
+    if (signerOf(digest, signature) !== card.account) throw connection.malformed(say`its signature is invalid`);
+    signatures.push(signature);
+  }
+  const data = loadContractArtifact('authorities').abi.encodeFunctionData('make', [call, orderedSignatures(digest, signatures, accounts)]);
+  await sendAndWait(provider, new Wallet(keys.treasuryKey, provider), { to: contract, data }, network.chain.confirmations);
+}
+
+/**
+ * Waits up to `JOIN_MS` until a founder's authority has read the chain and joined the network.
+ * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
+ */
+async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
+  for (const untilMs = performance.now() + JOIN_MS; performance.now() < untilMs; await delay(JOIN_POLL_MS)) {
+    try {
+      if ((await infoAt(card, signal)).network !== null) return;
+    } catch (error) {
+      // An authority is briefly unreachable while it joins.
+      if (!isAppError(error)) throw error;
+    }
+  }
+}
+
+function planInvalid(what: Sentence): AppError {
+  return new AppError('NETWORK_PLAN_INVALID', { what, consequence: 'Nothing was created.', remedy: 'Correct the settings and try again.' });
+}

@@ -1,0 +1,68 @@
+/** Sets up the homes of a network's first validators, and writes the genesis document that lists them. */
+import { join } from 'node:path';
+import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import type { HomeStore } from '../../../adapters/home/home-store.ts';
+import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
+import { systemClock } from '../../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
+import { createGenesisDocument, type GenesisDocument } from '../../../ledger/genesis.ts';
+import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
+import type { ListedValidator } from '../../../ledger/validators.ts';
+import { type ServicePlace, writeServiceDescription } from '../../hosting/service-home.ts';
+import { makeValidatorKeys } from '../../validator/state.ts';
+
+/** The address on which a validator listens for clients, and the port on which it listens for peers. */
+interface ValidatorPlace {
+  readonly rpc: ServicePlace;
+  readonly peers: number;
+}
+
+interface ValidatorHomesPlan {
+  /** The path of the genesis document. The set-up writes this file last, so its existence means that the set-up is complete. */
+  readonly file: string;
+  /** The validators' homes, with one list per group. */
+  readonly homes: readonly (readonly HomeStore[])[];
+  /** One entry per validator, in the order of the homes. */
+  readonly places: readonly ValidatorPlace[];
+  /** The host at which the validators reach each other. */
+  readonly host: string;
+  readonly chainId: number;
+  /** The genesis balances in wei, keyed by address. */
+  readonly alloc: Readonly<Record<string, bigint>>;
+  /** The account that may change the validators. */
+  readonly operator: Hex;
+}
+
+/** Creates the keys, vote log and `service.json` in every home. Can resume an interrupted attempt. */
+export async function makeValidatorHomes(plan: ValidatorHomesPlan): Promise<GenesisDocument> {
+  const { file, homes, places, host, chainId, alloc, operator } = plan;
+  let next = 0;
+  const validators: ListedValidator[][] = [];
+  for (const group of homes) {
+    const members: ListedValidator[] = [];
+    for (const home of group) {
+      const { rpc, peers } = places[next++] as ValidatorPlace;
+      const names = await makeValidatorKeys(homeDocuments(home), home.folder, systemRandom);
+      await writeServiceDescription(home.folder, {
+        version: 1,
+        service: 'validator',
+        listen: rpc,
+        listenForPeers: { host: rpc.host, port: peers },
+      });
+      const listed = { ...names, host, port: peers };
+      // If this validator is ever replaced, the operator needs `validator.json` to add the validator to the network again.
+      await writeFileAtomically(join(home.folder, 'validator.json'), utf8(`${JSON.stringify(listed, null, 2)}\n`));
+      members.push(listed);
+    }
+    validators.push(members);
+  }
+  const timestampSeconds = Math.floor(systemClock.nowMs() / 1000);
+  const contracts = { [misbehaviourAddress]: loadContractArtifact('misbehaviourRecords').deployedBytecode as Hex };
+  const genesis = createGenesisDocument({ chainId, timestampSeconds, development: true, alloc, contracts, operator, validators });
+  const text = utf8(`${JSON.stringify(genesis, null, 2)}\n`);
+  for (const { folder } of homes.flat()) await writeFileAtomically(join(folder, 'genesis.json'), text);
+  await writeFileAtomically(file, text);
+  return genesis;
+}

@@ -1,0 +1,83 @@
+/** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { authorityConnection } from '../../../adapters/http/authority-client.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { majorityOf } from '../../../crypto/key-parts.ts';
+import { shareStatusSchema } from '../../../sharing/authorities/change-progress.ts';
+import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
+import { ownDestination } from '../../authority/cards.ts';
+import { renewedNetwork } from '../../network/renewal.ts';
+import { isHandOverPending } from '../founding/hand-over.ts';
+
+const ANSWER_MS = 4000;
+
+type Listed = Pick<AuthorityCard, 'name' | 'url' | 'account' | 'authority'>;
+
+export interface SurveyedAuthority extends Omit<Listed, 'authority'> {
+  /** Whether the authority answered. If an authority cannot read the chain, it counts as not answering. */
+  readonly answers: boolean;
+  readonly hasShare: boolean;
+  readonly isOwn: boolean;
+}
+
+export interface AuthoritiesSurvey {
+  readonly threshold: number;
+  /** The number of further authority failures that the network tolerates. Negative if fewer than a majority of the authorities work now. */
+  readonly mayFail: number;
+  /**
+   * Whether the first operator still has to hand over control of the treasury or of the validators to the authorities.
+   * Null if the chain does not answer.
+   */
+  readonly handOverPending: boolean | null;
+  readonly members: readonly SurveyedAuthority[];
+}
+
+/**
+ * Updates the network file in `home`, and asks each authority for its status.
+ * If the network file lists no authorities, as in version 1, the survey treats the PKG as the only authority.
+ */
+export async function surveyAuthorities(home: string): Promise<AuthoritiesSurvey> {
+  const { network } = await renewedNetwork(home);
+  const { name, pkg, authorities } = network;
+  const listed: readonly Listed[] = authorities?.members ?? [{ name, url: pkg.url, account: pkg.enrolmentAddress }];
+  const own = await ownDestination(home);
+  const asked = [{ ...own, name }, ...listed].map((service) => statusOf(service, network));
+  const [handOverPending, ownStatus, ...statuses] = await Promise.all([askHandOver(network), ...asked]);
+  const members = listed.map(({ name, url, account }, position) => {
+    const status = statuses[position];
+    const answers = status?.account === account;
+    return {
+      name,
+      url,
+      account,
+      answers,
+      hasShare: answers && status.hasShare,
+      isOwn: ownStatus ? ownStatus.account === account : url === own.url,
+    };
+  });
+  const threshold = majorityOf(members.length);
+  return { threshold, mayFail: members.filter(({ hasShare }) => hasShare).length - threshold, handOverPending, members };
+}
+
+async function askHandOver(network: Network): Promise<boolean | null> {
+  const provider = providerOf(network);
+  try {
+    return await isHandOverPending(provider, network);
+  } catch (error) {
+    if (isAppError(error, 'CHAIN_UNREACHABLE')) return null;
+    throw error;
+  } finally {
+    provider.destroy();
+  }
+}
+
+async function statusOf(service: Omit<Listed, 'account'>, network: Network): Promise<{ account: Hex; hasShare: boolean } | null> {
+  const signal = AbortSignal.timeout(ANSWER_MS);
+  try {
+    return await authorityConnection(service, network).requestJson({ method: 'GET', path: '/v3/share', signal }, shareStatusSchema);
+  } catch (error) {
+    if (isAppError(error) || signal.aborted) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * Inspects a network without needing any private key.
+ * The inspection queries all validators and verifies their blocks against the genesis document.
+ */
+import { keccak_256 } from '@noble/hashes/sha3.js';
+import { Transaction } from 'ethers';
+import { type GenesisContractName, loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { type TransactionResult, ValidatorClient } from '../../../adapters/chain/validator-client.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { type Block, type BlockHeader, blockHash, decodeBlock } from '../../../ledger/block.ts';
+import { type GenesisDocument, genesisBlock } from '../../../ledger/genesis.ts';
+import { misbehaviourAddress } from '../../../ledger/misbehaviour.ts';
+import { joinedPace, type Pace } from '../../../ledger/pace.ts';
+import { membershipAddress } from '../../../ledger/system-transactions.ts';
+import type { ContractName } from '../../../sharing/chain.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { committeesOf, lastBlocksBefore, type VerifiedBlock, verifyBlock } from './block-verification.ts';
+import { answerMs, type NetworkSurvey, surveyNetwork } from './validators.ts';
+
+/** Timeout for fetching the parts of a block. */
+const blockAnswerMs = 10_000;
+
+/**
+ * The contract and method that a transaction calls, decoded with the ABIs of Vouchsafe's contracts.
+ * `membership` stands for the reserved address that receives changes to the list of validators.
+ */
+interface TransactionCall {
+  readonly kind: 'transfer' | 'creation' | 'call';
+  readonly contract: ContractName | GenesisContractName | 'membership' | null;
+  readonly method: string | null;
+}
+
+interface InspectedTransaction extends TransactionResult, TransactionCall {
+  readonly from: Hex;
+  /** Null for a contract deployment. */
+  readonly to: Hex | null;
+  readonly value: bigint;
+}
+
+interface InspectedBlock {
+  readonly hash: Hex;
+  readonly header: BlockHeader;
+  readonly transactions: readonly InspectedTransaction[];
+}
+
+export interface NetworkInspection {
+  survey(): Promise<NetworkSurvey>;
+  /** Returns throughput and latency statistics for the blocks since `fromMs`, or null if no validator answers. */
+  pace(fromMs: number): Promise<Pace | null>;
+  /** @throws AppError `BLOCK_UNKNOWN`, `SERVICE_UNREACHABLE` */
+  block(height: number): Promise<InspectedBlock>;
+  /** Verifies that a block is final, trusting only the genesis document. @throws AppError `BLOCK_NOT_VERIFIED`, `BLOCK_UNKNOWN` */
+  verify(height: number): Promise<VerifiedBlock>;
+}
+
+export function inspectNetwork(network: Network, document: GenesisDocument): NetworkInspection {
+  const members = document.validators.map((group) => group.map(({ key }) => key as Hex));
+  const { rpcUrls } = network.chain;
+
+  /** Returns the first non-null answer from any validator. */
+  const first = async <Result>(height: number, ask: (validator: ValidatorClient) => Promise<Result | null>): Promise<Result> => {
+    const failures: unknown[] = [];
+    for (const url of rpcUrls) {
+      try {
+        const found = await ask(new ValidatorClient(url, blockAnswerMs, network.authority));
+        if (found !== null) return found;
+      } catch (error) {
+        failures.push(error);
+      }
+    }
+    // If any validator answered, report that the block is missing. Report a connection error only if no validator answered.
+    throw failures.length === rpcUrls.length ? failures[0] : blockUnknown(height);
+  };
+  const certified = (height: number) => first(height, (validator) => validator.certifiedBlock(height));
+
+  return {
+    survey: () => surveyNetwork(network, members),
+    async pace(fromMs) {
+      const answers = await Promise.allSettled(rpcUrls.map((url) => new ValidatorClient(url, answerMs, network.authority).pace(fromMs)));
+      return joinedPace(answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : [])));
+    },
+    async block(height) {
+      const block: Block = height === 0 ? genesisBlock(document) : decodeBlock((await certified(height)).block);
+      const transactions = block.transactions.map((raw) => Transaction.from(toHex(raw)));
+      const outcomes = await first(height, async (validator) =>
+        outcomesOf(transactions, transactions.length === 0 ? [] : await validator.outcomes(height)),
+      );
+      return {
+        hash: blockHash(block.header, keccak_256),
+        header: block.header,
+        transactions: transactions.map((transaction, position) => inspected(transaction, outcomes[position] as TransactionResult, network)),
+      };
+    },
+    async verify(height) {
+      const { block, lastBlocks } = await first(height, async (validator) => {
+        const given = await validator.certifiedBlock(height);
+        return given === null ? null : { block: given, lastBlocks: await lastBlocksBefore(validator, height) };
+      });
+      return verifyBlock(document, height, block, committeesOf(document, lastBlocks));
+    },
+  };
+}
+
+/** Returns `outcomes` if they belong to exactly these transactions, and null otherwise. */
+function outcomesOf(
+  transactions: readonly Transaction[],
+  outcomes: readonly TransactionResult[] | null,
+): readonly TransactionResult[] | null {
+  const isOfThese =
+    outcomes?.length === transactions.length && outcomes.every(({ hash }, position) => transactions[position]?.hash === hash);
+  return isOfThese ? outcomes : null;
+}
+
+function inspected(transaction: Transaction, outcome: TransactionResult, network: Network): InspectedTransaction {
+  const lower = (address: string) => address.toLowerCase() as Hex;
+  const to = transaction.to === null ? null : lower(transaction.to);
+  return { ...outcome, ...callOf(to, transaction.data, network), from: lower(transaction.from as string), to, value: transaction.value };
+}
+
+function callOf(to: Hex | null, data: string, network: Network): TransactionCall {
+  if (to === null) return { kind: 'creation', contract: null, method: null };
+  if (to === membershipAddress) return { kind: 'call', contract: 'membership', method: 'change' };
+  const contract = contractAt(to, network);
+  if (data === '0x') return { kind: 'transfer', contract, method: null };
+  const method = contract === null ? null : (loadContractArtifact(contract).abi.getFunction(data.slice(0, 10))?.name ?? null);
+  return { kind: 'call', contract, method };
+}
+
+function contractAt(to: Hex, { contracts, markets, earlier }: Network): ContractName | GenesisContractName | null {
+  const { earlierRecords, ...current } = { ...contracts, misbehaviourRecords: misbehaviourAddress };
+  if (to === earlierRecords) return 'dataRecords';
+  if (to === earlier?.entityRegistry) return 'entityRegistry';
+  if (markets.some(({ verifier }) => verifier === to)) return 'groth16Verifier';
+  if (markets.some(({ address }) => address === to)) return 'tradeMarket';
+  return (Object.keys(current) as (keyof typeof current)[]).find((name) => current[name] === to) ?? null;
+}
+
+function blockUnknown(height: number): AppError {
+  return new AppError(
+    'BLOCK_UNKNOWN',
+    {
+      what: say`No reachable validator has a final block ${height}.`,
+      consequence: 'Nothing was checked and nothing was changed.',
+      remedy: 'Choose a block from the list, or wait until the validators have caught up.',
+    },
+    { data: { height } },
+  );
+}

@@ -1,0 +1,73 @@
+/** Asks the authorities to approve a contract call. The operator sends the proposal through the operator's own authority. */
+import { type CallEffect, isSameEffect } from '../../adapters/chain/call-effects.ts';
+import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { assert } from '../../base/assert.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { approvalsMissing, deadlineAfter } from '../../sharing/authorities/approvals.ts';
+import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
+import type { Network } from '../../sharing/network-file.ts';
+
+/**
+ * Returns a {@link Majority}, through which the operator asks the authorities for approvals.
+ * Returns null before the hand-over, because the operator needs no approvals until then.
+ * @throws AppError `CHAIN_UNREACHABLE`
+ */
+export async function majorityOf(provider: ChainProvider, network: Network, own: AuthorityOperatorClient): Promise<Majority | null> {
+  if (network.authorities === undefined) return null;
+  const majority = new Majority(provider, network, own);
+  return (await majority.reader.state()).networkFile === null ? null : majority;
+}
+
+export class Majority {
+  readonly contract: Hex;
+  readonly reader: AuthoritiesReader;
+  readonly #own: AuthorityOperatorClient;
+
+  constructor(provider: ChainProvider, { authorities, chain }: Network, own: AuthorityOperatorClient) {
+    assert(authorities !== undefined, 'a majority needs authorities');
+    this.contract = authorities.contract;
+    this.reader = createAuthoritiesReader(provider, authorities.contract, chain.confirmations);
+    this.#own = own;
+  }
+
+  /**
+   * Proposes a call, or approves an open proposal with the same effect. Returns once the call is final.
+   * @throws AppError `AUTHORITIES_WAITING`, `CALL_REFUSED`, `CHAIN_*`, `SERVICE_*`
+   */
+  async make(effect: CallEffect, support?: string, signal?: AbortSignal): Promise<void> {
+    const call = await this.callFor(effect);
+    // The contract never executes an identical call twice. To repeat an effect, such as a payment, the call needs a different deadline.
+    if (await this.reader.isMade(call)) call.until = deadlineAfter(await this.#nowSeconds());
+    while (await this.reader.isMade(call)) call.until--;
+    const { isMade, missing } = await this.#own.propose(call, support, signal);
+    if (!isMade) throw approvalsMissing(missing);
+  }
+
+  /**
+   * Returns the latest proposed call that has this effect and has not expired. That call may already have been executed.
+   * If there is no such call, returns a new call.
+   */
+  async callFor(effect: CallEffect): Promise<AuthoritiesCall> {
+    const now = await this.#nowSeconds();
+    const calls = (await this.#own.approvals()).flatMap(({ call }) => call ?? []);
+    return calls.findLast((call) => isSameEffect(call, effect) && call.until > now) ?? { ...effect, until: deadlineAfter(now) };
+  }
+
+  /** Approves a call unless it has expired. Returns whether the call is final. */
+  async approve(call: AuthoritiesCall, signal: AbortSignal): Promise<boolean> {
+    if (call.until < (await this.#nowSeconds())) return this.reader.isMade(call);
+    return (await this.#own.propose(call, undefined, signal)).isMade;
+  }
+
+  /**
+   * Returns the local time or the time of the last block, whichever is later.
+   * The last block of an idle chain can be old, and a test chain can be ahead of the local clock.
+   */
+  async #nowSeconds(): Promise<number> {
+    return Math.max(systemClock.nowMs() / 1000, (await this.reader.state()).blockSeconds);
+  }
+}

@@ -1,0 +1,325 @@
+/**
+ * Implements the operator's actions: approve or refuse applicants, send coins from the treasury, change validators and list blocks.
+ * To revoke a member, the PKG signs revocations. These take effect only on the chain, so the operator also submits them there.
+ * If this step is interrupted, the operator can revoke the member again to submit the remaining revocations.
+ */
+
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { asking } from '../../adapters/chain/contract-events.ts';
+import { askValidators } from '../../adapters/chain/epoch-reader.ts';
+import { ChainProvider, providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { chainFailure, EthersTransactionSender, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { changeRefused } from '../../adapters/chain/membership-orders.ts';
+import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
+import { paymentReader } from '../../adapters/chain/trade-payments.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
+import type { Destination } from '../../adapters/http/outgoing.ts';
+import { PkgClient } from '../../adapters/http/pkg-client.ts';
+import { keySigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
+import { systemClock } from '../../adapters/system/system-clock.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { resilienceOf } from '../../consensus/resilience.ts';
+import { requestKeyFrom } from '../../crypto/request-key.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
+import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import type { ApplicationList } from '../../sharing/pkg-messages.ts';
+import type { ComparisonAnswer, JudgementAnswer } from '../../sharing/trade/messages.ts';
+import { ownDestination } from '../authority/cards.ts';
+import { CeremonyOperator } from '../ceremony/operator.ts';
+import { surveyNetwork } from './inspection/validators.ts';
+import { ownAuthority } from './own-authority.ts';
+import { OperatorPowers } from './powers.ts';
+import { Settlement } from './settlement.ts';
+import { StartingCoins } from './starting-coins.ts';
+
+const JUDGEMENT_POLL_MS = 1000;
+const operatorDocument = 'operator';
+const operatorSchema = z.strictObject({
+  version: z.literal(1),
+  /** The Ed25519 key that signs the network file. */
+  networkKey: hexOfLength(32),
+  /** The Ed25519 key that signs the operator's requests to the PKG. */
+  decisionKey: hexOfLength(32),
+  /** The secp256k1 key of the treasury account, which also deploys the contracts. */
+  treasuryKey: hexOfLength(32),
+});
+export type OperatorKeys = z.infer<typeof operatorSchema>;
+
+/** One application for membership, as the PKG's operator sees it. */
+export type OperatedApplication = ApplicationList['applications'][number];
+
+/** An application for membership, with the addresses of the applicant's enrolled pseudonyms. */
+export type Member = OperatedApplication & { readonly addresses: readonly Hex[] };
+
+interface BlockSummary {
+  readonly number: number;
+  readonly hash: Hex;
+  readonly atSeconds: number;
+  readonly transactions: number;
+  readonly gasUsed: bigint;
+  /** The proposer's address. */
+  readonly proposer: string;
+}
+
+/** A change to the validator set. */
+export type ValidatorChange =
+  | { readonly kind: 'add'; readonly group: number; readonly validator: ListedValidator }
+  | { readonly kind: 'remove'; readonly key: Hex }
+  /** `by` is the new validator. If it has the same key as the old one, only the connection details change. */
+  | { readonly kind: 'replace'; readonly key: Hex; readonly by: ListedValidator };
+
+/**
+ * After the hand-over, `fund`, `changeValidators` and a revocation need the approval of a majority of the authorities.
+ * Until that majority has approved, they throw `AUTHORITIES_WAITING`.
+ */
+export interface NetworkOperator {
+  /** The company's own authority, which stores the proposals that need approval. */
+  readonly authority: AuthorityOperatorClient;
+  readonly startingCoins: StartingCoins;
+  readonly settlement: Settlement;
+  readonly ceremony: CeremonyOperator;
+  members(): Promise<Member[]>;
+  /** Lists all applications, including the applicants' real names. */
+  applications(): Promise<OperatedApplication[]>;
+  /**
+   * Approves, refuses or revokes an application, and returns the updated application. The decision applies to all requested roles.
+   * @throws AppError `PKG_APPLICATION_UNKNOWN`, `CHAIN_*`
+   */
+  decide(applicationId: Hex, outcome: 'approve' | 'refuse' | 'revoke', reason: string): Promise<OperatedApplication>;
+  /** Asks the judge to check an offer. If `decide` is true, the judge also sends its verdict to the chain at once. */
+  judge(offerId: bigint, decide: boolean): Promise<NonNullable<JudgementAnswer['judgement']>>;
+  /** Asks the judge to compare two datasets. @throws AppError `DATASETS_NOT_COMPARABLE` */
+  compare(datasets: readonly [Hex, Hex]): Promise<NonNullable<ComparisonAnswer['comparison']>>;
+  /** Sends coins from the treasury and waits until they have arrived. */
+  fund(account: Hex, wei: bigint): Promise<void>;
+  /** Returns the current validators. @throws AppError `CHAIN_*`, `CHAIN_WITHOUT_VALIDATORS` */
+  validators(): Promise<LedgerEpoch>;
+  /** Applies a change, waits until it is final, and returns the new epoch. @throws AppError `MEMBERSHIP_CHANGE_REFUSED`, `CHAIN_*` */
+  changeValidators(change: ValidatorChange): Promise<LedgerEpoch>;
+  /** Lists the recorded misbehaviour of validators, oldest first. @throws AppError `CHAIN_*` */
+  misbehaviour(): Promise<RecordedMisbehaviour[]>;
+  /** Returns up to `count` blocks below height `before`, newest first. If `before` is null, starts at the latest block. */
+  blocks(before: number | null, count: number): Promise<BlockSummary[]>;
+  close(): Promise<void>;
+}
+
+/** Loads the operator's keys. The first call generates and seals them. */
+export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> {
+  const documents = homeDocuments(store);
+  const known = await documents.load(operatorDocument, operatorSchema);
+  if (known !== undefined) return known;
+  const key = () => toHex(systemRandom.bytes(32));
+  const made = { version: 1 as const, networkKey: key(), decisionKey: key(), treasuryKey: key() };
+  await documents.save(operatorDocument, operatorSchema, made);
+  return made;
+}
+
+/** Connects to the company's authority, even if it has not joined a network yet. Closes the operator's home before returning. */
+export async function openOwnAuthority(home: string, lock: DocumentLock): Promise<AuthorityOperatorClient> {
+  const store = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    return await ownAuthority(home, (await openOperatorKeys(store)).decisionKey);
+  } finally {
+    await store.close();
+  }
+}
+
+/** Opens the operator's home inside the network folder `home`. */
+export async function openNetworkOperator(home: string, network: Network, lock: DocumentLock): Promise<NetworkOperator> {
+  const store = await HomeStore.open(join(home, 'operator'), lock);
+  try {
+    return operate(store, await openOperatorKeys(store), network, await ownDestination(home, network));
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+function pkgOf({ chain, contracts, pkg }: Network, own: Destination): PkgClient {
+  const pinned = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: pkg.enrolmentAddress };
+  return new PkgClient({ ...own, network: pinned, clock: systemClock, random: systemRandom });
+}
+
+function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: Destination): NetworkOperator {
+  const { chainId, rpcUrls } = network.chain;
+  const provider = providerOf(network);
+  // Blocks never change, so queries for blocks can be sent in batches.
+  const blockProvider = new ChainProvider(rpcUrls, chainId, { batches: true, authority: network.authority });
+  const signer = keySigner(requestKeyFrom(fromHex(keys.decisionKey)));
+  const pkg = pkgOf(network, own);
+
+  const authority = new AuthorityOperatorClient(own, signer);
+  const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg });
+  const members = () => membersAt(pkg, signer);
+
+  const applicationOf = async (applicationId: Hex): Promise<OperatedApplication> => {
+    const application = (await pkg.applications(signer)).find((entry) => entry.applicationId === applicationId);
+    if (application !== undefined) return application;
+    throw new AppError('PKG_APPLICATION_UNKNOWN', {
+      what: say`There is no application with the id ${applicationId}.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look at the list of applications and choose one of them.',
+    });
+  };
+
+  return {
+    ...booksOf(store, network, { provider, powers, members }),
+    authority,
+    ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
+    members,
+    applications: () => pkg.applications(signer),
+    async decide(applicationId, outcome, reason) {
+      const asked = await applicationOf(applicationId);
+      const roles = outcome === 'approve' ? asked.roles : 0;
+      await pkg.decide(signer, applicationId, { outcome, roles, reason });
+      if (outcome === 'revoke') await powers.revoke(applicationId);
+      return applicationOf(applicationId);
+    },
+    judge: (offerId, decide) => answered(() => pkg.judgement(signer, offerId, decide)),
+    compare: (datasets) => answered(() => pkg.comparison(signer, datasets)),
+    fund: (account, wei) => powers.pay(account, wei),
+    validators: () => askValidators(provider, network),
+    changeValidators: (change) => changeValidators(provider, network, powers, change),
+    misbehaviour: () => recordedMisbehaviour(provider),
+    blocks: (before, count) => blocksBelow(blockProvider, before, count),
+    async close() {
+      await powers.inTurn(async () => undefined);
+      provider.destroy();
+      blockProvider.destroy();
+      await store.close();
+    },
+  };
+}
+
+async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[]> {
+  const [applications, pseudonyms] = await Promise.all([pkg.applications(signer), pkg.pseudonyms(signer)]);
+  return applications.map((application) => ({ ...application, addresses: pseudonyms[application.applicationId] ?? [] }));
+}
+
+/** Creates the operator's bookkeeping: the starting coins of new members, and the monthly statements. */
+function booksOf(
+  store: HomeStore,
+  network: Network,
+  parts: { provider: ChainProvider; powers: OperatorPowers; members(): Promise<Member[]> },
+) {
+  const { provider, powers, members } = parts;
+  const { wallet, inTurn, majority } = powers;
+  const { genesisHash, confirmations } = network.chain;
+  const documents = homeDocuments(store);
+  const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+  const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
+  const payments = paymentReader(provider, network);
+  return {
+    startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: sender.deliver.bind(sender) }),
+    settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
+  };
+}
+
+async function changeValidators(
+  provider: ChainProvider,
+  network: Network,
+  powers: OperatorPowers,
+  change: ValidatorChange,
+): Promise<LedgerEpoch> {
+  // `powers.majority` completes an interrupted hand-over, and the hand-over starts a new epoch.
+  // So call `powers.majority` before reading the epoch.
+  await powers.inTurn(powers.majority);
+  const now = await askValidators(provider, network);
+  const { number: epoch, validators: present, authorities } = now;
+  if (isDone(present, change)) return now;
+  const validators = changedList(present, change);
+  if (validators === null) throw changeRefused(say`no validator has this key, or there is no such group`);
+  const fault = validatorChangeFault(present, validators);
+  if (fault !== null) throw changeRefused(fault);
+  await requireBlocksAfter(network, present, validators, change);
+  await powers.order({ genesisHash: network.chain.genesisHash as Hex, epoch, validators, ...(authorities && { authorities }) });
+  return askValidators(provider, network);
+}
+
+async function blocksBelow(provider: ChainProvider, before: number | null, count: number): Promise<BlockSummary[]> {
+  try {
+    const newest = before === null ? await provider.getBlockNumber() : before - 1;
+    const numbers = Array.from({ length: Math.max(0, Math.min(count, newest + 1)) }, (_, position) => newest - position);
+    const blocks = await Promise.all(numbers.map((number) => provider.getBlock(number)));
+    return blocks
+      .filter((block) => block !== null)
+      .map(({ number, hash, timestamp, transactions, gasUsed, miner }) => ({
+        number,
+        hash: hash as Hex,
+        atSeconds: timestamp,
+        transactions: transactions.length,
+        gasUsed,
+        proposer: miner,
+      }));
+  } catch (error) {
+    throw chainFailure(error);
+  }
+}
+
+/** Whether the change is already in effect. This can happen, because the operator may repeat a change after an interruption. */
+function isDone(present: ValidatorList, change: ValidatorChange): boolean {
+  if (change.kind !== 'replace' || change.key === change.by.key) return false;
+  const [gone, come] = [change.key, change.by.key].map((key) => present.flat().find((validator) => validator.key === key));
+  return gone === undefined && come !== undefined && isDeepStrictEqual(come, change.by);
+}
+
+/**
+ * Checks that the currently running validators can still form a quorum after the change.
+ * If the change adds a validator, that validator does not count towards this quorum, because it may fail.
+ * Losing the quorum would halt the chain, and the operator could then not undo the change.
+ * The check is skipped if the quorum is already lost before the change.
+ */
+async function requireBlocksAfter(
+  network: Network,
+  present: ValidatorList,
+  changed: ValidatorList,
+  change: ValidatorChange,
+): Promise<void> {
+  const { groups } = await surveyNetwork(network);
+  const running = new Set<string>(groups.flat().flatMap(({ key, state }) => (state === 'running' ? [key] : [])));
+  const makesBlocks = (validators: ValidatorList): boolean =>
+    resilienceOf(validators.map((group) => ({ members: group.length, able: group.filter(({ key }) => running.has(key)).length })))
+      .makesBlocks;
+  if (!makesBlocks(present)) return;
+  if (change.kind === 'replace') running.delete(change.by.key);
+  if (makesBlocks(changed)) return;
+  throw new AppError('MEMBERSHIP_CHANGE_REFUSED', {
+    what: 'Too many validators are down. After this change, the running validators would be too few to make blocks.',
+    consequence: 'Nothing was sent; the validators are as before.',
+    remedy: 'Look at the list of validators. Start or replace each validator that is not connected, then repeat the change.',
+  });
+}
+
+function changedList(present: ValidatorList, change: ValidatorChange): ValidatorList | null {
+  if (change.kind === 'add') {
+    if (present[change.group] === undefined) return null;
+    return present.map((group, index) => (index === change.group ? [...group, change.validator] : group));
+  }
+  if (!present.flat().some(({ key }) => key === change.key)) return null;
+  return present.map((group) =>
+    group.flatMap((validator) => {
+      if (validator.key !== change.key) return [validator];
+      return change.kind === 'replace' ? [change.by] : [];
+    }),
+  );
+}
+
+/** Polls until the answer is not null. */
+async function answered<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
+  for (;;) {
+    const answer = await ask();
+    if (answer !== null) return answer;
+    await delay(JUDGEMENT_POLL_MS);
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Sends an operator's payments, revocations and validator changes. Before the hand-over, they are transactions of the operator's account.
+ * After the hand-over, they are proposals that a majority of the authorities must approve.
+ * The methods then throw `AUTHORITIES_WAITING` until enough authorities have approved.
+ */
+import { type TransactionRequest, Wallet } from 'ethers';
+import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/call-effects.ts';
+import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { sendOrder } from '../../adapters/chain/membership-orders.ts';
+import { isRevokedIn } from '../../adapters/chain/revocation-check.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
+import type { PkgClient } from '../../adapters/http/pkg-client.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
+import { encodeMembershipOrder, type MembershipOrder } from '../../ledger/system-transactions.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { passPowers } from './founding/hand-over.ts';
+import { type Majority, majorityOf } from './majority.ts';
+
+interface PowersParts {
+  readonly provider: ChainProvider;
+  readonly network: Network;
+  readonly treasuryKey: Hex;
+  readonly authority: AuthorityOperatorClient;
+  readonly pkg: PkgClient;
+}
+
+export class OperatorPowers {
+  readonly wallet: Wallet;
+  /** Runs the transactions of the operator's account one at a time, because concurrent transactions would get the same nonce. */
+  readonly inTurn = takeTurns();
+  readonly #parts: PowersParts;
+
+  constructor(parts: PowersParts) {
+    this.#parts = parts;
+    this.wallet = new Wallet(parts.treasuryKey, parts.provider);
+  }
+
+  /**
+   * Returns the object that sends proposals to the authorities, or null before the hand-over.
+   * Call this function inside {@link inTurn}, because it may send transactions to finish a hand-over.
+   */
+  readonly majority = async (): Promise<Majority | null> => {
+    const { provider, network, treasuryKey, authority } = this.#parts;
+    const majority = await majorityOf(provider, network, authority);
+    if (majority !== null) await passPowers(provider, treasuryKey, network);
+    return majority;
+  };
+
+  pay(account: Hex, wei: bigint): Promise<void> {
+    return this.inTurn(async () => {
+      const majority = await this.majority();
+      await (majority === null ? this.#send({ to: account, value: wei }) : majority.make(paymentEffect(account, wei)));
+    });
+  }
+
+  order(order: MembershipOrder): Promise<void> {
+    return this.inTurn(async () => {
+      const majority = await this.majority();
+      const data = encodeMembershipOrder(order);
+      if (majority === null) await sendOrder(this.#parts.provider, this.#parts.treasuryKey, data);
+      else await majority.make(orderEffect(majority.contract, toHex(data)));
+    });
+  }
+
+  /** Revokes a member's pseudonyms on the chain. The operator must first revoke the member at the operator's own authority. */
+  async revoke(applicationId: Hex): Promise<void> {
+    const { provider, network, authority, pkg } = this.#parts;
+    const registry = network.contracts.entityRegistry;
+    const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, registry, pseudonym);
+    const majority = await majorityOf(provider, network, authority);
+    if (majority === null) {
+      const { abi } = loadContractArtifact('entityRegistry');
+      for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
+        const data = abi.encodeFunctionData('revoke(address,bytes)', [pseudonym, signature]);
+        if (!(await isRevoked(pseudonym))) await this.inTurn(() => this.#send({ to: registry, data }));
+      }
+      return;
+    }
+    for (const pseudonym of (await pkg.pseudonyms(authority.signer))[applicationId] ?? []) {
+      try {
+        if (!(await isRevoked(pseudonym))) await majority.make(revocationEffect(registry, pseudonym));
+      } catch (error) {
+        // Another authority may have revoked the pseudonym first.
+        if (!(await isRevoked(pseudonym))) throw error;
+      }
+    }
+  }
+
+  #send(request: TransactionRequest): Promise<unknown> {
+    return sendAndWait(this.#parts.provider, this.wallet, request, this.#parts.network.chain.confirmations);
+  }
+}

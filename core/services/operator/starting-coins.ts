@@ -1,0 +1,100 @@
+/**
+ * Pays the starting coins that the operator grants when approving a member.
+ * This module sends the coins once the member has enrolled, which may be days after the approval.
+ * Invariant: the module stores a signed transfer before it sends the transfer, so a crash never causes a double payment.
+ */
+
+import { z } from 'zod';
+import { paymentEffect } from '../../adapters/chain/call-effects.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { InTurn } from '../../base/in-turn.ts';
+import { callSchema } from '../../sharing/authorities/calls.ts';
+import type { SignedTransaction, TransactionSender } from '../../sharing/chain.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
+import type { ApplicationState } from '../../sharing/pkg-messages.ts';
+import type { Majority } from './majority.ts';
+
+const prefix = 'starting-coins-';
+const promiseSchema = z.strictObject({
+  version: z.literal(1),
+  wei: z.string().regex(/^\d+$/),
+  transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
+  /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
+  call: callSchema.optional(),
+  isSent: z.boolean(),
+});
+
+interface StartingCoinsPorts {
+  readonly documents: Documents;
+  /** The queue of all transactions of the treasury. */
+  readonly inTurn: InTurn;
+  readonly deliver: TransactionSender['deliver'];
+  sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
+  /**
+   * Returns the object that sends proposals to the authorities.
+   * Returns null before the hand-over, when the treasury's coins are still in the operator's own account.
+   */
+  majority(): Promise<Pick<Majority, 'callFor' | 'approve'> | null>;
+  members(): Promise<readonly { readonly applicationId: Hex; readonly state: ApplicationState; readonly addresses: readonly Hex[] }[]>;
+}
+
+export class StartingCoins {
+  readonly #ports: StartingCoinsPorts;
+
+  constructor(ports: StartingCoinsPorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Stores the amount to pay to a member. Call this method before approving the member.
+   * Does nothing if a signed transfer or a proposed call for this member already exists.
+   */
+  async promise(applicationId: Hex, wei: bigint): Promise<void> {
+    const { documents } = this.#ports;
+    const name = documentOf(applicationId);
+    const known = await documents.load(name, promiseSchema);
+    if (known?.transfer || known?.call) return;
+    await documents.save(name, promiseSchema, { version: 1, wei: String(wei), transfer: null, isSent: wei === 0n });
+  }
+
+  /** Pays each approved member who has enrolled. Returns how many were paid. @throws AppError `CHAIN_*`, `SERVICE_*` */
+  async send(signal: AbortSignal): Promise<number> {
+    const { members, inTurn } = this.#ports;
+    let paid = 0;
+    for (const {
+      applicationId,
+      state,
+      addresses: [address],
+    } of await members())
+      if (state === 'approved' && address !== undefined && (await inTurn(() => this.#pay(documentOf(applicationId), address, signal))))
+        paid++;
+    return paid;
+  }
+
+  async #pay(name: string, address: Hex, signal: AbortSignal): Promise<boolean> {
+    const { documents, sign, deliver } = this.#ports;
+    const promised = await documents.load(name, promiseSchema);
+    if (promised === undefined || promised.isSent) return false;
+    const majority = promised.transfer === null ? await this.#ports.majority() : null;
+    if (majority !== null) {
+      // If several operators promise the same amount to a member, they all approve the same call. So the member is paid only once.
+      const call = promised.call ?? (await majority.callFor(paymentEffect(address, BigInt(promised.wei))));
+      await documents.save(name, promiseSchema, { ...promised, call });
+      const isSent = await majority.approve(call, signal);
+      await documents.save(name, promiseSchema, { ...promised, call, isSent });
+      return isSent;
+    }
+    const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
+    await documents.save(name, promiseSchema, { ...promised, transfer });
+    const isSent = (await deliver(transfer, signal)).kind === 'final';
+    await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
+    // If the transfer comes from an earlier run and has now failed, sign a new transfer and try again.
+    // After a crash, another transaction may have used the nonce of the stored transfer.
+    return isSent || (promised.transfer !== null && this.#pay(name, address, signal));
+  }
+}
+
+function documentOf(applicationId: Hex): string {
+  return `${prefix}${applicationId.slice(2)}`;
+}

@@ -1,0 +1,134 @@
+/**
+ * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/catalogue-and-terms.md).
+ * Only members can read the catalogue and the terms.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import {
+  type CataloguePage,
+  type CataloguePlace,
+  type Entry,
+  entrySchema,
+  isEntrySigned,
+  PAGE_ENTRIES,
+} from '../../sharing/trade/catalogue.ts';
+import { termsHash, termsSchema } from '../../sharing/trade/terms-of-use.ts';
+
+/** The tables added in version 3 of the proxy's database. */
+export const catalogueSchema = `
+CREATE TABLE catalogue (
+  dataset_id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  serial INTEGER NOT NULL,
+  signature TEXT NOT NULL,
+  words TEXT NOT NULL
+) STRICT;
+CREATE TABLE terms (
+  hash TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  text TEXT NOT NULL
+) STRICT`;
+
+/** Each limit applies twice: once to the number of catalogue entries, and once to the number of texts with terms of use. */
+export interface CatalogueLimits {
+  readonly ownerEntriesMax: number;
+  readonly totalEntriesMax: number;
+}
+
+interface CatalogueOptions {
+  readonly database: DatabaseSync;
+  readonly chain: ChainReader;
+  readonly network: CataloguePlace;
+  readonly limits: CatalogueLimits;
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+}
+
+export function addCatalogueRoutes(app: FastifyInstance, options: CatalogueOptions): void {
+  const { database, authenticateOwner, authenticateParty } = options;
+  const textOf = (hash: string) => database.prepare('SELECT text FROM terms WHERE hash = ?').get(hash)?.text;
+  app.put('/v2/catalogue', async (request, reply) => {
+    keepEntry(options, await entryIn(options, request));
+    return reply.code(204).send();
+  });
+  app.get<{ Params: { from: string } }>('/v2/catalogue/:from', async (request): Promise<CataloguePage> => {
+    await authenticateParty(request);
+    const entries = database
+      .prepare(
+        'SELECT 2 AS version, dataset_id AS datasetId, owner, serial, words, signature FROM catalogue WHERE dataset_id >= ? ORDER BY dataset_id LIMIT ?',
+      )
+      .all(request.params.from, PAGE_ENTRIES + 1) as Entry[];
+    return { version: 2, entries: entries.slice(0, PAGE_ENTRIES), next: entries[PAGE_ENTRIES]?.datasetId ?? null };
+  });
+  app.put('/v2/terms', async (request, reply) => {
+    const { pseudonym } = await authenticateOwner(request);
+    const { text } = readJsonBody(bodyBytes(request), termsSchema);
+    const hash = termsHash(text);
+    if (textOf(hash) === undefined) {
+      requireRoom(options, 'terms', pseudonym);
+      database.prepare('INSERT INTO terms (hash, owner, text) VALUES (?, ?, ?)').run(hash, pseudonym, text);
+    }
+    return reply.code(204).send();
+  });
+  app.get<{ Params: { hash: string } }>('/v2/terms/:hash', async (request) => {
+    await authenticateParty(request);
+    const text = textOf(request.params.hash);
+    if (text !== undefined) return { version: 2, text };
+    throw new AppError('PROXY_TERMS_UNKNOWN', {
+      what: 'These terms of use are not stored here.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+    });
+  });
+}
+
+/**
+ * Parses the catalogue entry in an HTTP request, and checks that the sender may store it.
+ * Only the owner can add a dataset to the catalogue.
+ * Any member may forward an entry that withdraws a dataset, if the owner has signed that entry.
+ */
+async function entryIn(
+  { chain, network, authenticateOwner, authenticateParty }: CatalogueOptions,
+  request: FastifyRequest,
+): Promise<Entry> {
+  const entry = readJsonBody(bodyBytes(request), entrySchema);
+  const takesBack = entry.words === '';
+  const { pseudonym } = await (takesBack ? authenticateParty : authenticateOwner)(request);
+  const isOwned = (await chain.dataRecord(entry.datasetId))?.owner === entry.owner;
+  if (isOwned && (takesBack || pseudonym === entry.owner) && isEntrySigned(entry, network)) return entry;
+  throw new AppError('PROXY_NOT_THE_OWNER', {
+    what: 'The entry does not come from the owner of a recorded dataset.',
+    consequence: 'Nothing was changed.',
+    remedy: 'Record the dataset first, and list it under the pseudonym that owns it.',
+  });
+}
+
+function keepEntry(options: CatalogueOptions, { datasetId, owner, serial, words, signature }: Entry): void {
+  const { database } = options;
+  const known = database.prepare('SELECT serial, words FROM catalogue WHERE dataset_id = ?').get(datasetId);
+  if (known === undefined) requireRoom(options, 'catalogue', owner);
+  else if (known.serial === serial && known.words === words) return;
+  else if (Number(known.serial) >= serial)
+    throw new AppError('PROXY_ENTRY_OUTDATED', {
+      what: 'The catalogue has a newer entry for this dataset.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Try again.',
+    });
+  database
+    .prepare('INSERT OR REPLACE INTO catalogue (dataset_id, owner, serial, words, signature) VALUES (?, ?, ?, ?, ?)')
+    .run(datasetId, owner, serial, words, signature);
+}
+
+function requireRoom({ database, limits }: CatalogueOptions, table: 'catalogue' | 'terms', owner: Hex): void {
+  const counts = database.prepare(`SELECT COUNT(*) AS total, TOTAL(owner = ?) AS own FROM ${table}`).get(owner);
+  if (Number(counts?.total) < limits.totalEntriesMax && Number(counts?.own) < limits.ownerEntriesMax) return;
+  throw new AppError('PROXY_QUOTA_EXCEEDED', {
+    what: 'There is no room for more catalogue entries or terms of use from this pseudonym.',
+    consequence: 'Nothing was changed.',
+    remedy: 'You can still offer the dataset, under a standard licence or terms that you have used before.',
+  });
+}

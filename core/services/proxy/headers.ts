@@ -1,0 +1,129 @@
+/**
+ * Stores dataset headers at a proxy. Each header is stored under its hash, with its owner. A buyer needs the header to decrypt a dataset.
+ */
+
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { inTransaction } from '../../adapters/home/service-database.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, toHex } from '../../base/bytes.ts';
+import { DecodeError } from '../../base/codec.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { decodeSourceContext } from '../../crypto/context.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import { decodeHeader } from '../../crypto/scheme-encodings.ts';
+import { headerHash as hashOfHeader } from '../../crypto/scheme-hashes.ts';
+import { allRecords, type RecordAddresses } from '../../sharing/chain.ts';
+import type { ChainEntity } from '../../sharing/chain-reader.ts';
+import { proxyMessagesVersion, type StoredHeader, storedHeaderSchema } from '../../sharing/proxy-messages.ts';
+
+export interface HeaderLimits {
+  /** Maximum number of headers for one pseudonym. */
+  readonly ownerHeadersMax: number;
+}
+
+interface HeadersOptions {
+  readonly database: DatabaseSync;
+  readonly engine: PairingEngine;
+  readonly network: RecordAddresses & { readonly chainId: bigint };
+  readonly limits: HeaderLimits;
+  /** Returns the signer, who must be an enrolled owner. */
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Accepts any pseudonym, even with an expired enrolment. */
+  readonly authenticateParty: (request: FastifyRequest) => Promise<ChainEntity>;
+}
+
+export class ProxyHeaders {
+  readonly #options: HeadersOptions;
+
+  constructor(options: HeadersOptions) {
+    this.#options = options;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    type HeaderRoute = { Params: { headerHash: string } };
+    app.put<HeaderRoute>('/v1/headers/:headerHash', async (request, reply) => {
+      await this.#put(request, request.params.headerHash);
+      return reply.code(204).send();
+    });
+    app.get<HeaderRoute>('/v1/headers/:headerHash', async (request) => {
+      await this.#options.authenticateParty(request);
+      return this.stored(request.params.headerHash);
+    });
+  }
+
+  get count(): number {
+    const { headers } = this.#options.database.prepare('SELECT COUNT(*) AS headers FROM header').get() as { headers: number };
+    return headers;
+  }
+
+  async #put(request: FastifyRequest, name: string): Promise<void> {
+    const { engine, database, network, limits } = this.#options;
+    const owner = await this.#options.authenticateOwner(request);
+    const body = readJsonBody(bodyBytes(request), storedHeaderSchema);
+    const header = decoded(say`header`, () => decodeHeader(engine, fromHex(body.header)));
+    const context = decoded(say`context`, () => decodeSourceContext(fromHex(body.context)));
+    if (toHex(hashOfHeader(engine, context, header)) !== name)
+      throw new AppError('PROXY_HEADER_HASH_MISMATCH', {
+        what: 'The header and its context do not match the hash in the URL.',
+        consequence: 'The header was not stored.',
+        remedy: 'Send them again; if this repeats, encrypt the dataset again.',
+      });
+    if (context.chainId !== network.chainId || !allRecords(network).includes(context.contract) || context.owner !== owner.pseudonym)
+      throw new AppError('PROXY_HEADER_NOT_YOURS', {
+        what: 'The header belongs to another chain, contract or owner.',
+        consequence: 'The header was not stored.',
+        remedy: "Send it with the owner's pseudonym, to a storage node of the dataset's network.",
+      });
+    inTransaction(database, () => {
+      const count = database
+        .prepare('SELECT COUNT(*) AS value FROM header WHERE owner = ? AND header_hash <> ?')
+        .get(owner.pseudonym, name);
+      if (Number((count as { value: number }).value) >= limits.ownerHeadersMax)
+        throw new AppError('PROXY_QUOTA_EXCEEDED', {
+          what: say`You have reached the limit of ${limits.ownerHeadersMax} headers at this storage node.`,
+          consequence: 'The header was not stored. Earlier headers are kept.',
+          remedy: 'Use another storage node.',
+        });
+      database
+        .prepare('INSERT INTO header (header_hash, owner, header, context) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
+        .run(name, owner.pseudonym, fromHex(body.header), fromHex(body.context));
+    });
+  }
+
+  /** @throws AppError `PROXY_HEADER_UNKNOWN` */
+  stored(name: string): StoredHeader {
+    const row = this.#options.database.prepare('SELECT header, context FROM header WHERE header_hash = ?').get(name);
+    if (row === undefined)
+      throw new AppError('PROXY_HEADER_UNKNOWN', {
+        what: 'The storage node does not have this header.',
+        consequence: 'Without it the file cannot be opened through this storage node.',
+        remedy: 'Ask another storage node, or ask the owner to send the header.',
+      });
+    const { header, context } = row as unknown as { header: Uint8Array; context: Uint8Array };
+    return { version: proxyMessagesVersion, header: toHex(header), context: toHex(context) };
+  }
+}
+
+/** Decodes one field of an HTTP request. `name` is the field's name in the error message. @throws AppError `REQUEST_MALFORMED` */
+export function decoded<Value>(name: Sentence, decode: () => Value): Value {
+  try {
+    return decode();
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    throw new AppError('REQUEST_MALFORMED', {
+      what: say`The ${name} in the request cannot be read: ${error.message}.`,
+      consequence: 'It was refused and changed nothing.',
+      remedy: 'Send it with the Vouchsafe app or command line of this version.',
+    });
+  }
+}
+
+export function headerNotRecorded(): AppError {
+  return new AppError('PROXY_HEADER_NOT_RECORDED', {
+    what: 'The header does not match the hash that is recorded for the dataset.',
+    consequence: 'The storage node does not re-encrypt it.',
+    remedy: 'Send the header that was recorded for this dataset.',
+  });
+}

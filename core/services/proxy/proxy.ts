@@ -1,0 +1,244 @@
+/**
+ * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP").
+ * The proxy stores ciphertexts, headers and shares of re-encryption keys, and never holds plaintext.
+ * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
+ */
+
+import { join } from 'node:path';
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { openServiceDatabase } from '../../adapters/home/service-database.ts';
+import { blobNameOf, sendBlob } from '../../adapters/http/blob-answer.ts';
+import { DiskBlobStore } from '../../adapters/http/blob-store.ts';
+import {
+  createHttpServer,
+  defaultHttpLimits,
+  type HttpLimits,
+  type ListenAddress,
+  type RunningService,
+  type ServiceLog,
+  startHttpService,
+} from '../../adapters/http/http-service.ts';
+import { type RateLimit, RateLimiter } from '../../adapters/http/rate-limiter.ts';
+import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay-store.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import type { Clock, Random } from '../../base/ports.ts';
+import { say } from '../../base/sentence.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
+import type { RecordAddresses } from '../../sharing/chain.ts';
+import { type ChainReader, entityRoles } from '../../sharing/chain-reader.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { type ProxyInfo, proxyMessagesVersion, uploadChunkBytesMax } from '../../sharing/proxy-messages.ts';
+import { ENTRIES_MAX } from '../../sharing/trade/catalogue.ts';
+import { tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { type EntityTerms, RequestAuthentication } from '../hosting/request-authentication.ts';
+import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
+import { type GrantStorage, ProxyGrants } from './grants.ts';
+import { type HeaderLimits, ProxyHeaders } from './headers.ts';
+import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
+import { ProxyShares } from './shares.ts';
+import { openProxyKeys, proxySchema } from './state.ts';
+import { bucketOf, openBlobs } from './storage.ts';
+import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
+
+interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
+  readonly signerRate: RateLimit;
+  /**
+   * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
+   */
+  readonly heavyRate: RateLimit;
+}
+
+const defaultProxyLimits: ProxyLimits = {
+  ciphertextBytesMax: 16 * 2 ** 30,
+  ownerBytesMax: 64 * 2 ** 30,
+  totalBytesMax: 512 * 2 ** 30,
+  ownerUploadsMax: 8,
+  freeBytesMin: 256 * 2 ** 20,
+  uploadLifetimeMs: 7 * 24 * 3600 * 1000,
+  uploadStartMs: 3600 * 1000,
+  ownerHeadersMax: 10_000,
+  ownerEntriesMax: 250,
+  totalEntriesMax: ENTRIES_MAX,
+  signerRate: { burst: 200, perSecond: 50 },
+  heavyRate: { burst: 50, perSecond: 2 },
+};
+
+export interface ProxyConfig {
+  readonly listen: ListenAddress;
+  /** The folder that holds the database, the uploads and the ciphertexts. */
+  readonly home: string;
+  /** The store of sealed documents that contains the proxy's keys. The store must be unlocked. */
+  readonly documents: Documents;
+  /** Folder of the artifacts to serve, if any. Each file is named by its SHA-256 in hexadecimal. */
+  readonly artifactsFolder?: string;
+  readonly engine: PairingEngine;
+  /** The public parameters from the signed network file. */
+  readonly parameters: PublicParameters;
+  readonly chain: ChainReader;
+  readonly network: RecordAddresses & { readonly chainId: bigint; readonly sharingMarket: Hex };
+  /** Set if the network has a market of version 2. */
+  readonly sales?: SaleMarket;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: ServiceLog;
+  /** Returns the text of the signed network file, which clients fetch to update their copy. */
+  readonly networkFile?: () => string;
+  readonly limits?: Partial<ProxyLimits>;
+  readonly httpLimits?: Partial<HttpLimits>;
+}
+
+/** How often the proxy deletes the shares of offers that have ended. */
+const deletionMs = 24 * 3600 * 1000;
+
+const statuses = {
+  PROXY_UPLOAD_UNKNOWN: 404,
+  PROXY_UPLOAD_OFFSET: 409,
+  PROXY_CIPHERTEXT_EXISTS: 412,
+  PROXY_UPLOAD_DIGEST_MISMATCH: 422,
+  PROXY_QUOTA_EXCEEDED: 403,
+  PROXY_STORAGE_FULL: 507,
+  PROXY_WRITE_FAILED: 507,
+  PROXY_BUCKET_FAILED: 502,
+  PROXY_HEADER_HASH_MISMATCH: 422,
+  PROXY_HEADER_NOT_YOURS: 403,
+  PROXY_HEADER_UNKNOWN: 404,
+  PROXY_HEADER_NOT_RECORDED: 403,
+  PROXY_GRANT_UNKNOWN: 404,
+  PROXY_GRANT_REFUSED: 403,
+  PROXY_GRANT_NOT_RECORDED: 403,
+  PROXY_GRANT_NOT_LIVE: 403,
+  PROXY_GRANT_STILL_LIVE: 409,
+  PROXY_GRANT_NOT_FOR_ME: 403,
+  PROXY_GRANT_COMMITMENTS: 422,
+  PROXY_SHARE_REFUSED: 422,
+  PROXY_SHARE_DELETED: 409,
+  PROXY_SHARE_DAMAGED: 500,
+  PROXY_NOT_THE_CONSUMER: 403,
+  PROXY_NOT_THE_OWNER: 403,
+  PROXY_FILE_MISSING: 409,
+  PROXY_FILE_PROMISED: 409,
+  PROXY_OFFER_NOT_SOLD: 403,
+  PROXY_MARKET_UNKNOWN: 503,
+  OFFER_EXCLUSIVE: 409,
+  PROXY_ENTRY_OUTDATED: 409,
+  PROXY_TERMS_UNKNOWN: 404,
+  REQUEST_RANGE_REFUSED: 416,
+};
+
+export type ProxyStorage = UploadStorage & GrantStorage;
+
+interface RunningProxy extends RunningService {
+  /** Returns storage statistics from the database. This method is cheap enough to be called every second. */
+  storage(): Promise<ProxyStorage>;
+}
+
+/** Starts a proxy. @throws AppError if the port or the home is unusable */
+export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
+  try {
+    // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
+    database.exec('PRAGMA secure_delete = ON');
+    const options = {
+      name: say`storage node`,
+      logName: 'proxy',
+      listen: config.listen,
+      limits: { ...defaultHttpLimits, ...config.httpLimits },
+      clock: config.clock,
+      log: config.log,
+      statuses,
+    };
+    const app = createHttpServer(options);
+    const storage = await addProxy(config, database, app);
+    const running = await startHttpService(app, options, async () => database.close());
+    return { ...running, storage };
+  } catch (error) {
+    database.close();
+    throw error;
+  }
+}
+
+async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<() => Promise<ProxyStorage>> {
+  const { clock, random, chain, network, engine, log } = config;
+  const limits = { ...defaultProxyLimits, ...config.limits };
+  const keys = await openProxyKeys(config.documents, random);
+  const blobs = await openBlobs(config.home, await bucketOf(config.documents), log);
+  app.addHook('onClose', async () => blobs.close?.());
+  const authentication = new RequestAuthentication({
+    serviceName: say`storage node`,
+    clock,
+    replays: createReplayStore(database),
+    signerRate: limits.signerRate,
+  });
+  const authenticated = (terms: EntityTerms) => (request: FastifyRequest) => authentication.entity(request, chain, terms);
+  const liveOwner: EntityTerms = { roles: entityRoles.owner, expiredAllowed: false };
+  const authenticateOwner = authenticated(liveOwner);
+  // A version 2 network accepts revoked pseudonyms here, because a revoked buyer must still receive the data that they have bought.
+  const authenticateParty = authenticated({ roles: 0, expiredAllowed: true, revokedAllowed: config.sales !== undefined });
+  const common = { database, clock, limits, log, authenticateOwner };
+  let sales: ProxySales | undefined;
+  const uploads = await ProxyUploads.open({
+    ...common,
+    folder: join(config.home, 'uploads'),
+    blobs,
+    authenticateUploader: authenticated({ ...liveOwner, bodyFollows: true }),
+    authenticateReader: authenticateParty,
+    requireFree: async (sha256) => sales?.requireFree(sha256),
+  });
+  const headers = new ProxyHeaders({ ...common, engine, network, authenticateParty });
+  const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
+  const kept = { database, log, engine, headers, shares, chain, network, keys };
+  const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
+  await grants.deleteEnded();
+  if (config.sales !== undefined) {
+    sales = new ProxySales({
+      ...kept,
+      ...config.sales,
+      heavyLimiter: new RateLimiter(limits.heavyRate, clock),
+      hasFile: (record) => uploads.hasWhole(record),
+      authenticateOwner,
+      authenticateBuyer: authenticateParty,
+    });
+    await sales.deleteEnded();
+    sales.addRoutes(app);
+    const deletion = setInterval(() => {
+      sales?.deleteEnded().catch((error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } }));
+    }, deletionMs);
+    app.addHook('onClose', async () => clearInterval(deletion));
+  }
+
+  const info: ProxyInfo = {
+    version: proxyMessagesVersion,
+    chainId: network.chainId.toString(),
+    sharingMarket: network.sharingMarket,
+    signingKey: toHex(keys.signing.publicKey),
+    messageKey: toHex(keys.message.publicKey),
+    ciphertextBytesMax: limits.ciphertextBytesMax,
+    uploadChunkBytesMax,
+  };
+  app.get('/v1/info', async () => info);
+  app.get('/v2/info', async () => ({
+    version: tradeMessagesVersion,
+    chainId: network.chainId.toString(),
+    account: keys.account.address,
+    signingKey: toHex(keys.signing.publicKey),
+    messageKey: toHex(keys.message.publicKey),
+  }));
+  app.get('/v2/network', async () => ({ version: tradeMessagesVersion, file: config.networkFile?.() ?? null }));
+  uploads.addRoutes(app);
+  headers.addRoutes(app);
+  grants.addRoutes(app);
+  addCatalogueRoutes(app, { ...common, chain, network, authenticateParty });
+  if (config.artifactsFolder !== undefined) {
+    const artifacts = new DiskBlobStore(config.artifactsFolder);
+    // These routes are public, because a new member has no pseudonym yet. The client checks the hash of each file that it downloads.
+    for (const method of ['GET', 'HEAD'] as const)
+      app.route<{ Params: { sha256: string } }>({
+        method,
+        url: '/v1/keys/:sha256',
+        handler: async (request, reply) => sendBlob(request, reply, artifacts, blobNameOf(request.params.sha256)),
+      });
+  }
+  return async () => ({ ...(await uploads.storage()), ...grants.storage() });
+}

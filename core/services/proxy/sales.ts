@@ -1,0 +1,296 @@
+/**
+ * Handles version 2 offers at a proxy (docs/trade.md). Before an offer, the owner sends the header, the encrypted file and a key share.
+ * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
+ * The proxy keeps all three until the receipt expires, measured by the chain's time.
+ * The proxy makes fragments only for the buyer, and only after the sale is final.
+ */
+import type { DatabaseSync } from 'node:sqlite';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../adapters/http/http-service.ts';
+import type { RateLimiter } from '../../adapters/http/rate-limiter.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { decodeGrantContext, type GrantContext } from '../../crypto/context.ts';
+import { formatIdentity, parseIdentity } from '../../crypto/identity.ts';
+import type { PairingEngine } from '../../crypto/pairing-engine.ts';
+import { decodeGrant } from '../../crypto/scheme-encodings.ts';
+import { grantHash as hashOfGrant } from '../../crypto/scheme-hashes.ts';
+import { tradeOfferId } from '../../proofs/conditions/identifiers.ts';
+import type { ChainDataRecord, ChainEntity, ChainReader } from '../../sharing/chain-reader.ts';
+import type { TradeMarket } from '../../sharing/network-file.ts';
+import { proxyMessagesVersion, type SignedFragment, type StoredGrant } from '../../sharing/proxy-messages.ts';
+import { identityOfDataset, readHeader } from '../../sharing/trade/header-check.ts';
+import { isServed, KEPT_SECONDS, type TradeRequest } from '../../sharing/trade/market.ts';
+import { type Markets, requireFreeElsewhere } from '../../sharing/trade/markets.ts';
+import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { decoded, type ProxyHeaders } from './headers.ts';
+import type { ProxyShares } from './shares.ts';
+import type { ProxyKeys } from './state.ts';
+
+/** The markets that a proxy serves. */
+export interface SaleMarket {
+  readonly trade: Markets;
+}
+
+interface SalesOptions extends SaleMarket {
+  readonly database: DatabaseSync;
+  readonly engine: PairingEngine;
+  readonly headers: ProxyHeaders;
+  readonly shares: ProxyShares;
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
+  readonly hasFile: (record: ChainDataRecord) => Promise<boolean>;
+  readonly chain: ChainReader;
+  readonly network: { readonly chainId: bigint; readonly dataRecords: Hex };
+  readonly keys: ProxyKeys;
+  readonly log: ServiceLog;
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Authenticates the signer. Accepts expired and revoked pseudonyms too, because the proxy must still deliver data that is sold. */
+  readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
+  readonly heavyLimiter: RateLimiter;
+}
+
+/** The table added in version 2 of the proxy's database. */
+export const saleSchema = `
+CREATE TABLE sale_grant (
+  offer_id TEXT PRIMARY KEY,
+  request_id TEXT NOT NULL,
+  ciphertext_hash TEXT NOT NULL,
+  grant_hash TEXT NOT NULL,
+  encoded_grant BLOB NOT NULL,
+  context BLOB NOT NULL,
+  share_box BLOB NOT NULL
+) STRICT`;
+
+interface SaleRow {
+  readonly offer_id: string;
+  readonly request_id: Hex;
+  readonly ciphertext_hash: string;
+  readonly grant_hash: Hex;
+  readonly encoded_grant: Uint8Array;
+  readonly context: Uint8Array;
+  readonly share_box: Uint8Array;
+}
+
+export class ProxySales {
+  readonly #options: SalesOptions;
+
+  constructor(options: SalesOptions) {
+    this.#options = options;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    type OfferRoute = { Params: { offerId: string } };
+    app.put<OfferRoute>('/v2/grants/:offerId', { bodyLimit: 128 * 1024 }, async (request) => ({
+      version: tradeMessagesVersion,
+      receipt: await this.#keep(request, request.params.offerId),
+    }));
+    app.get<OfferRoute>('/v2/grants/:offerId', async (request): Promise<StoredGrant> => {
+      await this.#options.authenticateBuyer(request);
+      const row = this.#row(request.params.offerId);
+      return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
+    });
+    app.post('/v2/fragments', async (request) => this.#fragment(request));
+  }
+
+  /** Deletes the shares of offers that have ended. Stops if the chain is unreachable. */
+  async deleteEnded(): Promise<void> {
+    const { database, log } = this.#options;
+    for (const row of database.prepare('SELECT * FROM sale_grant').all() as unknown as SaleRow[]) {
+      try {
+        if ((await this.#boundUntil(row)) !== null) continue;
+      } catch (error) {
+        if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+        log({ event: 'chain-unreachable', data: { service: 'proxy' } });
+        return;
+      }
+      database.prepare('DELETE FROM sale_grant WHERE offer_id = ?').run(row.offer_id);
+      // Truncate the write-ahead log, because it still contains the deleted share.
+      database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+      log({ event: 'share-deleted', data: { offerId: row.offer_id } });
+    }
+  }
+
+  /** Throws if a signed receipt still obliges the proxy to keep the file. @throws AppError `PROXY_FILE_PROMISED` */
+  async requireFree(sha256: Hex): Promise<void> {
+    const rows = this.#options.database.prepare('SELECT * FROM sale_grant WHERE ciphertext_hash = ?');
+    const checked = new Set<string>();
+    // Query the rows again after each check, because the proxy may sign another receipt while this loop waits for the chain.
+    const next = () => (rows.all(sha256) as unknown as SaleRow[]).find(({ offer_id }) => !checked.has(offer_id));
+    for (let row = next(); row !== undefined; row = next()) {
+      checked.add(row.offer_id);
+      const until = await this.#boundUntil(row);
+      if (until === null) continue;
+      throw new AppError(
+        'PROXY_FILE_PROMISED',
+        {
+          what: say`The storage node has promised to keep this file for offer ${row.offer_id}, until ${new Date(Number(until) * 1000)} at least.`,
+          consequence: 'Nothing was deleted: a buyer may need it.',
+          remedy: 'Take the offer back if it is not sold. Otherwise try again after that date.',
+        },
+        { data: { offerId: row.offer_id } },
+      );
+    }
+  }
+
+  /**
+   * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
+   * Returns null if the proxy may delete the data.
+   */
+  async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
+    const { trade } = this.#options;
+    // Read the time first and the offer second.
+    // In the opposite order, the offer could be sold between the two reads, just before the deadline.
+    // The proxy would then see an unsold offer after its deadline, and would delete the data.
+    const now = await trade.blockSeconds();
+    const offer = await trade.offer(BigInt(offer_id));
+    if (offer?.state === 'sold') return offer.dueAt + KEPT_SECONDS;
+    if (offer?.state === 'paid') return now <= offer.dueAt + KEPT_SECONDS ? offer.dueAt + KEPT_SECONDS : null;
+    if (offer?.state === 'at-fault' || offer?.state === 'no-verdict') return null;
+    // The buyer's request was final on the chain when the proxy signed the receipt.
+    // If the chain does not return that request now, this proxy's network file or chain node is out of date. Keep the data in that case.
+    const deadline = (await trade.request(request_id))?.deadline ?? now;
+    return now <= deadline ? deadline : null;
+  }
+
+  async #keep(request: FastifyRequest, offerName: string): Promise<Hex> {
+    const { database, engine, shares, keys, network, trade, log } = this.#options;
+    const owner = await this.#options.authenticateOwner(request);
+    takeFromRate(this.#options.heavyLimiter, owner.pseudonym, say`storage node`);
+    const body = readJsonBody(bodyBytes(request), saleGrantSchema);
+    const context = decoded(say`key context`, () => decodeGrantContext(fromHex(body.context)));
+    if (context.offerId.toString() !== offerName) throw refused(say`its id differs from the id in the URL`);
+    const market = this.#marketOf(context);
+    const asked = await this.#openRequest(body.requestId);
+    const record = await this.#recordOf(context, asked, owner);
+    await requireFreeElsewhere(trade, asked, record.datasetId);
+    // Decode the grant only after checking that the signer owns the dataset.
+    // Decoding takes about 100 ms. Without that check, other members could overload the proxy by sending grants.
+    const grant = decoded(say`re-encryption key`, () => decodeGrant(engine, fromHex(body.grant)));
+    const named = market.proxies.map(({ signingKey }) => signingKey).join();
+    if (grant.threshold !== market.threshold || grant.proxies.map(toHex).join() !== named)
+      throw refused(say`it is not for the storage nodes of this market`);
+    await this.#requireFiles(record);
+    const grantHash = toHex(hashOfGrant(engine, context, grant));
+    await this.#requireReplaceable(offerName, grantHash);
+    await shares.requireShare(context, grant, fromHex(body.shareBox));
+    database
+      .prepare(
+        `INSERT INTO sale_grant (offer_id, request_id, ciphertext_hash, grant_hash, encoded_grant, context, share_box) VALUES (?, ?, ?, ?, ?, ?, ?)
+         ON CONFLICT (offer_id) DO UPDATE SET grant_hash = excluded.grant_hash, encoded_grant = excluded.encoded_grant,
+           context = excluded.context, share_box = excluded.share_box`,
+      )
+      .run(offerName, body.requestId, record.ciphertextHash, grantHash, fromHex(body.grant), fromHex(body.context), fromHex(body.shareBox));
+    // Check the files again, because the owner may have deleted the encrypted file before the grant was stored.
+    await this.#requireFiles(record);
+    log({ event: 'share-kept', data: { offerId: offerName } });
+    return signReceipt(keys.account, { chainId: network.chainId, market: market.address }, context.offerId, grantHash);
+  }
+
+  #marketOf({ contract }: GrantContext): TradeMarket {
+    const market = this.#options.trade.markets().find(({ address }) => address === contract);
+    if (market !== undefined) return market;
+    throw new AppError('PROXY_MARKET_UNKNOWN', {
+      what: 'The storage node does not know the market of this offer yet.',
+      consequence: 'The storage node signed nothing.',
+      remedy: 'Try again later. If the problem persists, tell the operator of the network.',
+    });
+  }
+
+  async #openRequest(requestId: Hex): Promise<TradeRequest> {
+    const { trade } = this.#options;
+    const asked = await trade.request(requestId);
+    if (asked === null) throw refused(say`the request is not recorded`);
+    if ((await trade.blockSeconds()) > asked.deadline) throw refused(say`the request's deadline has passed`);
+    return asked;
+  }
+
+  /** Checks that the grant's context has the same owner, dataset and receiver as the chain. Returns the dataset's record. */
+  async #recordOf(context: GrantContext, asked: TradeRequest, owner: ChainEntity): Promise<ChainDataRecord> {
+    const { chain, network } = this.#options;
+    const { chainId } = network;
+    const { offerId } = context;
+    if (context.chainId !== chainId || context.contract !== asked.market) throw refused(say`it belongs to another network`);
+    const granted = parseIdentity(context.ownerIdentity);
+    if (granted.kind !== 'dataset' || tradeOfferId(asked.requestId, granted.datasetId) !== offerId)
+      throw refused(say`its id does not match this dataset and request`);
+    const record = await chain.dataRecord(granted.datasetId);
+    if (record?.owner !== owner.pseudonym) throw refused(say`the dataset is not recorded for the signer`);
+    if (context.ownerIdentity !== identityOfDataset(network, record)) throw refused(say`its key is not for this dataset`);
+    const receiver = formatIdentity({ kind: 'receive', chainId, contract: asked.market, pseudonym: asked.buyer, offerId });
+    if (context.receiverIdentity !== receiver) throw refused(say`its receiver is not the buyer`);
+    if (context.headerHash !== record.headerHash) throw refused(say`its header is not the recorded one`);
+    return record;
+  }
+
+  /**
+   * Checks that the header and the complete file are stored.
+   * @throws AppError `PROXY_HEADER_UNKNOWN`, `PROXY_FILE_MISSING`, `PROXY_GRANT_REFUSED`
+   */
+  async #requireFiles(record: ChainDataRecord): Promise<void> {
+    const { engine, network, headers, hasFile } = this.#options;
+    const reading = readHeader(engine, network, record, headers.stored(record.headerHash));
+    if (reading.kind !== 'recorded') throw refused(say`the header of the dataset is invalid: ${reading.reason}`);
+    if (await hasFile(record)) return;
+    throw new AppError('PROXY_FILE_MISSING', {
+      what: 'The storage node does not have the encrypted file of this dataset.',
+      consequence: 'The storage node signed nothing.',
+      remedy: 'Upload the file to this storage node, and send the offer again.',
+    });
+  }
+
+  /**
+   * Refuses to replace the grant of a recorded offer, because the buyer needs exactly that grant.
+   * As an exception, the grant may be replaced if the offer has ended unsold.
+   */
+  async #requireReplaceable(offerName: string, grantHash: Hex): Promise<void> {
+    const known = this.#options.database.prepare('SELECT grant_hash FROM sale_grant WHERE offer_id = ?').get(offerName);
+    if (known === undefined || known.grant_hash === grantHash) return;
+    const state = (await this.#options.trade.offer(BigInt(offerName)))?.state;
+    if (state === undefined || state === 'unsold') return;
+    throw refused(say`it is already recorded with another key`);
+  }
+
+  #row(offerName: string): SaleRow {
+    const row = this.#options.database.prepare('SELECT * FROM sale_grant WHERE offer_id = ?').get(offerName);
+    if (row !== undefined) return row as unknown as SaleRow;
+    throw new AppError('PROXY_GRANT_UNKNOWN', {
+      what: 'The storage node has no key share for this offer.',
+      consequence: 'It cannot serve the offer.',
+      remedy: 'Ask the other storage nodes.',
+    });
+  }
+
+  async #fragment(request: FastifyRequest): Promise<SignedFragment> {
+    const { trade, shares, heavyLimiter, log } = this.#options;
+    const caller = await this.#options.authenticateBuyer(request);
+    const { offerId } = readJsonBody(bodyBytes(request), saleFragmentSchema);
+    const row = this.#row(offerId);
+    const offer = await trade.offer(BigInt(offerId));
+    if (offer?.buyer !== caller.pseudonym)
+      throw new AppError('PROXY_NOT_THE_CONSUMER', {
+        what: 'Fragments of this offer are for its buyer only.',
+        consequence: 'No fragment was made.',
+        remedy: 'Sign with the pseudonym that published the request.',
+      });
+    if (!isServed(offer, await trade.blockSeconds()))
+      throw new AppError('PROXY_OFFER_NOT_SOLD', {
+        what: 'This offer is not recorded as sold, or it was paid more than 30 days ago.',
+        consequence: 'The storage node does not deliver its data.',
+        remedy: 'Buy the offer first, and wait until that is final.',
+      });
+    takeFromRate(heavyLimiter, caller.pseudonym, say`storage node`);
+    const fragment = await shares.fragment(row);
+    log({ event: 'fragment-served', data: { offerId } });
+    return fragment;
+  }
+}
+
+function refused(reason: Sentence): AppError {
+  return new AppError('PROXY_GRANT_REFUSED', {
+    what: say`The storage node refuses this offer: ${reason}.`,
+    consequence: 'The storage node signed nothing.',
+    remedy: 'Make the offer again from the recorded request and dataset.',
+  });
+}

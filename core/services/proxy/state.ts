@@ -1,0 +1,81 @@
+/**
+ * Defines the database tables and the keys of a proxy.
+ * The proxy stores each key share in the form in which it arrived: encrypted with the proxy's public message key.
+ */
+import { z } from 'zod';
+import { fromHex, toHex } from '../../base/bytes.ts';
+import type { Random } from '../../base/ports.ts';
+import { addressOfPrivateKey, type ChainAccount } from '../../crypto/key-derivation.ts';
+import { type MessageKey, messageKeyFrom } from '../../crypto/message-box.ts';
+import { type RequestKey, requestKeyFrom } from '../../crypto/request-key.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+
+/** The tables in version 1 of the proxy's database. */
+export const proxySchema = `
+CREATE TABLE upload (
+  id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  sha256 TEXT NOT NULL,
+  size INTEGER NOT NULL,
+  created_ms INTEGER NOT NULL,
+  state TEXT
+) STRICT;
+CREATE TABLE ciphertext (
+  sha256 TEXT NOT NULL,
+  owner TEXT NOT NULL,
+  size INTEGER NOT NULL,
+  stored_ms INTEGER NOT NULL,
+  PRIMARY KEY (sha256, owner)
+) STRICT;
+CREATE TABLE header (
+  header_hash TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  header BLOB NOT NULL,
+  context BLOB NOT NULL
+) STRICT;
+CREATE TABLE share_grant (
+  offer_id TEXT PRIMARY KEY,
+  owner TEXT NOT NULL,
+  grant_hash TEXT NOT NULL,
+  live_until INTEGER NOT NULL,
+  encoded_grant BLOB NOT NULL,
+  context BLOB NOT NULL,
+  share_box BLOB,
+  receipt TEXT
+) STRICT`;
+
+const keysDocument = 'proxy-keys';
+const keysSchema = z.strictObject({ version: z.literal(1), signingKey: hexOfLength(32), messageKey: hexOfLength(32) });
+
+/** A separate document stores the key of the proxy's chain account, because a version 1 proxy has no such account. */
+const accountDocument = 'proxy-account';
+const accountSchema = z.strictObject({ version: z.literal(1), privateKey: hexOfLength(32) });
+
+/** A proxy's keys. The network file lists their public parts. */
+export interface ProxyKeys {
+  readonly signing: RequestKey;
+  readonly message: MessageKey;
+  /** Signs the storage receipts that the market contract verifies. */
+  readonly account: ChainAccount;
+}
+
+/** Loads the proxy's keys. The first call generates and seals them. */
+export async function openProxyKeys(documents: Documents, random: Random): Promise<ProxyKeys> {
+  let stored = await documents.load(keysDocument, keysSchema);
+  if (stored === undefined) {
+    stored = { version: 1, signingKey: toHex(random.bytes(32)), messageKey: toHex(random.bytes(32)) };
+    await documents.save(keysDocument, keysSchema, stored);
+  }
+  let account = await documents.load(accountDocument, accountSchema);
+  if (account === undefined) {
+    account = { version: 1, privateKey: toHex(random.bytes(32)) };
+    await documents.save(accountDocument, accountSchema, account);
+  }
+  const privateKey = fromHex(account.privateKey);
+  return {
+    signing: requestKeyFrom(fromHex(stored.signingKey)),
+    message: messageKeyFrom(fromHex(stored.messageKey)),
+    account: { privateKey, address: addressOfPrivateKey(privateKey) },
+  };
+}

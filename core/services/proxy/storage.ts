@@ -1,0 +1,147 @@
+/**
+ * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/storage-nodes.md).
+ * The home stores this choice and the bucket's credentials in a sealed document.
+ * Invariant: when the proxy moves to another storage, this module first copies all files, and only then switches to the new storage.
+ * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.
+ */
+import { createHash } from 'node:crypto';
+import { createWriteStream, existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { z } from 'zod';
+import { type BlobStore, DiskBlobStore } from '../../adapters/http/blob-store.ts';
+import type { Bucket } from '../../adapters/http/bucket-blob-store.ts';
+import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
+import { partialSuffix, writing } from '../../adapters/system/atomic-file.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { type Sentence, say, verbatim } from '../../base/sentence.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { serviceUrl } from '../../sharing/network-file.ts';
+import { openProxyKeys } from './state.ts';
+
+const credential = z.string().regex(/^[!-~]{1,256}$/);
+const bucketSchema = z.strictObject({
+  endpoint: serviceUrl.regex(/^[^?#]*$/),
+  region: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9-]{0,62}$/),
+  name: z.string().regex(/^[A-Za-z0-9][A-Za-z0-9._-]{2,254}$/),
+  prefix: z.string(),
+  virtualHosted: z.boolean(),
+  accessKeyId: credential,
+  secretAccessKey: credential,
+});
+const storageDocument = 'proxy-storage';
+const storageSchema = z.strictObject({ version: z.literal(1), bucket: bucketSchema.nullable() });
+
+/**
+ * The bucket settings that the operator chooses.
+ * Each proxy derives its own prefix for object names, so several proxies can use the same bucket.
+ */
+export type BucketChoice = Omit<Bucket, 'prefix'>;
+
+interface ProxyHome {
+  readonly home: string;
+  readonly documents: Documents;
+}
+
+/** Returns the configured bucket, or null if the proxy stores files on disk. */
+export async function bucketOf(documents: Documents): Promise<Bucket | null> {
+  return (await documents.load(storageDocument, storageSchema))?.bucket ?? null;
+}
+
+export async function openBlobs(home: string, bucket: Bucket | null, log?: ServiceLog): Promise<BlobStore> {
+  if (bucket !== null) {
+    const { BucketBlobStore } = await import('../../adapters/http/bucket-blob-store.ts');
+    return new BucketBlobStore(bucket, (reason) => log?.({ event: 'bucket-failed', data: { reason } }));
+  }
+  const disk = new DiskBlobStore(join(home, 'ciphertexts'));
+  await disk.prepare();
+  return disk;
+}
+
+/**
+ * Moves the files of a stopped proxy to a bucket, or to disk if `choice` is null. A repeated call resumes an interrupted move.
+ * In the result, `lost` lists the files that were already missing or damaged before the move.
+ * @throws AppError `PROXY_STORAGE_UNUSABLE`, `PROXY_BUCKET_FAILED`, `DISK_*`
+ */
+export async function moveStorage(
+  { home, documents }: ProxyHome,
+  choice: BucketChoice | null,
+  onCopied?: (sha256: Hex) => void,
+): Promise<{ readonly files: number; readonly lost: readonly Hex[] }> {
+  const bucket = choice && (await checkedBucket(documents, choice));
+  const [source, target] = [await openBlobs(home, await bucketOf(documents)), await openBlobs(home, bucket)];
+  const scratch = join(home, `moving${partialSuffix}`);
+  try {
+    await requireWorking(target, scratch);
+    const [kept, lost]: [Hex[], Hex[]] = [[], []];
+    for (const { sha256, size } of heldFiles(home)) {
+      if ((await target.size(sha256)) === size) kept.push(sha256);
+      else if (await fetchWhole(source, sha256, scratch)) {
+        await target.adopt(sha256, scratch);
+        kept.push(sha256);
+        onCopied?.(sha256);
+      } else lost.push(sha256);
+    }
+    await documents.save(storageDocument, storageSchema, { version: 1, bucket });
+    const disk = await openBlobs(home, null);
+    if (bucket !== null) for (const sha256 of kept) await disk.remove(sha256);
+    return { files: kept.length, lost };
+  } finally {
+    source.close?.();
+    target.close?.();
+    await rm(scratch, { force: true });
+  }
+}
+
+async function checkedBucket(documents: Documents, choice: BucketChoice): Promise<Bucket> {
+  const { signing } = await openProxyKeys(documents, systemRandom);
+  const checked = bucketSchema.safeParse({ ...choice, prefix: `vouchsafe/${toHex(signing.publicKey).slice(2, 34)}/` });
+  if (checked.success) return checked.data;
+  const field = String(checked.error.issues[0]?.path[0]);
+  if (field === 'endpoint') throw unusable(say`The endpoint must be an https address without a password, or http on this machine.`);
+  throw unusable(say`This setting of the bucket is malformed: ${verbatim(field)}.`);
+}
+
+/** Tests the store: writes a small file, reads a part of the file back, and deletes the file. */
+async function requireWorking(store: BlobStore, scratch: string): Promise<void> {
+  const content = systemRandom.bytes(64);
+  const sha256 = toHex(createHash('sha256').update(content).digest());
+  await writing(scratch, () => writeFile(scratch, content));
+  await store.adopt(sha256, scratch);
+  const part = await buffer(await store.read(sha256, { start: 8, end: 15 }));
+  await store.remove(sha256);
+  if (!part.equals(content.subarray(8, 16)) || (await store.size(sha256)) !== null)
+    throw unusable(say`The storage did not return or delete a test file correctly.`);
+}
+
+/**
+ * Lists the proxy's files.
+ * The list comes from the database and not from the bucket, because the bucket's old credentials may have been revoked.
+ */
+function heldFiles(home: string): { readonly sha256: Hex; readonly size: number }[] {
+  const path = join(home, 'proxy.sqlite');
+  if (!existsSync(path)) return [];
+  const database = new DatabaseSync(path);
+  try {
+    return database.prepare('SELECT DISTINCT sha256, size FROM ciphertext').all() as { sha256: Hex; size: number }[];
+  } finally {
+    database.close();
+  }
+}
+
+async function fetchWhole(source: BlobStore, sha256: Hex, path: string): Promise<boolean> {
+  if ((await source.size(sha256)) === null) return false;
+  const bytes = await source.read(sha256);
+  await writing(path, () => pipeline(bytes, createWriteStream(path, { mode: 0o600 })));
+  return (await sha256OfFile(path)) === sha256;
+}
+
+function unusable(what: Sentence): AppError {
+  return new AppError('PROXY_STORAGE_UNUSABLE', { what, consequence: 'Nothing was changed.', remedy: 'Correct it and try again.' });
+}

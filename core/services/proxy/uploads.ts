@@ -1,0 +1,549 @@
+/**
+ * Stores ciphertexts at a proxy, with resumable uploads (the tus 1.0.0 protocol) and quotas.
+ * An upload's id is derived from the owner and the file's hash. So the upload can resume after a crash of the client or of the proxy.
+ * Invariant: the proxy writes a chunk only after it has checked the chunk against the digest that the owner signed.
+ * The proxy stores a file only after it has checked the hash of the whole file.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { mkdir, rm, stat, statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { DatabaseSync } from 'node:sqlite';
+import { pipeline } from 'node:stream/promises';
+import { type Configstore, FileStore } from '@tus/file-store';
+import { Server as TusServer } from '@tus/server';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { inTransaction } from '../../adapters/home/service-database.ts';
+import { blobNameOf, sendBlob } from '../../adapters/http/blob-answer.ts';
+import type { BlobStore } from '../../adapters/http/blob-store.ts';
+import { bodyBytes, type ServiceLog } from '../../adapters/http/http-service.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import { type Hex, isHex } from '../../base/bytes.ts';
+import type { Clock } from '../../base/ports.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { ChainDataRecord, ChainEntity } from '../../sharing/chain-reader.ts';
+import { uploadChunkBytesMax, uploadIdOf } from '../../sharing/proxy-messages.ts';
+import { requireSignedBody } from '../hosting/request-authentication.ts';
+
+export interface UploadLimits {
+  /** The maximum size of one ciphertext. */
+  readonly ciphertextBytesMax: number;
+  /** The storage quota of one pseudonym. An unfinished upload counts with the size of the complete file. */
+  readonly ownerBytesMax: number;
+  /** The quota of all pseudonyms together. */
+  readonly totalBytesMax: number;
+  /** The maximum number of unfinished uploads per pseudonym. */
+  readonly ownerUploadsMax: number;
+  /** The disk space that must stay free. */
+  readonly freeBytesMin: number;
+  /** An unfinished upload is dropped after this time. */
+  readonly uploadLifetimeMs: number;
+  /** An upload that has received no data is dropped after this time, because even an empty upload reserves quota. */
+  readonly uploadStartMs: number;
+}
+
+interface UploadsOptions {
+  readonly folder: string;
+  readonly database: DatabaseSync;
+  readonly blobs: BlobStore;
+  readonly clock: Clock;
+  readonly limits: UploadLimits;
+  readonly log: ServiceLog;
+  /** Returns the signer, who must be an enrolled owner. */
+  readonly authenticateOwner: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Authenticates the owner before the proxy reads the body of the request. Call {@link requireSignedBody} after reading the body. */
+  readonly authenticateUploader: (request: FastifyRequest) => Promise<ChainEntity>;
+  /** Throws if a receipt obliges the proxy to keep the file. */
+  readonly requireFree: (sha256: Hex) => Promise<void>;
+  /** Returns the signer, who may be any enrolled pseudonym. */
+  readonly authenticateReader: (request: FastifyRequest) => Promise<ChainEntity>;
+}
+
+/** Statistics on a proxy's ciphertexts, unfinished uploads and free disk space. */
+export interface UploadStorage {
+  readonly ciphertexts: number;
+  readonly ciphertextBytes: number;
+  readonly uploads: number;
+  readonly uploadBytes: number;
+  readonly freeBytes: number;
+}
+
+interface UploadRow {
+  readonly id: string;
+  readonly owner: Hex;
+  readonly sha256: Hex;
+  readonly size: number;
+}
+
+const uploadPath = '/v1/uploads';
+const idHeader = 'vouchsafe-upload-id';
+/** The request headers that the proxy passes to the tus server. */
+const tusFields = ['tus-resumable', 'upload-offset', 'upload-length', 'upload-metadata', 'content-type'];
+/** The response headers that the proxy passes from the tus server to the client. */
+const tusAnswerFields = ['tus-resumable', 'upload-offset', 'upload-length', 'location'];
+
+// Stop `FileStore` from creating the upload folder. The proxy creates that folder itself.
+// If `FileStore` tried to create the folder, it would not wait for the result, so a failure would crash the process.
+Object.assign(FileStore.prototype, { checkOrCreateDirectory: () => undefined });
+
+export class ProxyUploads {
+  readonly #options: UploadsOptions;
+  readonly #store: FileStore;
+  readonly #tus: TusServer;
+  /** Uploads whose hash is being checked. */
+  readonly #finishing = new Map<string, Promise<void>>();
+  /** The files that the proxy is removing. A storage bucket (proxy-storage.ts) reports such a file as present until the removal ends. */
+  readonly #removing = new Map<Hex, Promise<void>>();
+  /** One entry for each chunk that is being written. */
+  readonly #writing = new Set<UploadRow>();
+
+  private constructor(options: UploadsOptions) {
+    this.#options = options;
+    this.#store = new FileStore({ directory: options.folder, configstore: uploadStates(options.database) });
+    this.#tus = new TusServer({
+      path: uploadPath,
+      datastore: this.#store,
+      relativeLocation: true,
+      maxSize: options.limits.ciphertextBytesMax,
+      allowedOrigins: () => false,
+      namingFunction: (request) => {
+        const id = request.headers.get(idHeader);
+        assert(id !== null, 'an upload must have an id before it is passed to tus');
+        return id;
+      },
+    });
+  }
+
+  /** Opens the uploads and completes any work that a crash interrupted. */
+  static async open(options: UploadsOptions): Promise<ProxyUploads> {
+    await mkdir(options.folder, { recursive: true, mode: 0o700 });
+    const uploads = new ProxyUploads(options);
+    await uploads.#recover().catch((error: unknown) => {
+      // If the proxy's storage bucket fails, start anyway, because making fragments needs no bucket. The failure is already logged.
+      // A pending upload completes when its owner retries.
+      if (!isAppError(error, 'PROXY_BUCKET_FAILED')) throw error;
+    });
+    return uploads;
+  }
+
+  addRoutes(app: FastifyInstance): void {
+    const { authenticateOwner, authenticateUploader, authenticateReader, blobs } = this.#options;
+    app.post(uploadPath, async (request, reply) => this.#create(request, reply, await authenticateOwner(request)));
+    const route = `${uploadPath}/:id`;
+    type Route = { Params: { id: string } };
+    app.head<Route>(route, async (request, reply) => {
+      const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
+      await this.#settled(upload.id);
+      // If all bytes have already arrived, an earlier attempt to store the finished file may have failed. So try to store it again.
+      if ((await this.#written(upload)) === upload.size) await this.#finish(upload);
+      return this.#passToTus(request, reply, upload.id);
+    });
+    /**
+     * The upload that each request belongs to. The proxy looks up the upload before it reads the chunk in the request's body.
+     * So only the owner of an upload can make the proxy buffer a chunk.
+     */
+    const announced = new WeakMap<FastifyRequest['raw'], UploadRow>();
+    const announce = async (request: FastifyRequest<Route>) => {
+      announced.set(request.raw, this.#uploadOf(request.params.id, await authenticateUploader(request)));
+    };
+    app.patch<Route>(route, { bodyLimit: uploadChunkBytesMax, onRequest: announce }, async (request, reply) => {
+      requireSignedBody(request);
+      const upload = announced.get(request.raw);
+      assert(upload !== undefined, 'the upload must be looked up before its chunk is read');
+      await this.#requireFreeDisk(bodyBytes(request).length);
+      this.#writing.add(upload);
+      try {
+        const answer = await this.#askTus(request, upload.id);
+        if (Number(answer.headers.get('upload-offset')) === upload.size) await this.#finish(upload);
+        return await sendTusAnswer(reply, answer);
+      } finally {
+        this.#writing.delete(upload);
+      }
+    });
+    app.delete<Route>(route, async (request, reply) => {
+      const upload = this.#uploadOf(request.params.id, await authenticateOwner(request));
+      await this.#settled(upload.id);
+      return this.#passToTus(request, reply, upload.id);
+    });
+    type BlobRoute = { Params: { sha256: string } };
+    for (const method of ['GET', 'HEAD'] as const)
+      app.route<BlobRoute>({
+        method,
+        url: '/v1/ciphertexts/:sha256',
+        handler: async (request, reply) => {
+          await authenticateReader(request);
+          return sendBlob(request, reply, blobs, blobNameOf(request.params.sha256));
+        },
+      });
+    app.delete<BlobRoute>('/v1/ciphertexts/:sha256', async (request, reply) => {
+      const owner = await authenticateOwner(request);
+      await this.#removeCiphertext(blobNameOf(request.params.sha256), owner.pseudonym);
+      return reply.code(204).send();
+    });
+  }
+
+  /** Returns storage statistics. An unfinished upload counts with the size of the complete file, as it does for an owner's quota. */
+  async storage(): Promise<UploadStorage> {
+    const { database, folder } = this.#options;
+    const read = (sql: string) => database.prepare(sql).get() as { count: number; bytes: number };
+    // Count each file once. Two owners may have uploaded the same file, and the proxy then stores only one copy.
+    const kept = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM (SELECT DISTINCT sha256, size FROM ciphertext)');
+    const coming = read('SELECT COUNT(*) AS count, COALESCE(SUM(size), 0) AS bytes FROM upload');
+    const disk = await statfs(folder);
+    return {
+      ciphertexts: kept.count,
+      ciphertextBytes: kept.bytes,
+      uploads: coming.count,
+      uploadBytes: coming.bytes,
+      freeBytes: disk.bavail * disk.bsize,
+    };
+  }
+
+  /** Drops uploads that have expired or never started. */
+  async dropExpired(): Promise<void> {
+    const { database, clock, limits } = this.#options;
+    const createdBefore = (ms: number) =>
+      database.prepare('SELECT id, owner, sha256, size FROM upload WHERE created_ms < ?').all(ms) as unknown as UploadRow[];
+    const nowMs = clock.nowMs();
+    const over = createdBefore(nowMs - limits.uploadLifetimeMs);
+    for (const upload of createdBefore(nowMs - limits.uploadStartMs)) if (await this.#isUnbegun(upload)) over.push(upload);
+    for (const { id } of over) {
+      if (this.#finishing.has(id) || [...this.#writing].some((writing) => writing.id === id)) continue;
+      await this.#drop(id);
+    }
+  }
+
+  /**
+   * Returns whether an upload has received no data.
+   * If the upload's file is missing, the method also looks in the blob store, which contains the finished files.
+   * The proxy may have moved the finished file there just before a crash.
+   */
+  async #isUnbegun(upload: UploadRow): Promise<boolean> {
+    const written = await this.#written(upload);
+    return written === 0 || (written === null && (await this.#options.blobs.size(upload.sha256)) !== upload.size);
+  }
+
+  /** Returns the number of bytes received. Returns null if the upload never started, or its file has moved to the blob store. */
+  async #written(upload: UploadRow): Promise<number | null> {
+    return stat(join(this.#options.folder, upload.id)).then(
+      ({ size }) => size,
+      (error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') return null;
+        throw error;
+      },
+    );
+  }
+
+  async #recover(): Promise<void> {
+    const { database, blobs } = this.#options;
+    await this.dropExpired();
+    for (const upload of database.prepare('SELECT id, owner, sha256, size FROM upload').all() as unknown as UploadRow[]) {
+      const written = await this.#written(upload);
+      if (written === null && (await blobs.size(upload.sha256)) === upload.size) this.#record(upload);
+      else if (written === upload.size) await this.#finish(upload).catch((error: unknown) => this.#logRecovery(upload, error));
+    }
+    const known = new Set(
+      (database.prepare('SELECT sha256 FROM ciphertext').all() as unknown as { sha256: Hex }[]).map(({ sha256 }) => sha256),
+    );
+    for (const sha256 of (await blobs.list?.()) ?? []) if (!known.has(sha256)) await blobs.remove(sha256);
+  }
+
+  #logRecovery(upload: UploadRow, error: unknown): void {
+    if (!isAppError(error) || error.code === 'PROXY_BUCKET_FAILED') throw error;
+    this.#options.log({ event: 'upload-dropped', data: { sha256: upload.sha256, code: error.code } });
+  }
+
+  async #create(request: FastifyRequest, reply: FastifyReply, owner: ChainEntity): Promise<FastifyReply> {
+    const { database, clock, limits, blobs } = this.#options;
+    await this.dropExpired();
+    const size = announcedSize(request.headers['upload-length'], limits.ciphertextBytesMax);
+    const sha256 = announcedHash(request.headers['upload-metadata']);
+    const id = uploadIdOf(owner.pseudonym, sha256);
+    await this.#settled(id);
+    await this.#removing.get(sha256);
+    if ((await blobs.size(sha256)) === size) {
+      // Another owner may have uploaded the same file. Record this owner too, so the proxy keeps the file until both have deleted it.
+      inTransaction(database, () => {
+        if (this.holds(owner.pseudonym, sha256)) return;
+        this.#requireQuota(owner.pseudonym, id, size);
+        this.#hold({ owner: owner.pseudonym, sha256, size });
+      });
+      throw new AppError('PROXY_CIPHERTEXT_EXISTS', {
+        what: 'The storage node has this file already.',
+        consequence: 'Nothing needs to be uploaded.',
+        remedy: 'Continue with the next step.',
+      });
+    }
+    await this.#requireFreeDisk(size);
+    this.#requireRoom(size);
+    inTransaction(database, () => {
+      this.#requireQuota(owner.pseudonym, id, size);
+      database
+        .prepare('INSERT OR REPLACE INTO upload (id, owner, sha256, size, created_ms, state) VALUES (?, ?, ?, ?, ?, NULL)')
+        .run(id, owner.pseudonym, sha256, size, clock.nowMs());
+    });
+    return this.#passToTus(request, reply, id);
+  }
+
+  #requireQuota(owner: Hex, id: string, size: number): void {
+    const { database, limits } = this.#options;
+    const sum = (sql: string, ...values: string[]): number =>
+      Number((database.prepare(sql).get(...values) as { value: number | null }).value ?? 0);
+    const ofOwner =
+      sum('SELECT SUM(size) AS value FROM ciphertext WHERE owner = ?', owner) +
+      sum('SELECT SUM(size) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
+    const uploads = sum('SELECT COUNT(*) AS value FROM upload WHERE owner = ? AND id <> ?', owner, id);
+    const refuse = (what: Sentence, remedy: Sentence): never => {
+      throw new AppError('PROXY_QUOTA_EXCEEDED', { what, consequence: 'Nothing was uploaded. Your stored files are kept.', remedy });
+    };
+    if (ofOwner + size > limits.ownerBytesMax)
+      refuse(
+        say`The file has ${size} bytes. Your quota at this storage node is ${limits.ownerBytesMax} bytes, and ${limits.ownerBytesMax - ofOwner} are free.`,
+        say`Each pseudonym has its own quota. Import the data again under another of your pseudonyms.`,
+      );
+    if (uploads >= limits.ownerUploadsMax)
+      refuse(say`You have reached the limit of ${uploads} unfinished uploads at this storage node.`, say`Finish or cancel one of them.`);
+  }
+
+  /**
+   * Checks that `size` more bytes fit into the proxy's total quota. Unfinished uploads do not count towards this quota.
+   * Otherwise one owner could block all other owners just by starting uploads.
+   */
+  #requireRoom(size: number): void {
+    const { database, limits } = this.#options;
+    const kept = database.prepare('SELECT SUM(size) AS value FROM (SELECT DISTINCT sha256, size FROM ciphertext)').get();
+    if (Number((kept as { value: number | null }).value ?? 0) + size <= limits.totalBytesMax) return;
+    throw new AppError('PROXY_QUOTA_EXCEEDED', {
+      what: 'The storage node is full.',
+      consequence: 'Nothing was uploaded. Your stored files are kept.',
+      remedy: 'Use another storage node, or ask the operator of this one for more room.',
+    });
+  }
+
+  async #requireFreeDisk(bytes: number): Promise<void> {
+    const { folder, limits } = this.#options;
+    const disk = await statfs(folder);
+    if (disk.bavail * disk.bsize - bytes < limits.freeBytesMin) throw storageFull();
+  }
+
+  /** Returns an unfinished upload only to its owner. Any other signer gets the same error as for an upload that does not exist. */
+  #uploadOf(id: string, owner: ChainEntity): UploadRow {
+    const row = this.#options.database
+      .prepare('SELECT id, owner, sha256, size FROM upload WHERE id = ? AND owner = ?')
+      .get(id, owner.pseudonym);
+    if (row === undefined) throw uploadUnknown();
+    return row as unknown as UploadRow;
+  }
+
+  async #passToTus(request: FastifyRequest, reply: FastifyReply, id: string): Promise<FastifyReply> {
+    return sendTusAnswer(reply, await this.#askTus(request, id));
+  }
+
+  /** Passes the request to the tus server. If that server refuses the request, throws an AppError. */
+  async #askTus(request: FastifyRequest, id: string): Promise<Response> {
+    const headers = new Headers({ [idHeader]: id });
+    for (const name of tusFields) {
+      const value = request.headers[name];
+      if (typeof value === 'string') headers.set(name, value);
+    }
+    const body = bodyBytes(request);
+    if (body.length > 0) headers.set('content-length', String(body.length));
+    const answer = await this.#tus.handleWeb(
+      new Request(`http://uploads${request.raw.url}`, {
+        method: request.method,
+        headers,
+        body: body.length > 0 ? new Uint8Array(body) : null,
+      }),
+    );
+    if (answer.status < 400) return answer;
+    throw await tusRefusal(answer);
+  }
+
+  #finish(upload: UploadRow): Promise<void> {
+    const running = this.#finishing.get(upload.id);
+    if (running !== undefined) return running;
+    const finishing = this.#checkAndStore(upload).finally(() => this.#finishing.delete(upload.id));
+    this.#finishing.set(upload.id, finishing);
+    return finishing;
+  }
+
+  /** If the proxy is checking the hash of this upload, waits until the check has ended. */
+  async #settled(id: string): Promise<void> {
+    await this.#finishing.get(id)?.catch(() => undefined); // a failure is reported by the request that started the check
+  }
+
+  async #checkAndStore(upload: UploadRow): Promise<void> {
+    const { folder, blobs, log } = this.#options;
+    const path = join(folder, upload.id);
+    const hash = createHash('sha256');
+    await pipeline(createReadStream(path), hash);
+    if (`0x${hash.digest('hex')}` !== upload.sha256) {
+      await this.#drop(upload.id);
+      throw new AppError('PROXY_UPLOAD_DIGEST_MISMATCH', {
+        what: 'The uploaded file does not have the SHA-256 that was announced for it.',
+        consequence: 'The storage node dropped it; nothing was stored.',
+        remedy: 'Upload it again. If this repeats, the file changed after it was encrypted: encrypt it again.',
+      });
+    }
+    const isNew = (await blobs.size(upload.sha256)) === null;
+    try {
+      // Check the total quota again, because another upload may have used the remaining space.
+      if (isNew) this.#requireRoom(upload.size);
+    } catch (error) {
+      await this.#drop(upload.id);
+      throw error;
+    }
+    await blobs.adopt(upload.sha256, path);
+    this.#record(upload);
+    log({ event: 'ciphertext-stored', data: { sha256: upload.sha256, bytes: upload.size } });
+  }
+
+  #record(upload: UploadRow): void {
+    const { database } = this.#options;
+    inTransaction(database, () => {
+      database.prepare('DELETE FROM upload WHERE id = ?').run(upload.id);
+      this.#hold(upload);
+    });
+  }
+
+  /** Whether the proxy stores the dataset's complete encrypted file for the dataset's owner. The size must match the chain's record. */
+  async hasWhole({ owner, ciphertextHash, ciphertextSize }: ChainDataRecord): Promise<boolean> {
+    if (this.#removing.has(ciphertextHash)) return false;
+    const size = await this.#options.blobs.size(ciphertextHash);
+    // Query the size first, and call `holds` second. The owner may delete the file while the proxy waits for the bucket's answer.
+    return BigInt(size ?? -1) === ciphertextSize && this.holds(owner, ciphertextHash);
+  }
+
+  /** Whether the database lists the file as stored for this owner. */
+  holds(owner: Hex, sha256: Hex): boolean {
+    return this.#options.database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ? AND owner = ?').get(sha256, owner) !== undefined;
+  }
+
+  #hold({ sha256, owner, size }: Omit<UploadRow, 'id'>): void {
+    const { database, clock } = this.#options;
+    database
+      .prepare('INSERT INTO ciphertext (sha256, owner, size, stored_ms) VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING')
+      .run(sha256, owner, size, clock.nowMs());
+  }
+
+  async #drop(id: string): Promise<void> {
+    await rm(join(this.#options.folder, id), { force: true });
+    this.#options.database.prepare('DELETE FROM upload WHERE id = ?').run(id);
+  }
+
+  async #removeCiphertext(sha256: Hex, owner: Hex): Promise<void> {
+    const { database, blobs } = this.#options;
+    if (!this.holds(owner, sha256)) throw uploadUnknown();
+    await this.#options.requireFree(sha256);
+    const held = database.prepare('DELETE FROM ciphertext WHERE sha256 = ? AND owner = ? RETURNING size').get(sha256, owner);
+    // A crash at this point leaves a file that the database does not list.
+    // If the proxy stores its files on disk, it removes that file at its next start.
+    if (held === undefined || database.prepare('SELECT 1 FROM ciphertext WHERE sha256 = ?').get(sha256) !== undefined) return;
+    const removal = blobs.remove(sha256).catch((error: unknown) => {
+      // The removal failed. Put the database row back, so the owner can retry the deletion.
+      this.#hold({ sha256, owner, size: Number(held.size) });
+      throw error;
+    });
+    this.#removing.set(sha256, removal);
+    await removal.finally(() => this.#removing.delete(sha256));
+  }
+}
+
+/** Returns the store in which the tus server saves the state of each upload. The store uses the proxy's database. */
+function uploadStates(database: DatabaseSync): Configstore {
+  const read = database.prepare('SELECT state FROM upload WHERE id = ?');
+  const write = database.prepare('UPDATE upload SET state = ? WHERE id = ?');
+  const remove = database.prepare('DELETE FROM upload WHERE id = ?');
+  return {
+    async get(id) {
+      const row = read.get(id) as { state: string | null } | undefined;
+      return row?.state == null ? undefined : JSON.parse(row.state);
+    },
+    async set(id, state) {
+      write.run(JSON.stringify(state), id);
+    },
+    async delete(id) {
+      remove.run(id);
+    },
+  };
+}
+
+function announcedSize(field: string | string[] | undefined, bytesMax: number): number {
+  const size = typeof field === 'string' && /^\d{1,15}$/.test(field) ? Number(field) : 0;
+  if (size === 0)
+    throw new AppError('REQUEST_MALFORMED', {
+      what: 'The upload does not say how many bytes it has.',
+      consequence: 'Nothing was uploaded.',
+      remedy: 'Give the size in Upload-Length. It must be greater than zero.',
+    });
+  if (size > bytesMax)
+    throw new AppError('REQUEST_TOO_LARGE', {
+      what: say`The file has ${size} bytes; the storage node takes files up to ${bytesMax} bytes.`,
+      consequence: 'Nothing was uploaded.',
+      remedy: 'Split the dataset, or use a storage node that takes larger files.',
+    });
+  return size;
+}
+
+/**
+ * Parses the HTTP header `Upload-Metadata: sha256 <value>`. Refuses any other metadata.
+ * The value is the base64 encoding of a text: the hash in hexadecimal, with the prefix 0x.
+ */
+function announcedHash(field: string | string[] | undefined): Hex {
+  const encoded = typeof field === 'string' ? /^sha256 ([A-Za-z0-9+/=]{1,120})$/.exec(field)?.[1] : undefined;
+  const text = encoded === undefined ? '' : Buffer.from(encoded, 'base64').toString('latin1');
+  if (!isHex(text) || text.length !== 66)
+    throw new AppError('REQUEST_MALFORMED', {
+      what: 'The upload does not announce the SHA-256 of its file.',
+      consequence: 'Nothing was uploaded.',
+      remedy: 'Give it in Upload-Metadata as "sha256".',
+    });
+  return text;
+}
+
+function uploadUnknown(): AppError {
+  return new AppError('PROXY_UPLOAD_UNKNOWN', {
+    what: 'The storage node has no such upload or file from you.',
+    consequence: 'Nothing was changed. The storage node deletes uploads that are not finished in time.',
+    remedy: 'Begin the upload again.',
+  });
+}
+
+function storageFull(): AppError {
+  return new AppError('PROXY_STORAGE_FULL', {
+    what: 'The storage node cannot write the file: its disk is full.',
+    consequence: 'This part was not stored. Earlier parts are kept, and the upload can resume later.',
+    remedy: 'Ask the operator of the storage node to free disk space, or use another storage node. Then repeat the upload.',
+  });
+}
+
+async function tusRefusal(answer: Response): Promise<AppError> {
+  if (answer.status === 404 || answer.status === 410) return uploadUnknown();
+  const reason = (await answer.text()).trim();
+  if (answer.status === 409)
+    return new AppError('PROXY_UPLOAD_OFFSET', {
+      what: 'The part does not begin at the current offset of the upload.',
+      consequence: 'It was not stored. Earlier parts are kept.',
+      remedy: 'Ask for the offset again and resume from there.',
+    });
+  if (answer.status >= 500)
+    return new AppError('PROXY_WRITE_FAILED', {
+      what: 'The storage node could not write this part to its disk, which is full or failing.',
+      consequence: 'This part may be incomplete. The upload resumes after the last stored byte.',
+      remedy: 'Repeat the upload later. If this repeats, tell the operator of the storage node.',
+    });
+  return new AppError('PROXY_UPLOAD_REFUSED', {
+    what: say`The storage node refuses the upload: ${reason}.`,
+    consequence: 'This part was not stored.',
+    remedy: 'Upload with the Vouchsafe app or command line of this version.',
+  });
+}
+
+async function sendTusAnswer(reply: FastifyReply, answer: Response): Promise<FastifyReply> {
+  for (const name of tusAnswerFields) {
+    const value = answer.headers.get(name);
+    if (value !== null) reply.header(name, value);
+  }
+  return reply.code(answer.status).send();
+}

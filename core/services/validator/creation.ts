@@ -1,0 +1,129 @@
+/**
+ * Creates the home of a new validator: keys, an empty log of votes, the genesis document, and `validator.json` for the operator.
+ * The validator follows the chain as soon as it starts. It votes only after the operator has added it to the network.
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { requireValidators } from '../../adapters/chain/epoch-reader.ts';
+import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { lockFileName } from '../../adapters/home/home-lock.ts';
+import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
+import { loopbackHosts } from '../../adapters/http/http-service.ts';
+import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
+import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
+import { freePorts } from '../../adapters/system/free-ports.ts';
+import { systemRandom } from '../../adapters/system/system-random.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { voteLogName } from '../../adapters/validator/vote-log.ts';
+import { AppError } from '../../base/app-error.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { type GenesisDocument, genesisHash } from '../../ledger/genesis.ts';
+import { type ListedValidator, listedValidatorSchema } from '../../ledger/validators.ts';
+import { type Network, readNetworkFile } from '../../sharing/network-file.ts';
+import { writeServiceDescription } from '../hosting/service-home.ts';
+import { makeValidatorKeys } from './state.ts';
+
+/** Timeout for fetching the genesis document from a validator. */
+const answerMs = 10_000;
+
+interface ValidatorPlan {
+  readonly home: string;
+  readonly lock: DocumentLock;
+  readonly genesis: GenesisDocument;
+  /** The host and port at which peers reach this validator. If the port is 0, `createValidator` chooses a free port and saves it. */
+  readonly host: string;
+  readonly port: number;
+  /** The JSON-RPC port for local clients. If it is 0, the validator chooses a free port at each start. */
+  readonly rpcPort: number;
+  /** The address on which the validator listens for peers. Defaults to all interfaces, or to `host` if `host` is a loopback address. */
+  readonly listenHost?: string;
+}
+
+/** Creates the home and returns the content of `validator.json`. @throws AppError `VALIDATOR_PLAN_INVALID`, `HOME_*` */
+export async function createValidator(plan: ValidatorPlan): Promise<ListedValidator> {
+  const { home, lock, genesis, host, rpcPort } = plan;
+  const port = plan.port === 0 ? ((await freePorts(1))[0] as number) : plan.port;
+  if (!listedValidatorSchema.pick({ host: true, port: true }).safeParse({ host, port }).success)
+    throw planInvalid(say`no other validator could reach ${host} port ${port}`, 'Specify a host and a port from 1 to 65535.');
+  // Refuse an existing home, unless an interrupted run of this function left it behind.
+  if ((await HomeStore.exists(home)) && !isUnfinishedValidator(home)) throw homeExists(home);
+  const store = await HomeStore.openOrCreate(home, lock);
+  try {
+    const names = await makeValidatorKeys(homeDocuments(store), home, systemRandom);
+    const listed = { ...names, host, port };
+    await writeFileAtomically(join(home, 'genesis.json'), jsonText(genesis));
+    await writeFileAtomically(join(home, 'validator.json'), jsonText(listed));
+    // Write `service.json` last, because it marks the home as complete.
+    // The validator's listening address can differ from `host`, because `host` may be the address of a router.
+    await writeServiceDescription(home, {
+      version: 1,
+      service: 'validator',
+      listen: { host: '127.0.0.1', port: rpcPort },
+      listenForPeers: { host: plan.listenHost ?? (loopbackHosts.includes(host) ? host : '0.0.0.0'), port },
+    });
+    return listed;
+  } finally {
+    await store.close();
+  }
+}
+
+/** Whether the home contains only files that {@link createValidator} writes before it writes `service.json`. */
+function isUnfinishedValidator(home: string): boolean {
+  const written = ['home-key.sealed', 'validator-keys.sealed', voteLogName, 'genesis.json', 'validator.json'];
+  return readdirSync(home).every((name) => written.includes(name) || name.startsWith(lockFileName) || name.endsWith(partialSuffix));
+}
+
+/**
+ * Loads the genesis document. `path` may point to the document itself, a network's folder or a network file.
+ * If `path` points to a network file, the genesis document is fetched from the validators.
+ * @throws AppError `GENESIS_*`, `FILE_NOT_READABLE`, and the errors of {@link genesisOf}
+ */
+export async function genesisAt(path: string): Promise<GenesisDocument> {
+  if (existsSync(path) && statSync(path).isDirectory()) return readGenesisFile(join(path, 'genesis.json'));
+  const text = await textFile(path, say`the genesis document`);
+  return isNetworkFile(text) ? genesisOf(readNetworkFile(text).network) : readGenesisFile(path);
+}
+
+/**
+ * Fetches the genesis document from any validator, and checks it against the hash in the signed network file.
+ * @throws AppError `CHAIN_WITHOUT_VALIDATORS`, `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`, `GENESIS_*`, `VALIDATOR_PLAN_INVALID`
+ */
+export async function genesisOf(network: Network): Promise<GenesisDocument> {
+  requireValidators(network);
+  const { rpcUrls, genesisHash: expected } = network.chain;
+  const failures: unknown[] = [];
+  for (const url of rpcUrls) {
+    try {
+      const document = await new ValidatorClient(url, answerMs, network.authority).genesis();
+      if (genesisHash(document) === expected) return document;
+      failures.push(planInvalid(say`${url} belongs to another chain`, 'Ask the operator for the current network file.'));
+    } catch (error) {
+      failures.push(error);
+    }
+  }
+  throw failures[0];
+}
+
+function isNetworkFile(text: string): boolean {
+  try {
+    const content: unknown = JSON.parse(text);
+    return typeof content === 'object' && content !== null && 'network' in content;
+  } catch {
+    return false; // the genesis parser reports the error
+  }
+}
+
+function jsonText(content: unknown): Uint8Array {
+  return utf8(`${JSON.stringify(content, null, 2)}\n`);
+}
+
+function planInvalid(what: Sentence, remedy: string): AppError {
+  return new AppError('VALIDATOR_PLAN_INVALID', {
+    what: say`The validator cannot be made: ${what}.`,
+    consequence: 'No validator was created, and the folder is unchanged.',
+    remedy,
+  });
+}

@@ -1,0 +1,92 @@
+/**
+ * Stores a validator's keys in a sealed document. One key signs the validator's votes, and another secures its connections to peers.
+ * The document also contains the id of the validator's vote log.
+ */
+import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { hkdf } from '@noble/hashes/hkdf.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { z } from 'zod';
+import { filesIn } from '../../adapters/validator/log-files.ts';
+import type { ValidatorKeys } from '../../adapters/validator/rbft-ordering.ts';
+import { publicKeyName } from '../../adapters/validator/transport-certificate.ts';
+import { FileVoteLog, voteLogName } from '../../adapters/validator/vote-log.ts';
+import { AppError } from '../../base/app-error.ts';
+import { concatBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import type { Random } from '../../base/ports.ts';
+import { say } from '../../base/sentence.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+
+const keysDocument = 'validator-keys';
+const keysSchema = z.strictObject({
+  version: z.literal(1),
+  consensusKey: hexOfLength(32),
+  transportKey: hexOfLength(32),
+  logId: hexOfLength(16),
+});
+
+/** The PKCS #8 prefix of a 32-byte private Ed25519 key (RFC 8410). */
+const privateKeyPrefix = fromHex('0x302e020100300506032b657004220420');
+
+/** A validator's public keys, as listed in the genesis document. */
+interface ValidatorNames {
+  readonly key: Hex;
+  readonly transportKey: Hex;
+}
+
+/** Creates a validator's keys and an empty vote log, unless the keys already exist. Returns the public keys. */
+export async function makeValidatorKeys(documents: Documents, home: string, random: Random): Promise<ValidatorNames> {
+  let stored = await documents.load(keysDocument, keysSchema);
+  if (stored === undefined) {
+    const files = filesIn(home);
+    // If the home has a vote log but no keys, the log is left over from an interrupted creation.
+    // Such a log holds no votes, so it is safe to remove.
+    await files.remove(voteLogName);
+    const logId = await FileVoteLog.create(files, random);
+    stored = { version: 1, consensusKey: toHex(random.bytes(32)), transportKey: toHex(random.bytes(32)), logId: toHex(logId) };
+    await documents.save(keysDocument, keysSchema, stored);
+  }
+  return { key: publicKeyName(privateKey(stored.consensusKey)), transportKey: publicKeyName(privateKey(stored.transportKey)) };
+}
+
+/**
+ * Creates an empty vote log for a validator that was restored from a backup.
+ * The validator then fetches its own earlier votes from its peers before it signs again.
+ * @throws AppError `VALIDATOR_KEYS_MISSING`
+ */
+export async function beginVotesAnew(documents: Documents, home: string, random: Random): Promise<void> {
+  const stored = await storedKeys(documents, home);
+  const logId = await FileVoteLog.create(filesIn(home), random, { isCut: true });
+  await documents.save(keysDocument, keysSchema, { ...stored, logId: toHex(logId) });
+}
+
+/** Loads the keys from a validator's home. @throws AppError `VALIDATOR_KEYS_MISSING` */
+export async function openValidatorKeys(documents: Documents, home: string): Promise<ValidatorKeys> {
+  const stored = await storedKeys(documents, home);
+  return {
+    consensus: privateKey(stored.consensusKey),
+    transport: privateKey(stored.transportKey),
+    logId: fromHex(stored.logId),
+    account: hkdf(sha256, fromHex(stored.consensusKey), undefined, utf8('vouchsafe:1:validator:account'), 32),
+  };
+}
+
+async function storedKeys(documents: Documents, home: string): Promise<z.infer<typeof keysSchema>> {
+  const stored = await documents.load(keysDocument, keysSchema);
+  if (stored === undefined)
+    throw new AppError(
+      'VALIDATOR_KEYS_MISSING',
+      {
+        what: say`The home ${home} holds no keys of a validator.`,
+        consequence: 'The validator was not started.',
+        remedy:
+          'Specify a folder created by `vouchsafe network create` or `vouchsafe validator init`. If that was interrupted, repeat it first.',
+      },
+      { data: { home } },
+    );
+  return stored;
+}
+
+function privateKey(secret: Hex): KeyObject {
+  return createPrivateKey({ key: Buffer.from(concatBytes(privateKeyPrefix, fromHex(secret))), format: 'der', type: 'pkcs8' });
+}

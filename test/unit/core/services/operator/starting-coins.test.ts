@@ -1,0 +1,61 @@
+/** Tests that a new member receives the starting coins exactly once, even after an interruption. */
+import { expect, it, vi } from 'vitest';
+import type { Hex } from '../../../../../core/base/bytes.ts';
+import { takeTurns } from '../../../../../core/base/in-turn.ts';
+import { StartingCoins } from '../../../../../core/services/operator/starting-coins.ts';
+import type { TransactionSender } from '../../../../../core/sharing/chain.ts';
+import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
+import { MemoryDocuments } from '../../../../kit/services-scene.ts';
+
+const hex = (bytes: number): Hex => `0x${'11'.repeat(bytes)}`;
+const { signal } = new AbortController();
+
+async function memberOwed(wei: bigint | null) {
+  let nonce = 0;
+  const member = { applicationId: hex(16), state: 'approved' as ApplicationState, addresses: [hex(20)] };
+  const sign = vi.fn(async () => ({ raw: hex(100), hash: hex(32), from: hex(20), nonce: nonce++ }));
+  const deliver = vi.fn<TransactionSender['deliver']>(async ({ hash }) => ({
+    kind: 'final',
+    transaction: { hash, blockNumber: 1, gasUsed: 0n },
+  }));
+  const coins = new StartingCoins({
+    documents: new MemoryDocuments(),
+    inTurn: takeTurns(),
+    majority: async () => null,
+    sign,
+    deliver,
+    members: async () => [member],
+  });
+  if (wei !== null) await coins.promise(member.applicationId, wei);
+  return { coins, member, sign, deliver, nonces: () => deliver.mock.calls.map(([transfer]) => transfer.nonce) };
+}
+
+it('waits for the enrolment, then pays once', async () => {
+  const { coins, member, sign } = await memberOwed(40n);
+  member.addresses = [];
+  expect(await coins.send(signal)).toBe(0);
+  member.addresses = [hex(20)];
+  expect(await Promise.all([coins.send(signal), coins.send(signal)])).toEqual([1, 0]);
+  await coins.promise(member.applicationId, 40n);
+  await coins.send(signal);
+  expect(sign.mock.calls).toEqual([[hex(20), 40n]]);
+});
+
+it('resends an interrupted transfer, and signs a new transfer only if another transaction has used the nonce', async () => {
+  const { coins, deliver, nonces } = await memberOwed(40n);
+  deliver.mockRejectedValueOnce(new Error('gone')).mockResolvedValueOnce({ kind: 'replaced' });
+  await expect(coins.send(signal)).rejects.toThrow('gone');
+  expect(await coins.send(signal)).toBe(1);
+  expect(nonces()).toEqual([0, 0, 1]);
+});
+
+it.each([
+  [null, 'approved'],
+  [0n, 'approved'],
+  [40n, 'revoked'],
+] as const)('pays nothing if the amount is %s and the member is %s', async (wei, state) => {
+  const { coins, member, nonces } = await memberOwed(wei);
+  member.state = state;
+  await coins.send(signal);
+  expect(nonces()).toEqual([]);
+});
