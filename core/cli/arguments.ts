@@ -5,7 +5,7 @@ import type { Hex } from '../base/bytes.ts';
 import { verbatim } from '../base/sentence.ts';
 import { typedHex } from '../base/typed-text.ts';
 import type { ReadingAnswers } from '../dataset/import/answers.ts';
-import type { Zone } from '../dataset/import/zones.ts';
+import type { Zone } from '../dataset/import/time/zones.ts';
 import { readCoins, readNumber, readWhole } from '../dataset/typed/numbers.ts';
 import { readStart, readTime, type TypedTime } from '../dataset/typed/times.ts';
 import { type Typed, type TypedProblem, tidied } from '../dataset/typed/typed.ts';

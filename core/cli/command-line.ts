@@ -43,7 +43,7 @@ export function commandLine(): Command {
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {
     if (command.optsWithGlobals().json) chooseJson();
-    const { onSlowService } = await import('../adapters/http/slow-services.ts');
+    const { onSlowService } = await import('../adapters/http/connection/slow-services.ts');
     onSlowService((notice) => warn(english(notice)));
   });
   return program;
@@ -93,4 +93,4 @@ async function endUnparsed({ exitCode, code, message }: CommanderError, args: re
 // electron/headless.ts calls this function to load web-proxy-settings.ts.
 // headless.ts is bundled, so a direct import there would create a second copy of web-proxy-settings.ts.
 // The commands would not see settings that were made in the second copy.
-export const webProxySettings = () => import('../adapters/http/web-proxy-settings.ts');
+export const webProxySettings = () => import('../adapters/http/connection/web-proxy-settings.ts');

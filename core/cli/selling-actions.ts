@@ -7,7 +7,7 @@ import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { withAnswer } from '../dataset/import/answers.ts';
-import { answersForLater } from '../dataset/import/column-units.ts';
+import { answersForLater } from '../dataset/import/columns/units.ts';
 import type { Reading } from '../dataset/import/reading.ts';
 import { stepOf } from '../dataset/table/rounding.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';

@@ -4,12 +4,12 @@
  * The module also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
  */
 
-import { RateLimiter } from '../../core/adapters/http/rate-limiter.ts';
+import { RateLimiter } from '../../core/adapters/http/server/rate-limiter.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { type Sentence, say } from '../../core/base/sentence.ts';
 import { plainFileName } from '../../core/base/visible-text.ts';
-import { isNamedAsData } from '../../core/dataset/import/file-names.ts';
+import { isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
 import { sideOfStep, type TradeStep } from '../../core/version-1/market.ts';
 import { type Answer, type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import { answerOf } from '../link.ts';

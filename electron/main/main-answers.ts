@@ -6,7 +6,7 @@ import { writeFileAtomically } from '../../core/adapters/system/atomic-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { utf8 } from '../../core/base/bytes.ts';
 import { say } from '../../core/base/sentence.ts';
-import { dataEndings } from '../../core/dataset/import/file-names.ts';
+import { dataEndings } from '../../core/dataset/import/formats/file-names.ts';
 import type { RequestOf } from '../ipc-contract.ts';
 import { chosenLanguage } from '../language.ts';
 import type { AppView, SettingsView, WatchedFolderView } from '../views.ts';

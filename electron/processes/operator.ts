@@ -1,5 +1,5 @@
 /** Entry point of the operator's process. */
-import { startOperator } from './operator-service.ts';
+import { startOperator } from './operator/service.ts';
 import { runService } from './service-process.ts';
 
 runService(startOperator);

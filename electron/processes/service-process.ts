@@ -2,7 +2,7 @@
  * Runs a service in a utility process. The process waits for the `start` call, then answers calls until the main process stops it.
  * The main process sends the configuration only once, with the `start` call. The configuration includes the service's keys.
  */
-import { runProxyScriptsWith } from '../../core/adapters/http/web-proxy-settings.ts';
+import { runProxyScriptsWith } from '../../core/adapters/http/connection/web-proxy-settings.ts';
 import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';

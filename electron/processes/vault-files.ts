@@ -7,9 +7,9 @@ import type { Workplace } from '../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../core/sharing/service-ports.ts';
 import type { FirstWorkshop } from '../../core/version-1/dataset-work.ts';
 import type { Link } from '../link.ts';
-import { linkRunner } from './data-files.ts';
-import { fileWork, givenTo } from './file-work.ts';
-import { givenToTable, tableWork } from './table-work.ts';
+import { fileWork, givenTo } from './data/file-work.ts';
+import { linkRunner } from './data/files.ts';
+import { givenToTable, tableWork } from './data/table-work.ts';
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {

@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { onSlowService } from '../../core/adapters/http/slow-services.ts';
+import { onSlowService } from '../../core/adapters/http/connection/slow-services.ts';
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { english, say } from '../../core/base/sentence.ts';
@@ -22,6 +22,7 @@ import type { DatasetPlace } from '../../core/version-1/dataset-work.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
 import type { CallContext, Handlers, Link } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
+import { morePaths, path } from './data/work-shapes.ts';
 import { withRepeats } from './repeats.ts';
 import type { StartedService, Surroundings } from './service-process.ts';
 import { awaitAdmission, enrolFirst } from './vault-admission.ts';
@@ -58,7 +59,6 @@ import {
 } from './vault-people.ts';
 import { openWatched, type WatchedFiles } from './vault-watched.ts';
 import { goOn, type Shown, topicsOf, workId, workOf } from './vault-work.ts';
-import { morePaths, path } from './work-shapes.ts';
 
 const configShape = z.strictObject({
   home: path,

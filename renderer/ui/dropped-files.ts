@@ -1,6 +1,6 @@
 /** Tells the main process which files the user has dropped. If the user drops a folder, this code searches the folder for data files. */
 import { type DirectoryDropItem, type DropItem, isDirectoryDropItem, isFileDropItem } from 'react-aria-components';
-import { isNamedAsData } from '../../core/dataset/import/file-names.ts';
+import { isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
 import { say } from '../../electron/language.ts';
 import type { FileView } from '../../electron/views.ts';
 import { CallError, dropFile } from '../api/client.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
-import type { AuthorityOperatorClient } from '../../core/adapters/http/authority-client.ts';
+import type { AuthorityOperatorClient } from '../../core/adapters/http/clients/authority.ts';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { spawnService } from '../../core/cli/service-processes.ts';

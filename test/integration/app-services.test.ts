@@ -10,7 +10,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../electron/ipc-contract.ts';
 import { type Handlers, Link, type Port } from '../../electron/link.ts';
-import { startData } from '../../electron/processes/data-service.ts';
+import { startData } from '../../electron/processes/data/service.ts';
 import { startProver } from '../../electron/processes/prover-service.ts';
 import type { StartedService } from '../../electron/processes/service-process.ts';
 import type { Notice } from '../../electron/processes/vault-notices.ts';

@@ -2,7 +2,7 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
+import { authorityConnection } from '../../core/adapters/http/clients/authority.ts';
 import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';

@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { DiskBlobStore } from '../../core/adapters/blobs/blob-store.ts';
 import { contribute as contributeToKey } from '../../core/adapters/ceremony/ceremony.ts';
 import { constraintsOf } from '../../core/adapters/ceremony/pinned-keys.ts';
-import { DiskBlobStore } from '../../core/adapters/http/blob-store.ts';
-import { CeremonyClient } from '../../core/adapters/http/ceremony-client.ts';
+import { CeremonyClient } from '../../core/adapters/http/clients/ceremony.ts';
 import { pseudonymSigner } from '../../core/adapters/http/request-signature.ts';
 import { sha256OfFile } from '../../core/adapters/proving/artifact-store.ts';
 import { assert } from '../../core/base/assert.ts';

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
-import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
+import { authorityConnection } from '../../core/adapters/http/clients/authority.ts';
 import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { assert } from '../../core/base/assert.ts';

@@ -13,7 +13,7 @@ import { sendOrder } from '../../core/adapters/chain/membership-orders.ts';
 import { isRevokedIn } from '../../core/adapters/chain/revocation-check.ts';
 import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
-import { authorityConnection } from '../../core/adapters/http/authority-client.ts';
+import { authorityConnection } from '../../core/adapters/http/clients/authority.ts';
 import { keySigner, type RequestSigner } from '../../core/adapters/http/request-signature.ts';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';

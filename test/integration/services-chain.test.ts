@@ -15,7 +15,7 @@ import { createAuthoritiesReader } from '../../core/adapters/chain/ethers-author
 import { createEthersChainReader } from '../../core/adapters/chain/ethers-chain-reader.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../core/adapters/chain/ethers-transaction-sender.ts';
-import { PkgClient } from '../../core/adapters/http/pkg-client.ts';
+import { PkgClient } from '../../core/adapters/http/clients/pkg.ts';
 import { systemClock } from '../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';

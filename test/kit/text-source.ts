@@ -1,7 +1,8 @@
 /** Reads rows from a string as if it were a file. */
-import { delimiterOf, rowsOf } from '../../core/dataset/import/layout.ts';
-import { RecordSplitter } from '../../core/dataset/import/records.ts';
-import type { RowSource } from '../../core/dataset/import/rows.ts';
+
+import { RecordSplitter } from '../../core/dataset/import/formats/records.ts';
+import { delimiterOf, rowsOf } from '../../core/dataset/import/layout/layout.ts';
+import type { RowSource } from '../../core/dataset/import/rows/rows.ts';
 
 export function textSource(text: string): RowSource {
   const delimiter = delimiterOf(text);

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { isAppError } from '../../core/base/app-error.ts';
-import { tableOf } from '../../core/dataset/import/filled-table.ts';
 import { readTable } from '../../core/dataset/import/reading.ts';
+import { tableOf } from '../../core/dataset/import/rows/filled-table.ts';
 import { commitTable } from '../../core/dataset/table/commitment.ts';
 import { textSource } from '../kit/text-source.ts';
 

@@ -15,8 +15,8 @@ import {
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
 import type { Network } from '../../sharing/network-file.ts';
-import { newAgent } from '../http/outgoing.ts';
-import { tellSlowService } from '../http/slow-services.ts';
+import { newAgent } from '../http/connection/outgoing.ts';
+import { tellSlowService } from '../http/connection/slow-services.ts';
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;

@@ -16,7 +16,7 @@ import {
   type TransactionFate,
   type TransactionSender,
 } from '../../sharing/chain.ts';
-import { connectionFault } from '../http/connection-reason.ts';
+import { connectionFault } from '../http/connection/connection-reason.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 

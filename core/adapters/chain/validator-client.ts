@@ -10,7 +10,7 @@ import { paceBlocksMax } from '../../ledger/limits.ts';
 import type { Pace } from '../../ledger/pace.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import type { NetworkAuthority } from '../../sharing/network-file.ts';
-import { ServiceConnection } from '../http/service-connection.ts';
+import { ServiceConnection } from '../http/connection/service-connection.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { systemRandom } from '../system/system-random.ts';
 

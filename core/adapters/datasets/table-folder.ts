@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
-import type { TableFacts, TableRoom } from '../../dataset/import/filled-table.ts';
+import type { TableFacts, TableRoom } from '../../dataset/import/rows/filled-table.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { cancellable } from '../import/scratch-file.ts';
 import { flushFolder, writeFileAtomically, writing } from '../system/atomic-file.ts';

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { ZipFile } from 'yazl';
 import { say } from '../../base/sentence.ts';
-import type { Zone } from '../../dataset/import/zones.ts';
+import type { Zone } from '../../dataset/import/time/zones.ts';
 import { cellText, timeWithOffset } from '../../dataset/table/csv.ts';
 import { blocksOf, type ExportedTable, onClock, zoneOf } from '../../dataset/table/exported.ts';
 import { decimalText } from '../../dataset/table/facts.ts';

@@ -1,9 +1,9 @@
 /** Reads rows from JSON and JSON Lines files. If the file contains a list of records, we read one record at a time. */
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
-import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/json-records.ts';
+import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/formats/json-records.ts';
 import { brokenJson, noRecords, noRows, rowTooLong } from '../../dataset/import/refusals.ts';
-import type { RowSource } from '../../dataset/import/rows.ts';
+import type { RowSource } from '../../dataset/import/rows/rows.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 

@@ -3,10 +3,10 @@ import { type FileMetaData, parquetMetadataAsync, type RowGroup } from 'hyparque
 import { fromHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
-import { type Row, SAMPLE_ROWS } from '../../dataset/import/layout.ts';
-import type { RowSink } from '../../dataset/import/records.ts';
+import type { RowSink } from '../../dataset/import/formats/records.ts';
+import { type Row, SAMPLE_ROWS } from '../../dataset/import/layout/layout.ts';
 import { noRows, notATable } from '../../dataset/import/refusals.ts';
-import type { RowSource } from '../../dataset/import/rows.ts';
+import type { RowSource } from '../../dataset/import/rows/rows.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 import { decodingFailure, unsupported } from './format-refusals.ts';
 import type { SourceFile } from './input-file.ts';

@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Scratch } from '../../dataset/import/scratch.ts';
+import type { Scratch } from '../../dataset/import/rows/scratch.ts';
 import { writing } from '../system/atomic-file.ts';
 import { KeyedFile } from '../system/keyed-file.ts';
 

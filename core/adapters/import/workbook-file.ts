@@ -2,10 +2,10 @@
 
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
-import { decimalMarkOf } from '../../dataset/import/decimal-marks.ts';
-import { SAMPLE_ROWS } from '../../dataset/import/layout.ts';
+import { decimalMarkOf } from '../../dataset/import/columns/decimal-marks.ts';
+import { SAMPLE_ROWS } from '../../dataset/import/layout/layout.ts';
 import { noRows, noSheet } from '../../dataset/import/refusals.ts';
-import type { RowSource } from '../../dataset/import/rows.ts';
+import type { RowSource } from '../../dataset/import/rows/rows.ts';
 import type { SourceFile } from './input-file.ts';
 import type { NumberMark } from './typed-numbers.ts';
 import { type Archive, withArchive } from './workbook/archive.ts';

@@ -12,9 +12,9 @@ import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { answerRpc, type RpcGuest, type RpcHandler, type RpcSession, refuseRpc, rpcErrorCodes } from '../../ledger/json-rpc.ts';
 import { requestBytesMax, webSocketBufferedBytesMax, webSocketsMax } from '../../ledger/limits.ts';
-import { boundConnections, defaultHttpLimits, type ListenAddress } from '../http/http-service.ts';
-import { networkOf, RateLimiter } from '../http/rate-limiter.ts';
-import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../http/service-certificate.ts';
+import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../http/certificates/service-certificate.ts';
+import { boundConnections, defaultHttpLimits, type ListenAddress } from '../http/server/http-service.ts';
+import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
 import { systemClock } from '../system/system-clock.ts';
 import { Guests } from './guests.ts';
 

@@ -15,7 +15,7 @@ import { say } from '../../base/sentence.ts';
 import type { ProofOptions } from '../../proofs/proof.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { answersOf, type TransferOptions } from '../../sharing/service-ports.ts';
-import type { ProxyClient } from '../http/proxy-client.ts';
+import type { ProxyClient } from '../http/clients/proxy.ts';
 import { writing } from '../system/atomic-file.ts';
 import type { ArtifactFile } from './built-artifacts.ts';
 import type { ProvingFiles } from './prover.ts';

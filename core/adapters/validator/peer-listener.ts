@@ -6,7 +6,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { createServer, type SecureContextOptions, type Server, type TLSSocket } from 'node:tls';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
-import { networkOf, type RateLimit, RateLimiter } from '../http/rate-limiter.ts';
+import { networkOf, type RateLimit, RateLimiter } from '../http/server/rate-limiter.ts';
 import { type PeerFault, type PeerFaultCode, peerFault } from './peer-faults.ts';
 
 export interface ListenerLimits {

@@ -10,7 +10,7 @@ import { connect, type SecureContextOptions, type TLSSocket } from 'node:tls';
 import type { Hex } from '../../base/bytes.ts';
 import { type RateLimit, TokenBucket } from '../../base/token-bucket.ts';
 import type { Envelope } from '../../consensus/runtime.ts';
-import { networkOf, RateLimiter } from '../http/rate-limiter.ts';
+import { networkOf, RateLimiter } from '../http/server/rate-limiter.ts';
 import {
   type Allowance,
   inboundRate,

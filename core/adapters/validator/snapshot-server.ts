@@ -10,7 +10,7 @@ import type { Message, SnapshotMessage, SnapshotQuestion } from '../../consensus
 import { decodeHeadRecord } from '../../ledger/head-record.ts';
 import { pastBlocks, statePart } from '../../ledger/ledger-copy.ts';
 import { headKey, type LedgerStore, type StoreView } from '../../ledger/ledger-store.ts';
-import { RateLimiter } from '../http/rate-limiter.ts';
+import { RateLimiter } from '../http/server/rate-limiter.ts';
 
 /** The pause after a reply is nine times as long as the work on that reply, so snapshots use a tenth of the validator's time. */
 const restShare = 9;

@@ -1,8 +1,8 @@
 /** The user's answers to questions about how to read a file. The answers resolve ambiguities and override detected settings. */
 import { z } from 'zod';
-import { rangeOf } from './range.ts';
-import { TimeScanner } from './times.ts';
-import { Zone } from './zones.ts';
+import { rangeOf } from './layout/range.ts';
+import { TimeScanner } from './time/times.ts';
+import { Zone } from './time/zones.ts';
 
 export const encodings = [
   'utf-8',

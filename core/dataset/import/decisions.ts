@@ -1,14 +1,14 @@
 /** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { classOf, looksLikeTime } from './cell-class.ts';
-import { zoneQuestions } from './doubtful-zone.ts';
-import type { Layout } from './layout.ts';
-import type { Plan, RowNotes } from './rows.ts';
-import type { TimePlan } from './time-columns.ts';
-import { type DateOrder, isoTime } from './times.ts';
-import type { ZoneClock } from './zone-clock.ts';
-import type { Zone } from './zones.ts';
+import { classOf, looksLikeTime } from './columns/cell-class.ts';
+import type { Layout } from './layout/layout.ts';
+import type { Plan, RowNotes } from './rows/rows.ts';
+import type { TimePlan } from './time/columns.ts';
+import { zoneQuestions } from './time/doubtful-zone.ts';
+import { type DateOrder, isoTime } from './time/times.ts';
+import type { ZoneClock } from './time/zone-clock.ts';
+import type { Zone } from './time/zones.ts';
 
 /** An ambiguity that only the user can resolve. */
 export interface Question {

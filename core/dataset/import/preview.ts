@@ -1,12 +1,12 @@
 /** Builds the import preview. It shows the first rows and the rows that have a problem, with the kind of each cell. */
 
-import { isMissingMark } from './cell-class.ts';
-import { toNumber } from './column-summary.ts';
-import type { Row } from './layout.ts';
-import { parseNumber } from './numbers.ts';
+import { isMissingMark } from './columns/cell-class.ts';
+import { parseNumber } from './columns/numbers.ts';
+import { toNumber } from './columns/summary.ts';
+import type { Row } from './layout/layout.ts';
 import type { ColumnRecipe, Reading } from './reading.ts';
-import { markOf } from './rows.ts';
-import { TimeReader } from './time-reader.ts';
+import { markOf } from './rows/rows.ts';
+import { TimeReader } from './time/reader.ts';
 
 /** `odd` means an invalid time, or a text in a mostly numeric column. */
 export type CellKind = 'time' | 'number' | 'text' | 'missing' | 'odd';

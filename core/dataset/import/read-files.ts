@@ -2,13 +2,13 @@
 
 import { isAppError } from '../../base/app-error.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { joinedRows, type NamedSource, named } from './joined-rows.ts';
+import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
+import { type FoundTable, TableFinder } from './layout/table-finder.ts';
+import { chosenTables, tablesIn } from './layout/tables.ts';
 import { type Reading, readTable } from './reading.ts';
-import { planOf, type RowSource } from './rows.ts';
-import type { WithScratch } from './scratch.ts';
-import { sideBySideRows, sidesOf, timesDiffer } from './side-by-side.ts';
-import { type FoundTable, TableFinder } from './table-finder.ts';
-import { chosenTables, tablesIn } from './tables.ts';
+import { joinedRows, type NamedSource, named } from './rows/joined-rows.ts';
+import { planOf, type RowSource } from './rows/rows.ts';
+import type { WithScratch } from './rows/scratch.ts';
 
 /** Reads the files as one table. Passes on the errors of `readTable`, `chosenTables` and `joinedRows`. */
 export async function readFiles(

@@ -5,9 +5,15 @@
 
 import { type Said, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from './answers.ts';
-import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './column-kinds.ts';
-import { ColumnSummary, toNumber, type Word } from './column-summary.ts';
-import { settleUnits } from './column-units.ts';
+import { describeMissing, knownOf, missingIn, oddTexts, settle, settleSeries, withUnitColumns } from './columns/kinds.ts';
+import { type NumberSummary, parseNumber, plainDecimal } from './columns/numbers.ts';
+import { outliersOf } from './columns/outliers.ts';
+import { conversionNotes, lossOf, timeLoss, timeStorage } from './columns/precision.ts';
+import { sensorOf } from './columns/series.ts';
+import type { Sketch } from './columns/sketch.ts';
+import { ColumnSummary, toNumber, type Word } from './columns/summary.ts';
+import { textQuestions } from './columns/text-questions.ts';
+import { settleUnits } from './columns/units.ts';
 import {
   columnDecisions,
   describeClock,
@@ -21,22 +27,16 @@ import {
   rowDecisions,
   wordQuestion,
 } from './decisions.ts';
-import { type NumberSummary, parseNumber, plainDecimal } from './numbers.ts';
-import { outliersOf } from './outliers.ts';
-import { conversionNotes, lossOf, timeLoss, timeStorage } from './precision.ts';
-import { ownText } from './records.ts';
-import { RowSorter } from './row-sorter.ts';
-import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows.ts';
-import { memoryScratch, type Scratch, type WithScratch } from './scratch.ts';
-import { sensorOf } from './series.ts';
-import type { Sketch } from './sketch.ts';
-import { textQuestions } from './text-questions.ts';
-import { timeQuestions } from './time-candidates.ts';
-import { TimeReader } from './time-reader.ts';
-import { type TimeOrder, TimeSummary } from './time-summary.ts';
-import { isoOffset, isoTime } from './times.ts';
-import { missingInTitles } from './titles.ts';
-import { describeZones } from './zone-hints.ts';
+import { ownText } from './formats/records.ts';
+import { missingInTitles } from './layout/titles.ts';
+import { RowSorter } from './rows/row-sorter.ts';
+import { eachRow, markOf, otherOrderOf, type Plan, planOf, type RowNotes, type RowSource } from './rows/rows.ts';
+import { memoryScratch, type Scratch, type WithScratch } from './rows/scratch.ts';
+import { timeQuestions } from './time/candidates.ts';
+import { TimeReader } from './time/reader.ts';
+import { type TimeOrder, TimeSummary } from './time/summary.ts';
+import { isoOffset, isoTime } from './time/times.ts';
+import { describeZones } from './time/zone-hints.ts';
 
 export interface ColumnReading {
   readonly name: string;

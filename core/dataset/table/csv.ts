@@ -4,8 +4,8 @@
  */
 
 import { utf8 } from '../../base/bytes.ts';
-import { isoOffset } from '../import/times.ts';
-import type { Zone } from '../import/zones.ts';
+import { isoOffset } from '../import/time/times.ts';
+import type { Zone } from '../import/time/zones.ts';
 import { blocksOf, type Cells, exportedNames, onClock, plainText, uniqueNames, zoneOf } from './exported.ts';
 import { decimalText } from './facts.ts';
 import { type Column, EMPTY, type Table } from './table.ts';

@@ -1,6 +1,6 @@
 /** Finds the cells that an export format cannot hold in its usual way, and says so in words. */
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { Zone } from '../import/zones.ts';
+import type { Zone } from '../import/time/zones.ts';
 import { startsLikeFormula } from './csv.ts';
 import { type ExportFormat, onClock, plainText, ZONE_SECONDS_MAX, zoneOf } from './exported.ts';
 import { floorDivide, powerOfTen } from './integers.ts';

@@ -1,7 +1,7 @@
 /** Prepares a table for an export: names its columns, converts the requested ones, and notes every change and loss. */
 import { type Sentence, say } from '../../base/sentence.ts';
 import { visibleLine } from '../../base/visible-text.ts';
-import { zoneNote } from '../import/doubtful-zone.ts';
+import { zoneNote } from '../import/time/doubtful-zone.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit } from '../units/spelling.ts';
 import { unitInName } from '../units/titles.ts';

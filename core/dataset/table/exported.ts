@@ -1,5 +1,5 @@
 /** Column names, row blocks and time zones for all export formats. */
-import { Zone } from '../import/zones.ts';
+import { Zone } from '../import/time/zones.ts';
 import { unitForPeople } from '../units/for-people.ts';
 import { isSameUnit, readUnit } from '../units/spelling.ts';
 import { unitInName } from '../units/titles.ts';

@@ -1,7 +1,7 @@
 /** Reads typed dates and times. */
 import type { ReadingAnswers } from '../import/answers.ts';
-import { isoTime, TimeScanner } from '../import/times.ts';
-import { offsetText, Zone } from '../import/zones.ts';
+import { isoTime, TimeScanner } from '../import/time/times.ts';
+import { offsetText, Zone } from '../import/time/zones.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
 import { readZone } from './zones.ts';
 

@@ -1,5 +1,5 @@
 /** Reads typed time zones. */
-import { offsetText, Zone } from '../import/zones.ts';
+import { offsetText, Zone } from '../import/time/zones.ts';
 import { refusal, type Typed, tidied } from './typed.ts';
 
 /** Names of three letters with one meaning. The system knows more, but it takes BST for Dhaka, AST for Alaska and ART for Cairo. */

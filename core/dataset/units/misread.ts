@@ -3,7 +3,7 @@
  * Older versions guessed both, and took a request's unit without asking.
  */
 import { type Sentence, say } from '../../base/sentence.ts';
-import { zoneNote } from '../import/doubtful-zone.ts';
+import { zoneNote } from '../import/time/doubtful-zone.ts';
 import type { Column } from '../table/table.ts';
 import { unitForPeople } from './for-people.ts';
 import { isConverted, isSameUnit, readUnit, sureSpelling } from './spelling.ts';

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyInstance } from 'fastify';
 import { z } from 'zod';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Hex, utf8 } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';

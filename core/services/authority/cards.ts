@@ -3,9 +3,9 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { addressFor } from '../../adapters/http/http-service.ts';
-import type { Destination } from '../../adapters/http/outgoing.ts';
-import { ServiceConnection } from '../../adapters/http/service-connection.ts';
+import type { Destination } from '../../adapters/http/connection/outgoing.ts';
+import { ServiceConnection } from '../../adapters/http/connection/service-connection.ts';
+import { addressFor } from '../../adapters/http/server/http-service.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';

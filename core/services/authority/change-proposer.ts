@@ -4,7 +4,7 @@
  * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 import { z } from 'zod';
-import { authorityConnection } from '../../adapters/http/authority-client.ts';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';

@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../sharing/authorities/change-document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';

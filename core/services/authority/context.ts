@@ -3,7 +3,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyRequest } from 'fastify';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';

@@ -11,7 +11,7 @@ import { nameEffect } from '../../adapters/chain/call-effects.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
-import { addressFor } from '../../adapters/http/http-service.ts';
+import { addressFor } from '../../adapters/http/server/http-service.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';

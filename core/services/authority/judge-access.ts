@@ -4,8 +4,8 @@
  * The module also signs the judge's requests to the proxies.
  */
 import { Wallet } from 'ethers';
-import { KeyCollector } from '../../adapters/http/key-collector.ts';
-import { PanelClient } from '../../adapters/http/panel-client.ts';
+import { KeyCollector } from '../../adapters/http/clients/key-collector.ts';
+import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { pseudonymSigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';

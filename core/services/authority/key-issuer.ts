@@ -3,7 +3,7 @@
  * Invariant: the authority encrypts each part for the requester. Before it sends a part, it records on disk that the part was issued.
  */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { decodeTwins } from '../../crypto/authority-encodings.ts';

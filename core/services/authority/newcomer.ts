@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RunningService } from '../../adapters/http/http-service.ts';
+import type { RunningService } from '../../adapters/http/server/http-service.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { utf8 } from '../../base/bytes.ts';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';

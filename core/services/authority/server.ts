@@ -9,9 +9,9 @@ import {
   type ListenAddress,
   type RunningService,
   startHttpService,
-} from '../../adapters/http/http-service.ts';
-import type { RateLimit } from '../../adapters/http/rate-limiter.ts';
-import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay-store.ts';
+} from '../../adapters/http/server/http-service.ts';
+import type { RateLimit } from '../../adapters/http/server/rate-limiter.ts';
+import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';

@@ -6,9 +6,9 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { authorityConnection } from '../../adapters/http/authority-client.ts';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';

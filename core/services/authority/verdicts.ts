@@ -6,8 +6,8 @@
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
-import { authorityConnection } from '../../adapters/http/authority-client.ts';
-import { PanelClient } from '../../adapters/http/panel-client.ts';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
+import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';

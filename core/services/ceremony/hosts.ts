@@ -1,6 +1,6 @@
 /** Finds the authority that hosts a ceremony, and the services that have a ceremony's files. */
-import { authorityConnection } from '../../adapters/http/authority-client.ts';
-import { CeremonyClient } from '../../adapters/http/ceremony-client.ts';
+import { authorityConnection } from '../../adapters/http/clients/authority.ts';
+import { CeremonyClient } from '../../adapters/http/clients/ceremony.ts';
 import type { RequestSigner } from '../../adapters/http/request-signature.ts';
 import type { ArtifactSource } from '../../adapters/proving/artifact-store.ts';
 import { isAppError } from '../../base/app-error.ts';

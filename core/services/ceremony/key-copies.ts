@@ -1,5 +1,5 @@
 /** Copies the files of finished ceremonies to a proxy, which serves them to the members. */
-import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
 import type { CeremonyFile } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';

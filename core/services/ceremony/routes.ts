@@ -1,7 +1,7 @@
 /** The HTTP routes of a ceremony's host (docs/formats-authorities.md, "The ceremony over HTTP"). */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { blobNameOf, sendBlob } from '../../adapters/http/blob-answer.ts';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-answer.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import type { Hex } from '../../base/bytes.ts';
 import {
   beginningSchema,

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DiskBlobStore } from '../../adapters/http/blob-store.ts';
+import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import { ArtifactStore, sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { writing } from '../../adapters/system/atomic-file.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

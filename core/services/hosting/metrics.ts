@@ -7,7 +7,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { basename, join, resolve } from 'node:path';
 import { Counter, Gauge, Registry } from '@prometheus-io/client';
-import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { OrderingStatus } from '../../adapters/validator/rbft-ordering.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';

@@ -4,9 +4,6 @@
  * A revocation therefore takes effect at once.
  */
 import type { FastifyRequest } from 'fastify';
-import { bodyBytes, takeFromRate } from '../../adapters/http/http-service.ts';
-import { type RateLimit, RateLimiter } from '../../adapters/http/rate-limiter.ts';
-import type { ReplayStore } from '../../adapters/http/replay-store.ts';
 import {
   isSignedBy,
   readSignatureClaim,
@@ -14,6 +11,9 @@ import {
   type SignableRequest,
   signatureWindowMs,
 } from '../../adapters/http/request-signature.ts';
+import { bodyBytes, takeFromRate } from '../../adapters/http/server/http-service.ts';
+import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
+import type { ReplayStore } from '../../adapters/http/server/replay-store.ts';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';

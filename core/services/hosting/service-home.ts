@@ -13,7 +13,7 @@ import { createEthersMarkets } from '../../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
-import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/http-service.ts';
+import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';

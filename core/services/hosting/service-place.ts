@@ -1,5 +1,5 @@
 /** Chooses the listen address of a service that a company adds to a network. */
-import { type CertificateFiles, readCertificate } from '../../adapters/http/service-certificate.ts';
+import { type CertificateFiles, readCertificate } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import type { ServicePlace } from './service-home.ts';

@@ -5,8 +5,8 @@
 import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../adapters/home/home-store.ts';
-import { issueCertificate, makeAuthority } from '../../adapters/http/certificate-authority.ts';
-import type { CertificatePair } from '../../adapters/http/service-certificate.ts';
+import { issueCertificate, makeAuthority } from '../../adapters/http/certificates/certificate-authority.ts';
+import type { CertificatePair } from '../../adapters/http/certificates/service-certificate.ts';
 import { AppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import { authorityCard, type NetworkAuthority } from '../../sharing/network-file.ts';

@@ -1,5 +1,5 @@
 /** Updates the network file of a running PKG or proxy. The service can therefore work with a new market without a restart. */
-import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
 

@@ -1,5 +1,5 @@
 /** Creates clients for a network's proxies. If another company runs a proxy, that proxy may have its own certificate authority. */
-import { ProxyClient } from '../../adapters/http/proxy-client.ts';
+import { ProxyClient } from '../../adapters/http/clients/proxy.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import type { PseudonymKeys } from '../../crypto/key-derivation.ts';

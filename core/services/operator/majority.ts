@@ -2,7 +2,7 @@
 import { type CallEffect, isSameEffect } from '../../adapters/chain/call-effects.ts';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
-import type { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
+import type { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';

@@ -17,9 +17,9 @@ import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/
 import { paymentReader } from '../../adapters/chain/trade-payments.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
-import { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
-import type { Destination } from '../../adapters/http/outgoing.ts';
-import { PkgClient } from '../../adapters/http/pkg-client.ts';
+import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
+import { PkgClient } from '../../adapters/http/clients/pkg.ts';
+import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { keySigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';

@@ -3,7 +3,7 @@
  * Through this connection, the operator decides on proposals and proposes contract calls.
  */
 
-import { AuthorityOperatorClient } from '../../adapters/http/authority-client.ts';
+import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';

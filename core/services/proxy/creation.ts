@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { lockFileName } from '../../adapters/home/home-lock.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
-import { addressFor } from '../../adapters/http/http-service.ts';
+import { addressFor } from '../../adapters/http/server/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
 import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';

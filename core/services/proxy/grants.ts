@@ -7,7 +7,7 @@
 
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';

@@ -5,7 +5,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { inTransaction } from '../../adapters/home/service-database.ts';
-import { bodyBytes, readJsonBody } from '../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
 import { AppError } from '../../base/app-error.ts';
 import { fromHex, toHex } from '../../base/bytes.ts';
 import { DecodeError } from '../../base/codec.ts';

@@ -7,9 +7,9 @@
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
 import { openServiceDatabase } from '../../adapters/home/service-database.ts';
-import { blobNameOf, sendBlob } from '../../adapters/http/blob-answer.ts';
-import { DiskBlobStore } from '../../adapters/http/blob-store.ts';
+import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-answer.ts';
 import {
   createHttpServer,
   defaultHttpLimits,
@@ -18,9 +18,9 @@ import {
   type RunningService,
   type ServiceLog,
   startHttpService,
-} from '../../adapters/http/http-service.ts';
-import { type RateLimit, RateLimiter } from '../../adapters/http/rate-limiter.ts';
-import { createReplayStore, replayStoreSchema } from '../../adapters/http/replay-store.ts';
+} from '../../adapters/http/server/http-service.ts';
+import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
+import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';

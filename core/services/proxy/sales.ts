@@ -6,8 +6,8 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../adapters/http/http-service.ts';
-import type { RateLimiter } from '../../adapters/http/rate-limiter.ts';
+import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../adapters/http/server/http-service.ts';
+import type { RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';

@@ -12,9 +12,9 @@ import { DatabaseSync } from 'node:sqlite';
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
-import { type BlobStore, DiskBlobStore } from '../../adapters/http/blob-store.ts';
-import type { Bucket } from '../../adapters/http/bucket-blob-store.ts';
-import type { ServiceLog } from '../../adapters/http/http-service.ts';
+import { type BlobStore, DiskBlobStore } from '../../adapters/blobs/blob-store.ts';
+import type { Bucket } from '../../adapters/blobs/bucket-blob-store.ts';
+import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { sha256OfFile } from '../../adapters/proving/artifact-store.ts';
 import { partialSuffix, writing } from '../../adapters/system/atomic-file.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
@@ -56,7 +56,7 @@ export async function bucketOf(documents: Documents): Promise<Bucket | null> {
 
 export async function openBlobs(home: string, bucket: Bucket | null, log?: ServiceLog): Promise<BlobStore> {
   if (bucket !== null) {
-    const { BucketBlobStore } = await import('../../adapters/http/bucket-blob-store.ts');
+    const { BucketBlobStore } = await import('../../adapters/blobs/bucket-blob-store.ts');
     return new BucketBlobStore(bucket, (reason) => log?.({ event: 'bucket-failed', data: { reason } }));
   }
   const disk = new DiskBlobStore(join(home, 'ciphertexts'));

@@ -9,7 +9,7 @@ import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { lockFileName } from '../../adapters/home/home-lock.ts';
 import { HomeStore, homeExists } from '../../adapters/home/home-store.ts';
-import { loopbackHosts } from '../../adapters/http/http-service.ts';
+import { loopbackHosts } from '../../adapters/http/server/http-service.ts';
 import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
 import { partialSuffix, writeFileAtomically } from '../../adapters/system/atomic-file.ts';
 import { freePorts } from '../../adapters/system/free-ports.ts';

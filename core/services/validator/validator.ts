@@ -1,7 +1,7 @@
 /** The validator service. It stores a ledger in a folder, agrees with its peers on the order of blocks, and serves Ethereum JSON-RPC. */
 
 import { setImmediate as nextEvents } from 'node:timers/promises';
-import type { ListenAddress } from '../../adapters/http/http-service.ts';
+import type { ListenAddress } from '../../adapters/http/server/http-service.ts';
 import { createEthereumjsEvm } from '../../adapters/ledger/ethereumjs-evm.ts';
 import { type JsonRpcServer, startJsonRpcServer } from '../../adapters/ledger/json-rpc-server.ts';
 import { loadLedgerCrypto } from '../../adapters/ledger/ledger-crypto.ts';

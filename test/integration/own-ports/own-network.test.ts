@@ -23,7 +23,7 @@ import { readNetworkFile } from '../../../core/sharing/network-file.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../../electron/ipc-contract.ts';
 import { Link, type Port } from '../../../electron/link.ts';
 import { startNetworkService } from '../../../electron/processes/network-service.ts';
-import { startOperator } from '../../../electron/processes/operator-service.ts';
+import { startOperator } from '../../../electron/processes/operator/service.ts';
 import type { StartedService, Surroundings } from '../../../electron/processes/service-process.ts';
 import { progressView } from '../../../electron/views.ts';
 import { cheapCost } from '../../kit/cheap-passphrase.ts';

@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { TableWorkshop } from '../../../core/adapters/datasets/table-datasets.ts';
 import type { ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { Link, type Port } from '../../../electron/link.ts';
-import { startData } from '../../../electron/processes/data-service.ts';
+import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
 import { remoteWorkplace } from '../../../electron/processes/vault-files.ts';
 

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import type { SchemaElement, TimeUnit } from 'hyparquet';
 import { DEFAULT_PARSERS, parseFloat16 } from 'hyparquet/src/convert.js';
 import { formatDecimal } from '../../../dataset/decimal.ts';
-import { isoTime } from '../../../dataset/import/times.ts';
+import { isoTime } from '../../../dataset/import/time/times.ts';
 import type { Hints } from './writer-hints.ts';
 
 /** A value of one of Parquet's physical types. INT96 and both kinds of byte array are bytes. */

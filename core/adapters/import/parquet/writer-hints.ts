@@ -2,7 +2,7 @@
 import { type Field, Type, tableFromIPC } from '@uwdata/flechette';
 import type { FileMetaData } from 'hyparquet';
 import { z } from 'zod';
-import { readOffset } from '../../../dataset/import/times.ts';
+import { readOffset } from '../../../dataset/import/time/times.ts';
 
 export interface Hints {
   /** Whether timestamps are local times. This applies only to the old types, which do not say so themselves. */

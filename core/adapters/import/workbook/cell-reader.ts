@@ -3,7 +3,7 @@ import { format as formatNumber } from 'numfmt';
 import { say } from '../../../base/sentence.ts';
 import { formatDecimal, parseDecimal } from '../../../dataset/decimal.ts';
 import type { ReadingAnswers } from '../../../dataset/import/answers.ts';
-import { isMissingMark } from '../../../dataset/import/cell-class.ts';
+import { isMissingMark } from '../../../dataset/import/columns/cell-class.ts';
 import { type NumberMark, withMark } from '../typed-numbers.ts';
 import { damaged } from './archive.ts';
 import { isTrue, unescaped, type Workbook } from './book.ts';

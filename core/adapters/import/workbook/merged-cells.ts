@@ -1,6 +1,6 @@
 /** Gives each row the text or the date of a cell that is merged over several rows. The file stores it only in the first row. */
 import { say } from '../../../base/sentence.ts';
-import type { Range } from '../../../dataset/import/range.ts';
+import type { Range } from '../../../dataset/import/layout/range.ts';
 import type { CellReader } from './cell-reader.ts';
 import { addressOf, type Cell } from './sheet.ts';
 import type { SheetNotes } from './sheet-notes.ts';

@@ -1,7 +1,7 @@
 /** Finds what a number format, such as `0.0 "kW"` or `[h]:mm`, says about the meaning of a cell's number (ECMA-376, 18.8.30 and 18.8.31). */
 import { isValidFormat, tokenize } from 'numfmt';
-import { parseNumber } from '../../../dataset/import/numbers.ts';
-import { isoOffset, TimeScanner } from '../../../dataset/import/times.ts';
+import { parseNumber } from '../../../dataset/import/columns/numbers.ts';
+import { isoOffset, TimeScanner } from '../../../dataset/import/time/times.ts';
 import { readUnit } from '../../../dataset/units/spelling.ts';
 import { nameOfCode } from '../../../dataset/units/vocabulary.ts';
 

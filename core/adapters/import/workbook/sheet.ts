@@ -1,6 +1,6 @@
 /** Streams the cells of a sheet, as they are stored. */
 import { say } from '../../../base/sentence.ts';
-import { columnOf, type Range, rangeOf } from '../../../dataset/import/range.ts';
+import { columnOf, type Range, rangeOf } from '../../../dataset/import/layout/range.ts';
 import type { SourceFile } from '../input-file.ts';
 import { type Archive, type Attributes, damaged } from './archive.ts';
 import { isCellText, isTrue } from './book.ts';

@@ -9,7 +9,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { PayloadVerdict } from '../../../adapters/datasets/received-table.ts';
-import { ProxyClient } from '../../../adapters/http/proxy-client.ts';
+import { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';

@@ -1,7 +1,7 @@
 /** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
-import { bodyBytes, readJsonBody } from '../../../adapters/http/http-service.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
 import {
   type ComparisonAnswer,
   comparisonRequestSchema,

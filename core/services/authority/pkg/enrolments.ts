@@ -6,8 +6,8 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { verifyTypedData, Wallet } from 'ethers';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody, takeFromRate } from '../../../adapters/http/http-service.ts';
-import { networkOf, type RateLimit, RateLimiter } from '../../../adapters/http/rate-limiter.ts';
+import { bodyBytes, readJsonBody, takeFromRate } from '../../../adapters/http/server/http-service.ts';
+import { networkOf, type RateLimit, RateLimiter } from '../../../adapters/http/server/rate-limiter.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, isHex, toHex } from '../../../base/bytes.ts';
 import { withoutJoiners } from '../../../base/names.ts';

@@ -5,7 +5,7 @@
  */
 
 import type { FastifyInstance } from 'fastify';
-import type { RunningService } from '../../../adapters/http/http-service.ts';
+import type { RunningService } from '../../../adapters/http/server/http-service.ts';
 import type { TransactionSender } from '../../../sharing/chain.ts';
 import type { AuthorityCard } from '../../../sharing/network-file.ts';
 import { Outbox } from '../../../sharing/outbox.ts';

@@ -10,7 +10,7 @@ import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { isNamedAsData } from '../../../dataset/import/file-names.ts';
+import { isNamedAsData } from '../../../dataset/import/formats/file-names.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Participant } from '../home/participant.ts';
 import { importPresets } from './import-presets.ts';

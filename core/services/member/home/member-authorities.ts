@@ -5,10 +5,10 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
-import { collectEnrolments } from '../../../adapters/http/enrolment-collector.ts';
-import { KeyCollector, type OnFaultyAuthority } from '../../../adapters/http/key-collector.ts';
-import { PanelClient } from '../../../adapters/http/panel-client.ts';
-import type { PkgClient } from '../../../adapters/http/pkg-client.ts';
+import { collectEnrolments } from '../../../adapters/http/clients/enrolment-collector.ts';
+import { KeyCollector, type OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
+import { PanelClient } from '../../../adapters/http/clients/panel.ts';
+import type { PkgClient } from '../../../adapters/http/clients/pkg.ts';
 import type { RequestSigner } from '../../../adapters/http/request-signature.ts';
 import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';

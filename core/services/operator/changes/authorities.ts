@@ -12,7 +12,7 @@ import { createEthersMarkets } from '../../../adapters/chain/ethers-trade.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
-import { loopbackHosts } from '../../../adapters/http/http-service.ts';
+import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { networkNameMax } from '../../../base/limits.ts';

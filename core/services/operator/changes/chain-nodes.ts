@@ -4,7 +4,7 @@
  */
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
-import { loopbackHosts } from '../../../adapters/http/http-service.ts';
+import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { CHAIN_NODES_MAX, type Network, serviceUrl } from '../../../sharing/network-file.ts';

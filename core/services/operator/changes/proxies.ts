@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
-import { loopbackHosts } from '../../../adapters/http/http-service.ts';
+import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex } from '../../../base/bytes.ts';

@@ -13,7 +13,7 @@ import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
-import { authorityConnection } from '../../../adapters/http/authority-client.ts';
+import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';

@@ -1,6 +1,6 @@
 /** Asks a network's authorities whether they can issue keys. This survey needs no passphrase. */
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
-import { authorityConnection } from '../../../adapters/http/authority-client.ts';
+import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';

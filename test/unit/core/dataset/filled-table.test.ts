@@ -1,8 +1,8 @@
 /** Checks imported tables against the rules in docs/data-and-proofs.md. */
 import { describe, expect, test } from 'vitest';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
-import { tableOf } from '../../../../core/dataset/import/filled-table.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
+import { tableOf } from '../../../../core/dataset/import/rows/filled-table.ts';
 import { EMPTY } from '../../../../core/dataset/table/table.ts';
 import { textSource } from '../../../kit/text-source.ts';
 

@@ -1,8 +1,8 @@
 /** Tests reading several files as one table. */
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
-import { joinedRows } from '../../../../core/dataset/import/joined-rows.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
+import { joinedRows } from '../../../../core/dataset/import/rows/joined-rows.ts';
 import { textSource } from '../../../kit/text-source.ts';
 
 const joined = async (...texts: string[]) =>

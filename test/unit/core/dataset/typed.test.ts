@@ -2,8 +2,8 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
-import { zoneNote, zoneQuestions } from '../../../../core/dataset/import/doubtful-zone.ts';
-import { Zone } from '../../../../core/dataset/import/zones.ts';
+import { zoneNote, zoneQuestions } from '../../../../core/dataset/import/time/doubtful-zone.ts';
+import { Zone } from '../../../../core/dataset/import/time/zones.ts';
 import { readCoins, readNumber, readWhole } from '../../../../core/dataset/typed/numbers.ts';
 import { readStart, readTime } from '../../../../core/dataset/typed/times.ts';
 import { readZone } from '../../../../core/dataset/typed/zones.ts';

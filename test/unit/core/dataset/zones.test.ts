@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { english } from '../../../../core/base/sentence.ts';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
-import { tableOf } from '../../../../core/dataset/import/filled-table.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';
-import { Zone } from '../../../../core/dataset/import/zones.ts';
+import { tableOf } from '../../../../core/dataset/import/rows/filled-table.ts';
+import { Zone } from '../../../../core/dataset/import/time/zones.ts';
 import { textSource } from '../../../kit/text-source.ts';
 
 const berlin = { zone: 'Europe/Berlin' };

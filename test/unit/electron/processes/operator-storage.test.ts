@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Link } from '../../../../electron/link.ts';
-import { storageViews } from '../../../../electron/processes/operator-storage.ts';
+import { storageViews } from '../../../../electron/processes/operator/storage.ts';
 import { paperNetwork, repeated } from '../../../kit/network-file.ts';
 
 const address = repeated('a1', 20);

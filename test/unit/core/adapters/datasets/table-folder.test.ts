@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { payloadOf, withTable, writeTableFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
-import { fillTable, type TableRoom } from '../../../../../core/dataset/import/filled-table.ts';
 import { readTable } from '../../../../../core/dataset/import/reading.ts';
+import { fillTable, type TableRoom } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { textSource } from '../../../../kit/text-source.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));

@@ -4,10 +4,10 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificate-authority.ts';
-import { type Destination, send } from '../../../../../core/adapters/http/outgoing.ts';
-import { requireReachable } from '../../../../../core/adapters/http/reachability.ts';
-import type { CertificatePair } from '../../../../../core/adapters/http/service-certificate.ts';
+import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificates/certificate-authority.ts';
+import type { CertificatePair } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
+import { type Destination, send } from '../../../../../core/adapters/http/connection/outgoing.ts';
+import { requireReachable } from '../../../../../core/adapters/http/server/reachability.ts';
 import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 
 const ours = makeAuthority();

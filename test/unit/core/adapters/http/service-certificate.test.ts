@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { connect, type SecureVersion } from 'node:tls';
 import { expect, test, vi } from 'vitest';
-import { keepCertificateFresh, readCertificate } from '../../../../../core/adapters/http/service-certificate.ts';
+import { keepCertificateFresh, readCertificate } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
 import { certificate, writeCertificate } from '../../../../kit/certificate.ts';
 import { withFolder } from '../../../../kit/ledger-network.ts';
 

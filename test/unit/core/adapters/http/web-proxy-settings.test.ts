@@ -1,7 +1,7 @@
 /** Tests a system on which a proxy auto-config (PAC) script chooses the web proxy. No test opens a connection. */
 import { expect, test, vi } from 'vitest';
-import { connectionFault } from '../../../../../core/adapters/http/connection-reason.ts';
-import { runProxyScriptsWith, systems, webProxyFor } from '../../../../../core/adapters/http/web-proxy-settings.ts';
+import { connectionFault } from '../../../../../core/adapters/http/connection/connection-reason.ts';
+import { runProxyScriptsWith, systems, webProxyFor } from '../../../../../core/adapters/http/connection/web-proxy-settings.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 
 const printed = [

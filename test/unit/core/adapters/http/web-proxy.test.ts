@@ -13,9 +13,9 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { chainFailure } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
-import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificate-authority.ts';
-import { ServiceConnection } from '../../../../../core/adapters/http/service-connection.ts';
-import { systems, webProxyFor } from '../../../../../core/adapters/http/web-proxy-settings.ts';
+import { issueCertificate, makeAuthority } from '../../../../../core/adapters/http/certificates/certificate-authority.ts';
+import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
+import { systems, webProxyFor } from '../../../../../core/adapters/http/connection/web-proxy-settings.ts';
 import { freePorts } from '../../../../../core/adapters/system/free-ports.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
@@ -75,7 +75,7 @@ test('trusts the certificate authority in SSL_CERT_FILE', () =>
   withFolder(async (folder) => {
     const SSL_CERT_FILE = join(folder, 'company.pem');
     writeFileSync(SSL_CERT_FILE, company.cert);
-    const program = `const { send } = await import('./core/adapters/http/outgoing.ts');
+    const program = `const { send } = await import('./core/adapters/http/connection/outgoing.ts');
       process.stdout.write(String((await send({ url: 'https://service.test' }, { method: 'GET' })).resume().statusCode))`;
     const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program], {
       env: { ...process.env, SSL_CERT_FILE },

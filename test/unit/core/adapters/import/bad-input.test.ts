@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { parquetWriteBuffer } from 'hyparquet-writer';
 import { afterAll, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
-import { tableOf } from '../../../../../core/dataset/import/filled-table.ts';
+import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bad-'));

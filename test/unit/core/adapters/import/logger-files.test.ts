@@ -7,7 +7,7 @@ import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { withScratchFile } from '../../../../../core/adapters/import/scratch-file.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ReadingAnswers } from '../../../../../core/dataset/import/answers.ts';
-import { tableOf } from '../../../../../core/dataset/import/filled-table.ts';
+import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 
 let folder = '';
 beforeAll(async () => {

@@ -9,8 +9,8 @@ import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { type AnswerOptions, answersIn, readingLines } from '../../../../../core/cli/reading-answers.ts';
 import { type ReadingAnswers, withAnswer, withExpectedUnits } from '../../../../../core/dataset/import/answers.ts';
-import { answersForLater } from '../../../../../core/dataset/import/column-units.ts';
-import { tableOf } from '../../../../../core/dataset/import/filled-table.ts';
+import { answersForLater } from '../../../../../core/dataset/import/columns/units.ts';
+import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'meanings-'));

@@ -8,7 +8,7 @@ import { afterAll, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import type { ReadingAnswers } from '../../../../../core/dataset/import/answers.ts';
-import { tableOf } from '../../../../../core/dataset/import/filled-table.ts';
+import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'several-tables-'));

@@ -1,6 +1,6 @@
 /** Tests the preview on the import screen. */
 import { expect, test } from 'vitest';
-import { rowsOf } from '../../../../../core/dataset/import/layout.ts';
+import { rowsOf } from '../../../../../core/dataset/import/layout/layout.ts';
 import { previewOf } from '../../../../../core/dataset/import/preview.ts';
 import { type Reading, readTable } from '../../../../../core/dataset/import/reading.ts';
 import { readUnit } from '../../../../../core/dataset/units/spelling.ts';

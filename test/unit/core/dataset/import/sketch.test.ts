@@ -1,6 +1,6 @@
 /** Tests the data for a column's sparkline (a tiny chart). Rows are grouped into buckets. Each bucket stores a minimum and a maximum. */
 import { expect, test } from 'vitest';
-import { Sketch } from '../../../../../core/dataset/import/sketch.ts';
+import { Sketch } from '../../../../../core/dataset/import/columns/sketch.ts';
 
 test('keeps the minimum and maximum of each bucket as rows are added', () => {
   const sketch = new Sketch();

@@ -2,9 +2,9 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { networkOf, RateLimiter } from '../../../../../core/adapters/http/rate-limiter.ts';
+import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
 import { pseudonymSigner, type RequestSigner, signRequest } from '../../../../../core/adapters/http/request-signature.ts';
-import { ServiceConnection } from '../../../../../core/adapters/http/service-connection.ts';
+import { networkOf, RateLimiter } from '../../../../../core/adapters/http/server/rate-limiter.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import type { ProxyClient } from '../../../../../core/adapters/http/proxy-client.ts';
+import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { type Hex, toBigEndian, toHex } from '../../../../../core/base/bytes.ts';
 import { licences, TERMS_LENGTH_MAX } from '../../../../../core/base/licences.ts';
 import { readEntries } from '../../../../../core/services/member/catalogue/reading.ts';

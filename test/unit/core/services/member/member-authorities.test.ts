@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { TypedDataEncoder } from 'ethers';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { AuthorityOperatorClient, authorityConnection } from '../../../../../core/adapters/http/authority-client.ts';
+import { AuthorityOperatorClient, authorityConnection } from '../../../../../core/adapters/http/clients/authority.ts';
 import { keySigner, pseudonymSigner } from '../../../../../core/adapters/http/request-signature.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';

@@ -276,7 +276,7 @@ describe('a proxy', () => {
 
   it("the proxy's client refuses a fragment that is not signed with the expected key of the proxy", async () => {
     const { service, trade } = await delivered();
-    const { ProxyClient } = await import('../../../../../core/adapters/http/proxy-client.ts');
+    const { ProxyClient } = await import('../../../../../core/adapters/http/clients/proxy.ts');
     const client = new ProxyClient({
       url: service.url,
       index: 2,

@@ -7,9 +7,9 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { ProxyClient } from '../../../../../core/adapters/http/proxy-client.ts';
+import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
+import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
 import { pseudonymSigner } from '../../../../../core/adapters/http/request-signature.ts';
-import { ServiceConnection } from '../../../../../core/adapters/http/service-connection.ts';
 import { systemRandom } from '../../../../../core/adapters/system/system-random.ts';
 import { type Hex, toHex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';

@@ -1,0 +1,78 @@
+/**
+ * Provides a basic connection to any authority, and a client with which an operator controls their own authority.
+ * docs/formats-authorities.md describes the routes.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import {
+  type Approval,
+  approvalListSchema,
+  approvalSchema,
+  type CallProgress,
+  proposalAnswerSchema,
+} from '../../../sharing/authorities/approvals.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { systemRandom } from '../../system/system-random.ts';
+import type { Destination } from '../connection/outgoing.ts';
+import { ServiceConnection } from '../connection/service-connection.ts';
+import type { RequestSigner } from '../request-signature.ts';
+
+const POLL_MS = 500;
+const ports = { clock: systemClock, random: systemRandom };
+
+/**
+ * Connects to one company's authority (its PKG service). The field `authority` means something else: a certificate authority (CA) for TLS.
+ * The connection trusts the company's CA. If the company has no CA of its own, the connection trusts the network's CA.
+ */
+export function authorityConnection(
+  { name, url, authority }: Pick<AuthorityCard, 'name' | 'url' | 'authority'>,
+  network?: Pick<Network, 'authority'>,
+): ServiceConnection {
+  return new ServiceConnection({ url, authority: authority ?? network?.authority, serviceName: say`authority of ${name}`, ...ports });
+}
+
+/** The client through which an operator controls their own authority. */
+export class AuthorityOperatorClient {
+  readonly connection: ServiceConnection;
+  readonly signer: RequestSigner;
+
+  constructor({ url, authority }: Destination, signer: RequestSigner) {
+    this.connection = new ServiceConnection({ url, authority, serviceName: say`PKG`, ...ports });
+    this.signer = signer;
+  }
+
+  async approvals(): Promise<Approval[]> {
+    const request = { method: 'GET', path: '/v3/approvals', signer: this.signer, answerBytesMax: 32 << 20 };
+    return (await this.connection.requestJson(request, approvalListSchema)).approvals;
+  }
+
+  /**
+   * Approves or refuses a proposal, and returns the proposal's new state.
+   * If the proposal is a contract call that now has enough approvals, this method waits until the call is final on the chain.
+   * @throws AppError `APPROVAL_UNKNOWN`, `APPROVAL_FINAL`, `CALL_REFUSED`, `CHAIN_*`
+   */
+  async decide(id: Hex, outcome: 'approved' | 'refused'): Promise<Approval> {
+    const request = { method: 'POST', path: '/v3/approvals', signer: this.signer, value: { version: 3, id, outcome } };
+    const decided = await this.connection.requestJson(request, approvalSchema);
+    if (decided.state !== 'approved' || decided.call === undefined) return decided;
+    await this.propose(decided.call);
+    return (await this.approvals()).find((approval) => approval.id === id) ?? decided;
+  }
+
+  /**
+   * Approves a contract call. If a majority of the authorities approves the call, this method waits until the call is final on the chain.
+   * Otherwise the method returns once all other authorities have been asked for their approval.
+   * @throws AppError `CALL_REFUSED`, `CHAIN_*`
+   */
+  async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
+    const request = { method: 'POST', path: '/v3/proposals', signer: this.signer, value: { version: 3, call, support }, signal };
+    for (;;) {
+      const { progress } = await this.connection.requestJson(request, proposalAnswerSchema);
+      if (progress !== null) return progress;
+      await delay(POLL_MS);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/** The client for an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
+import { createReadStream } from 'node:fs';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { z } from 'zod';
+import type { Hex } from '../../../base/bytes.ts';
+import { say, sentenceOf } from '../../../base/sentence.ts';
+import { CEREMONY_CHUNK_BYTES, type CeremonyWatch, type HostAnswer, hostAnswerSchema, progressSchema } from '../../../sharing/ceremony.ts';
+import type { ArtifactSource } from '../../proving/artifact-store.ts';
+import type { ArtifactFile } from '../../proving/built-artifacts.ts';
+import { downloadFile } from '../connection/resumable-download.ts';
+import type { ServiceConnection } from '../connection/service-connection.ts';
+import type { RequestSigner } from '../request-signature.ts';
+
+const POLL_MS = 500;
+
+export class CeremonyClient implements ArtifactSource {
+  readonly #connection: ServiceConnection;
+  readonly #signer: RequestSigner | undefined;
+
+  /** Without a signer, only `info` and `downloadArtifact` work. */
+  constructor(connection: ServiceConnection, signer?: RequestSigner) {
+    this.#connection = connection;
+    this.#signer = signer;
+  }
+
+  info(signal?: AbortSignal): Promise<HostAnswer> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v3/ceremony', signal }, hostAnswerSchema);
+  }
+
+  downloadArtifact(file: Parameters<ArtifactSource['downloadArtifact']>[0]): Promise<void> {
+    return downloadFile(this.#connection, { ...file, path: `/v3/ceremony/files/${file.sha256.slice(2)}` });
+  }
+
+  post<Value>(route: string, schema: z.ZodType<Value>, value: object = {}): Promise<Value> {
+    return this.#connection.requestJson({ method: 'POST', path: `/v3/ceremony/${route}`, signer: this.#signer, value }, schema);
+  }
+
+  /** Starts a step of the ceremony, and repeats the request until the hosting authority reports that the step is complete. */
+  async complete(route: string, value: object = {}, { signal, onProgress }: CeremonyWatch = {}): Promise<void> {
+    for (;;) {
+      signal?.throwIfAborted();
+      const progress = await this.post(route, progressSchema, value);
+      if (progress === null) return;
+      onProgress?.(sentenceOf(progress.step), progress.fraction);
+      await wait(POLL_MS);
+    }
+  }
+
+  async upload(token: Hex, files: readonly ArtifactFile[], { signal, onProgress }: CeremonyWatch): Promise<void> {
+    const headers = { 'content-type': 'application/offset+octet-stream', authorization: `Bearer ${token}` };
+    const total = files.reduce((sum, { bytes }) => sum + bytes, 0);
+    let sent = 0;
+    for (const [position, { path }] of files.entries()) {
+      const start = sent;
+      for await (const body of createReadStream(path, { highWaterMark: CEREMONY_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
+        await this.#connection.request({ method: 'PUT', path: `/v3/ceremony/uploads/${position}/${sent - start}`, headers, body, signal });
+        sent += body.length;
+        onProgress?.(say`Uploading the files`, sent / total);
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/** Sends the same request to all authorities in parallel. */
+import { type AppError, isAppError } from '../../../base/app-error.ts';
+import type { Panel, PanelAnswers, PanelMember } from '../../../sharing/authorities/panel.ts';
+import type { Network } from '../../../sharing/network-file.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { systemRandom } from '../../system/system-random.ts';
+import { PkgClient } from './pkg.ts';
+
+/**
+ * How long we keep waiting for the remaining authorities after enough have answered.
+ * Without this wait, we would never check a slow authority's answers, and would not notice if they were false.
+ */
+const GRACE_MS = 500;
+
+export class PanelClient {
+  readonly panel: Panel;
+  readonly network: Network;
+
+  constructor(network: Network, panel: Panel) {
+    this.network = network;
+    this.panel = panel;
+  }
+
+  clientOf({ url, authority, name, account }: PanelMember): PkgClient {
+    const { chain, contracts } = this.network;
+    const network = { chainId: BigInt(chain.chainId), entityRegistry: contracts.entityRegistry, enrolmentAddress: account };
+    const company = this.panel.size > 1 ? name : undefined;
+    return new PkgClient({ url, authority, company, network, clock: systemClock, random: systemRandom });
+  }
+
+  /**
+   * Sends a request to every authority. Returns when all have answered, or at the latest `graceMs` after `isEnough` first returns true.
+   * By default, `isEnough` returns true once a majority has answered successfully.
+   */
+  async ask<Value>(
+    request: (client: PkgClient, member: PanelMember, signal: AbortSignal) => Promise<Value>,
+    isEnough = (values: readonly Value[]) => values.length >= this.panel.threshold,
+    graceMs = GRACE_MS,
+  ): Promise<PanelAnswers<Value>> {
+    const [values, failures] = [new Map<PanelMember, Value>(), new Map<PanelMember, AppError>()];
+    const ended = new AbortController();
+    let grace: NodeJS.Timeout | undefined;
+    const askOne = async (member: PanelMember) => {
+      try {
+        values.set(member, await request(this.clientOf(member), member, ended.signal));
+        if (isEnough([...values.values()])) grace ??= setTimeout(() => ended.abort(), graceMs);
+      } catch (error) {
+        if (isAppError(error)) failures.set(member, error);
+        else if (error !== ended.signal.reason) throw error;
+      }
+    };
+    try {
+      await Promise.all(this.panel.members.map(askOne));
+      return { values, failures };
+    } finally {
+      clearTimeout(grace);
+      ended.abort();
+    }
+  }
+}

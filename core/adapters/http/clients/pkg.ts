@@ -1,0 +1,261 @@
+/** A client of the PKG (docs/formats-http.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
+
+import { TypedDataEncoder, Wallet } from 'ethers';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { fromHex, type Hex, isHex, toHex } from '../../../base/bytes.ts';
+import { DecodeError } from '../../../base/codec.ts';
+import { withoutJoiners } from '../../../base/names.ts';
+import type { Clock, Random } from '../../../base/ports.ts';
+import { say } from '../../../base/sentence.ts';
+import { checkIdentityKey } from '../../../crypto/identity-encryption.ts';
+import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
+import { openBox } from '../../../crypto/message-box.ts';
+import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
+import type { IdentityKey, PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import { decodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
+import { signerOf } from '../../../sharing/authorities/calls.ts';
+import { type KeyPartAnswer, type KeyPartRequest, keyPartAnswerSchema } from '../../../sharing/authorities/key-part-messages.ts';
+import { contractDomain, enrolmentTypes, type Pseudonym, possessionTypes, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import {
+  type Applicant,
+  type ApplicationList,
+  type ApplicationStatus,
+  applicantSchema,
+  applicationListSchema,
+  applicationStatusSchema,
+  type DecisionRequest,
+  enrolmentsAnswerSchema,
+  identityKeyAnswerSchema,
+  identityKeyLabel,
+  type PkgInfo,
+  type PseudonymList,
+  pkgInfoSchema,
+  pkgMessagesVersion,
+  pseudonymListSchema,
+  type RevocationList,
+  revocationListSchema,
+} from '../../../sharing/pkg-messages.ts';
+import {
+  type ComparisonAnswer,
+  comparisonAnswerSchema,
+  type JudgementAnswer,
+  judgementAnswerSchema,
+  tradeMessagesVersion,
+} from '../../../sharing/trade/messages.ts';
+import type { Destination } from '../connection/outgoing.ts';
+import { ServiceConnection } from '../connection/service-connection.ts';
+import { pseudonymSigner, type RequestSigner } from '../request-signature.ts';
+
+interface PkgClientOptions extends Destination {
+  /** The trusted values from the network file. */
+  readonly network: { readonly chainId: bigint; readonly entityRegistry: Hex; readonly enrolmentAddress: Hex };
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly timeoutMs?: number;
+  /** The company's name, for use in error messages. Set it only if the network has several authorities. */
+  readonly company?: string | undefined;
+}
+
+export class PkgClient {
+  readonly #connection: ServiceConnection;
+  readonly #network: PkgClientOptions['network'];
+
+  constructor(options: PkgClientOptions) {
+    const { url, authority, clock, random, timeoutMs, network, company } = options;
+    this.#network = network;
+    this.#connection = new ServiceConnection({
+      url,
+      authority,
+      serviceName: company === undefined ? say`PKG` : say`authority of ${company}`,
+      clock,
+      random,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    });
+  }
+
+  async info(signal?: AbortSignal): Promise<PkgInfo> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
+  }
+
+  /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */
+  async apply(applicant: RequestSigner, application: Applicant, signal?: AbortSignal): Promise<ApplicationStatus> {
+    const send = (details: Applicant) =>
+      this.#connection.requestJson(
+        { method: 'POST', path: '/v1/applications', value: { version: pkgMessagesVersion, ...details }, signer: applicant, signal },
+        applicationStatusSchema,
+      );
+    const plain = { ...application, name: withoutJoiners(application.name), contact: withoutJoiners(application.contact) };
+    if (plain.name === application.name && plain.contact === application.contact) return send(application);
+    return send(application).catch((error: unknown) => {
+      // An older PKG refuses zero-width joiners.
+      if (!isAppError(error, 'REQUEST_MALFORMED')) throw error;
+      return send(plain);
+    });
+  }
+
+  async application(applicant: RequestSigner, applicationId: Hex, signal?: AbortSignal): Promise<ApplicationStatus> {
+    return this.#connection.requestJson(
+      { method: 'GET', path: `/v1/applications/${applicationId}`, signer: applicant, signal },
+      applicationStatusSchema,
+    );
+  }
+
+  /** Returns the details that the signer gave in their application for membership. */
+  async applicant(signer: RequestSigner): Promise<Applicant> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v3/applicant', signer }, applicantSchema);
+  }
+
+  /** Lists all applications with the applicants' real names. Only the operator may call this. */
+  async applications(operator: RequestSigner): Promise<ApplicationList['applications']> {
+    const request = { method: 'GET', path: '/v1/applications', signer: operator, answerBytesMax: 32 << 20 };
+    return (await this.#connection.requestJson(request, applicationListSchema)).applications;
+  }
+
+  /** Sends the operator's decision on an application. */
+  async decide(operator: RequestSigner, applicationId: Hex, decision: Omit<DecisionRequest, 'version'>): Promise<ApplicationStatus> {
+    return this.#connection.requestJson(
+      {
+        method: 'POST',
+        path: `/v1/applications/${applicationId}/decision`,
+        value: { version: pkgMessagesVersion, ...decision },
+        signer: operator,
+      },
+      applicationStatusSchema,
+    );
+  }
+
+  /** Returns a map from each member's application id to that member's pseudonyms. Only the operator may call this. */
+  async pseudonyms(operator: RequestSigner): Promise<PseudonymList['pseudonyms']> {
+    const request = { method: 'GET', path: '/v2/pseudonyms', signer: operator, answerBytesMax: 32 << 20 };
+    return (await this.#connection.requestJson(request, pseudonymListSchema)).pseudonyms;
+  }
+
+  /**
+   * Returns a signed revocation for each pseudonym of each revoked member. The caller can send these revocations to the chain.
+   * Only the operator may call this.
+   */
+  async revocations(operator: RequestSigner): Promise<RevocationList['revocations']> {
+    const request = { method: 'GET', path: '/v1/revocations', signer: operator, answerBytesMax: 32 << 20 };
+    return (await this.#connection.requestJson(request, revocationListSchema)).revocations;
+  }
+
+  /** Returns how much two datasets have in common. Returns null while the comparison is still running. Only the operator may call this. */
+  async comparison(operator: RequestSigner, datasets: readonly [Hex, Hex]): Promise<ComparisonAnswer['comparison']> {
+    const value = { version: tradeMessagesVersion, datasets };
+    const request = { method: 'POST', path: '/v2/comparisons', value, signer: operator };
+    return (await this.#connection.requestJson(request, comparisonAnswerSchema)).comparison;
+  }
+
+  /** Returns the judge's findings on an offer. Returns null while the judge is still checking. Only the operator may call this. */
+  async judgement(operator: RequestSigner, offerId: bigint, decide: boolean): Promise<JudgementAnswer['judgement']> {
+    const value = { version: tradeMessagesVersion, offerId: offerId.toString(), decide };
+    const request = { method: 'POST', path: '/v2/judgements', value, signer: operator };
+    return (await this.#connection.requestJson(request, judgementAnswerSchema)).judgement;
+  }
+
+  /**
+   * Enrols new pseudonyms. The request proves that the applicant holds the private key of each pseudonym's account.
+   * This method then checks that the PKG's enrolment account has signed exactly the requested pseudonyms.
+   * @throws AppError `PKG_ENROLMENT_INVALID`, `PKG_*`
+   */
+  async enrol(
+    applicant: RequestSigner,
+    applicationId: Hex,
+    pseudonyms: readonly { readonly keys: PseudonymKeys; readonly roles: number }[],
+    { expiry, signal }: { readonly expiry?: number | undefined; readonly signal?: AbortSignal } = {},
+  ): Promise<SignedEnrolment[]> {
+    const applicantKey = toHex(applicant.key.publicKey);
+    const { chainId, entityRegistry } = this.#network;
+    const wanted: (Pseudonym & { possession: Hex })[] = [];
+    for (const { keys, roles } of pseudonyms) {
+      const pseudonym: Pseudonym = {
+        pseudonym: keys.account.address,
+        requestKey: toHex(keys.requestKey.publicKey),
+        messageKey: toHex(keys.messageKey.publicKey),
+        roles,
+      };
+      const possession = await new Wallet(toHex(keys.account.privateKey)).signTypedData(
+        contractDomain(chainId, entityRegistry),
+        possessionTypes,
+        {
+          ...pseudonym,
+          applicant: applicantKey,
+        },
+      );
+      wanted.push({ ...pseudonym, possession: possession as Hex });
+    }
+    const { enrolments } = await this.#connection.requestJson(
+      {
+        method: 'POST',
+        path: '/v1/enrolments',
+        value: { version: pkgMessagesVersion, applicationId, pseudonyms: wanted, expiry },
+        signal,
+        signer: applicant,
+      },
+      enrolmentsAnswerSchema,
+    );
+    const good = enrolments.length === wanted.length && enrolments.every((entry, position) => this.#isEnrolmentOf(entry, wanted[position]));
+    if (good) return enrolments;
+    throw new AppError('PKG_ENROLMENT_INVALID', {
+      what: "The PKG sent an enrolment that does not match the requested pseudonym, or that the network's enrolment account did not sign.",
+      consequence: 'It was not used and not sent to the chain.',
+      remedy: 'Check that the network file belongs to this PKG. If it does, tell the operator of the network.',
+    });
+  }
+
+  #isEnrolmentOf(entry: SignedEnrolment, wanted: Pseudonym | undefined): boolean {
+    const { enrolment, signature } = entry;
+    if (wanted === undefined) return false;
+    const { chainId, entityRegistry, enrolmentAddress } = this.#network;
+    const same = (['pseudonym', 'requestKey', 'messageKey', 'roles'] as const).every((field) => enrolment[field] === wanted[field]);
+    if (!same || enrolment.secretCommitment !== '0') return false;
+    const digest = TypedDataEncoder.hash(contractDomain(chainId, entityRegistry), enrolmentTypes, enrolment) as Hex;
+    return signerOf(digest, signature) === enrolmentAddress;
+  }
+
+  /**
+   * Fetches the private key of an identity, and checks the key against the public parameters.
+   * The chain must show that the identity belongs to the pseudonym in `keys`.
+   * @throws AppError `PKG_KEY_INVALID`, `PKG_IDENTITY_*`, `REQUEST_*`, `SERVICE_*`
+   */
+  async identityKey(
+    keys: PseudonymKeys,
+    identity: string,
+    scheme: { readonly engine: PairingEngine; readonly parameters: PublicParameters },
+  ): Promise<IdentityKey> {
+    const answer = await this.#connection.requestJson(
+      { method: 'POST', path: '/v1/identity-keys', value: { version: pkgMessagesVersion, identity }, signer: pseudonymSigner(keys) },
+      identityKeyAnswerSchema,
+    );
+    const plaintext =
+      answer.identity === identity && isHex(answer.box)
+        ? await openBox(keys.messageKey, identityKeyLabel(identity), fromHex(answer.box))
+        : null;
+    const key = plaintext === null ? null : decodedKey(scheme.engine, plaintext);
+    if (key !== null && checkIdentityKey(scheme.engine, scheme.parameters, identity, key)) return key;
+    throw keyInvalid();
+  }
+
+  /** Asks for this authority's part of a key. The caller decrypts and checks the part. */
+  async keyPart(signer: RequestSigner, value: KeyPartRequest, signal?: AbortSignal): Promise<KeyPartAnswer> {
+    return this.#connection.requestJson({ method: 'POST', path: '/v3/key-parts', value, signer, signal }, keyPartAnswerSchema);
+  }
+}
+
+export function keyInvalid(): AppError {
+  return new AppError('PKG_KEY_INVALID', {
+    what: 'The key from the PKG does not match this identity and the public parameters of the network.',
+    consequence: 'It was thrown away; no money was put at risk.',
+    remedy: 'Try again. If the error repeats, the PKG is using the wrong master secret. Tell the operator of the network.',
+  });
+}
+
+/** Decodes a key or a key part. Returns null if it is malformed. */
+export function decodedKey(engine: PairingEngine, bytes: Uint8Array): IdentityKey | null {
+  try {
+    return decodeIdentityKey(engine, bytes);
+  } catch (error) {
+    if (error instanceof DecodeError) return null;
+    throw error;
+  }
+}

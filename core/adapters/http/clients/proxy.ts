@@ -1,0 +1,299 @@
+/**
+ * A client of one proxy (docs/formats-http.md, "Proxy over HTTP").
+ * The client verifies the proxy's signatures with the proxy's public key from the network file.
+ */
+import { AppError } from '../../../base/app-error.ts';
+import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import type { Clock, Random } from '../../../base/ports.ts';
+import { english, type Sentence, say } from '../../../base/sentence.ts';
+import {
+  type DeletionReceipt,
+  deletionReceiptSchema,
+  isFragmentSignedBy,
+  isReceiptSignedBy,
+  type ProxyInfo,
+  proxyInfoSchema,
+  proxyMessagesVersion,
+  type SignedFragment,
+  signedFragmentSchema,
+  storedGrantSchema,
+  storedHeaderSchema,
+  uploadIdOf,
+} from '../../../sharing/proxy-messages.ts';
+import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
+import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../../sharing/trade/messages.ts';
+import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
+import type { Destination } from '../connection/outgoing.ts';
+import { downloadFile } from '../connection/resumable-download.ts';
+import { uploadFile } from '../connection/resumable-upload.ts';
+import { ServiceConnection } from '../connection/service-connection.ts';
+import type { RequestSigner } from '../request-signature.ts';
+
+interface ProxyClientOptions extends Destination {
+  /** This proxy's number, as shown to the user. The first proxy has the number 1. */
+  readonly index: number;
+  /** The proxy's public Ed25519 key, from the network file. */
+  readonly signingKey: Hex;
+  /** The pseudonym that signs requests. Without a signer, only `info`, `account` and `downloadArtifact` work. */
+  readonly signer?: RequestSigner;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly timeoutMs?: number;
+}
+
+/** A file to download. `bytes` and `sha256` are trusted, because they come from the chain or the network file. */
+interface FileRequest {
+  readonly sha256: Hex;
+  readonly bytes: number;
+  readonly destination: string;
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
+}
+
+export class ProxyClient {
+  readonly #connection: ServiceConnection;
+  readonly #options: ProxyClientOptions;
+
+  constructor(options: ProxyClientOptions) {
+    const { url, authority, index, clock, random, timeoutMs } = options;
+    this.#options = options;
+    this.#connection = new ServiceConnection({
+      url,
+      authority,
+      serviceName: say`storage node ${index}`,
+      clock,
+      random,
+      ...(timeoutMs === undefined ? {} : { timeoutMs }),
+    });
+  }
+
+  async info(signal?: AbortSignal): Promise<ProxyInfo> {
+    return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, proxyInfoSchema);
+  }
+
+  /**
+   * Returns the account that signs the proxy's receipts.
+   * @throws AppError `PROXY_SIGNATURE_INVALID` if the answer comes from a different proxy than expected
+   */
+  async account(): Promise<Hex> {
+    const { account, signingKey } = await this.#connection.requestJson({ method: 'GET', path: '/v2/info' }, tradeProxyInfoSchema);
+    if (signingKey !== this.#options.signingKey) throw this.#unsigned(say`account`);
+    return account;
+  }
+
+  /**
+   * Uploads a ciphertext, or resumes an earlier upload. Returns at once if the proxy already has the file.
+   * @throws AppError `PROXY_QUOTA_EXCEEDED`, `PROXY_STORAGE_FULL`, `PROXY_UPLOAD_DIGEST_MISMATCH`, `REQUEST_*`, `SERVICE_*`
+   */
+  async uploadCiphertext(file: {
+    readonly path: string;
+    readonly sha256: Hex;
+    readonly bytes: number;
+    readonly signal?: AbortSignal;
+    readonly onProgress?: (bytesDone: number, bytesTotal: number) => void;
+  }): Promise<void> {
+    const signer = this.#signer();
+    const { path, sha256, bytes, signal, onProgress } = file;
+    try {
+      await uploadFile(this.#connection, {
+        file: path,
+        sha256,
+        bytes,
+        uploadId: uploadIdOf(signer.keyId, sha256),
+        signer,
+        signal,
+        onProgress,
+      });
+    } catch (error) {
+      // The proxy already has the file, from an earlier attempt or from another owner. The proxy now also keeps the file for this owner.
+      if (error instanceof AppError && error.code === 'PROXY_CIPHERTEXT_EXISTS') return;
+      throw error;
+    }
+    if (!(await this.hasCiphertext(sha256))) throw this.#connection.malformed(say`it accepted the whole file but does not have it`);
+  }
+
+  async hasCiphertext(sha256: Hex): Promise<boolean> {
+    const answer = await this.#connection.exchange({ method: 'HEAD', path: ciphertextPath(sha256), signer: this.#signer() });
+    if (answer.status === 200) return true;
+    if (answer.status === 404) return false;
+    // A HEAD response has no body, so repeat the request as GET to learn the error.
+    await this.#connection.request({
+      method: 'GET',
+      path: ciphertextPath(sha256),
+      headers: { range: 'bytes=0-0' },
+      signer: this.#signer(),
+    });
+    return true;
+  }
+
+  /** Downloads a ciphertext, or resumes an earlier attempt. @throws AppError `DOWNLOAD_HASH_MISMATCH`, `NOT_FOUND`, … */
+  async downloadCiphertext(file: FileRequest): Promise<void> {
+    await downloadFile(this.#connection, { ...file, path: ciphertextPath(file.sha256), signer: this.#signer() });
+  }
+
+  /** Downloads one of the network's proving keys or circuits. This request needs no signature from a pseudonym. */
+  async downloadArtifact(file: FileRequest): Promise<void> {
+    await downloadFile(this.#connection, { ...file, path: `/v1/keys/${file.sha256.slice(2)}` });
+  }
+
+  /**
+   * Stores an encoded header and its source context at the proxy. `headerHash` is the hash of both together.
+   * The source context ties the header to one dataset (docs/formats.md, "Contexts").
+   */
+  async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
+    await this.#connection.sendJson({
+      method: 'PUT',
+      path: `/v1/headers/${headerHash}`,
+      value: { version: proxyMessagesVersion, header: toHex(header), context: toHex(context) },
+      signer: this.#signer(),
+      signal,
+    });
+  }
+
+  /**
+   * Returns the encoded header and its source context. A proxy may lie, so the caller must compare their hash with the hash on the chain.
+   */
+  async getHeader(headerHash: Hex, signal?: AbortSignal): Promise<{ header: Uint8Array; context: Uint8Array }> {
+    const stored = await this.#connection.requestJson(
+      { method: 'GET', path: `/v1/headers/${headerHash}`, signer: this.#signer(), signal },
+      storedHeaderSchema,
+    );
+    return { header: fromHex(stored.header), context: fromHex(stored.context) };
+  }
+
+  /**
+   * Sends the grant and this proxy's share of the re-encryption key. The grant must already be recorded in a final block.
+   * `shareBox` is the share, encrypted for the proxy. That encryption uses the label `proxyShareLabel`.
+   */
+  async putGrant(offerId: bigint, grant: Uint8Array, context: Uint8Array, shareBox: Uint8Array, signal?: AbortSignal): Promise<void> {
+    await this.#connection.sendJson({
+      method: 'PUT',
+      path: `/v1/grants/${offerId}`,
+      value: { version: proxyMessagesVersion, grant: toHex(grant), context: toHex(context), shareBox: toHex(shareBox) },
+      signer: this.#signer(),
+      signal,
+    });
+  }
+
+  /** Returns the encoded grant and its context. The caller must compare their hash with the hash on the chain. */
+  async getGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
+    const stored = await this.#connection.requestJson(
+      { method: 'GET', path: `/v1/grants/${offerId}`, signer: this.#signer(), signal },
+      storedGrantSchema,
+    );
+    return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
+  }
+
+  /**
+   * Fetches this proxy's re-encryption fragment, and checks the proxy's signature on it.
+   * This method does not check the fragment's proof of correctness. The buyer does that later, when combining the fragments.
+   * @throws AppError `PROXY_SIGNATURE_INVALID`, and the errors of {@link ServiceConnection}
+   */
+  async fragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
+    const fragment = await this.#connection.requestJson(
+      {
+        method: 'POST',
+        path: '/v1/fragments',
+        value: { version: proxyMessagesVersion, offerId: offerId.toString() },
+        signer: this.#signer(),
+        signal,
+      },
+      signedFragmentSchema,
+    );
+    if (!isFragmentSignedBy(this.#options.signingKey, fragment)) throw this.#unsigned(say`fragment`);
+    return fragment;
+  }
+
+  async keepGrant(
+    offerId: bigint,
+    grant: { readonly requestId: Hex; readonly grant: Hex; readonly context: Hex; readonly shareBox: Hex },
+    signal?: AbortSignal,
+  ): Promise<Hex> {
+    const { receipt } = await this.#connection.requestJson(
+      { method: 'PUT', path: `/v2/grants/${offerId}`, value: { version: tradeMessagesVersion, ...grant }, signer: this.#signer(), signal },
+      receiptSchema,
+    );
+    return receipt;
+  }
+
+  async saleGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }> {
+    const stored = await this.#connection.requestJson(
+      { method: 'GET', path: `/v2/grants/${offerId}`, signer: this.#signer(), signal },
+      storedGrantSchema,
+    );
+    return { grant: fromHex(stored.grant), context: fromHex(stored.context) };
+  }
+
+  /** Works like {@link fragment}, but for a sold offer in a market of protocol version 2. */
+  async saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment> {
+    const value = { version: tradeMessagesVersion, offerId: offerId.toString() };
+    const fragment = await this.#connection.requestJson(
+      { method: 'POST', path: '/v2/fragments', value, signer: this.#signer(), signal },
+      signedFragmentSchema,
+    );
+    if (!isFragmentSignedBy(this.#options.signingKey, fragment)) throw this.#unsigned(say`fragment`);
+    return fragment;
+  }
+
+  /**
+   * Asks the proxy to delete its share of the re-encryption key, after the grant has ended.
+   * The proxy answers with a signed deletion receipt. This method checks that the receipt contains `grantHash`, and returns the receipt.
+   * Repeated calls return the same receipt.
+   */
+  async deleteGrant(offerId: bigint, grantHash: Hex): Promise<DeletionReceipt> {
+    const receipt = await this.#connection.requestJson(
+      { method: 'DELETE', path: `/v1/grants/${offerId}`, signer: this.#signer() },
+      deletionReceiptSchema,
+    );
+    if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
+    return receipt;
+  }
+
+  async putEntry(entry: Entry): Promise<void> {
+    await this.#connection.sendJson({ method: 'PUT', path: '/v2/catalogue', value: entry, signer: this.#signer() });
+  }
+
+  async cataloguePage(from: Hex): Promise<CataloguePage> {
+    return this.#connection.requestJson({ method: 'GET', path: `/v2/catalogue/${from}`, signer: this.#signer() }, pageSchema);
+  }
+
+  async putTerms(text: string): Promise<void> {
+    await this.#connection.sendJson({
+      method: 'PUT',
+      path: '/v2/terms',
+      value: { version: tradeMessagesVersion, text },
+      signer: this.#signer(),
+    });
+  }
+
+  async terms(hash: Hex, signal?: AbortSignal): Promise<string> {
+    return (await this.#connection.requestJson({ method: 'GET', path: `/v2/terms/${hash}`, signer: this.#signer(), signal }, termsSchema))
+      .text;
+  }
+
+  #signer(): RequestSigner {
+    const { signer, index } = this.#options;
+    if (signer !== undefined) return signer;
+    throw new AppError('PROXY_NEEDS_PSEUDONYM', {
+      what: say`Storage node ${index} requires the signature of an enrolled pseudonym, but no pseudonym was chosen.`,
+      consequence: 'Nothing was sent.',
+      remedy: 'Choose a pseudonym to sign the request.',
+    });
+  }
+
+  #unsigned(what: Sentence): AppError {
+    return new AppError(
+      'PROXY_SIGNATURE_INVALID',
+      {
+        what: say`The ${what} from ${this.#connection.serviceName} does not match the request, or has an invalid signature.`,
+        consequence: say`The ${what} was not used.`,
+        remedy: 'Use the other storage nodes, and tell the operator of the network.',
+      },
+      { data: { service: english(this.#connection.serviceName) } },
+    );
+  }
+}
+
+function ciphertextPath(sha256: Hex): string {
+  return `/v1/ciphertexts/${sha256.slice(2)}`;
+}

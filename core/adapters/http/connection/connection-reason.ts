@@ -1,0 +1,33 @@
+/** Explains connection failures that are caused by a web proxy, a certificate or an unknown host name. */
+import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { WebProxyError } from './web-proxy-agent.ts';
+import { skippedProxyScript } from './web-proxy-settings.ts';
+
+const silence = /^(ECONN|ETIMEDOUT$|EPIPE$|ABORT_ERR$)/;
+const noRoute = /^(?:ENOTFOUND|EAI_AGAIN|E(?:NET|HOST)UNREACH)$/;
+const unknownAuthority = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY_LEAF)/;
+
+/** Returns the reason and a remedy, or null if no specific cause is known. */
+export function connectionFault(error: unknown): { readonly reason: Sentence; readonly remedy: Sentence } | null {
+  if (error instanceof WebProxyError)
+    return {
+      reason: error.reason,
+      remedy: say`Check HTTPS_PROXY and the proxy settings of this computer. To reach a host without the proxy, add the host to NO_PROXY.`,
+    };
+  if (!(error instanceof Error) || !('code' in error) || typeof error.code !== 'string') return null;
+  if (skippedProxyScript() && (silence.test(error.code) || noRoute.test(error.code)))
+    return {
+      reason: say`the direct connection failed, and this command cannot run the proxy script (PAC) of this computer`,
+      remedy: say`Set HTTPS_PROXY to the address of your web proxy, or use the installed app.`,
+    };
+  if (silence.test(error.code)) return null;
+  const remedy = unknownAuthority.test(error.code)
+    ? say`This computer does not trust the issuer of the certificate. If your company issued it, add the company's root certificate to this computer.`
+    : say`Check the network and the clock of this machine. If the certificate has expired, the operator of the service must renew it.`;
+  return { reason: runtimeReason(error), remedy };
+}
+
+/** Returns the error message of Node.js, without its advice to pass a command-line flag. Vouchsafe does not accept that flag. */
+export function runtimeReason(error: Error): Sentence {
+  return verbatim(error.message.replace(/; if the root CA .*/, ''));
+}

@@ -1,0 +1,177 @@
+/**
+ * Uploads a ciphertext with the resumable upload protocol tus 1.0.0, and signs each request.
+ * We derive the upload's URL from the file's hash and the owner's key id.
+ * The client can therefore resume an upload after a crash without storing any state.
+ */
+import type { FileHandle } from 'node:fs/promises';
+import { DetailedError, type HttpRequest, type HttpResponse, type HttpStack, Upload } from 'tus-js-client';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { english, say } from '../../../base/sentence.ts';
+import { openForReading } from '../../system/encrypted-file.ts';
+import type { RequestSigner } from '../request-signature.ts';
+import type { ServiceAnswer, ServiceConnection } from './service-connection.ts';
+
+const chunkBytes = 4 * 2 ** 20;
+/** The delay before each retry, if the service is unreachable or busy. */
+const retryDelaysMs = [100, 500];
+
+interface FileUpload {
+  readonly file: string;
+  readonly sha256: Hex;
+  readonly bytes: number;
+  /** The id by which the proxy identifies this upload. */
+  readonly uploadId: string;
+  readonly signer: RequestSigner;
+  readonly signal?: AbortSignal | undefined;
+  readonly onProgress?: ((bytesDone: number, bytesTotal: number) => void) | undefined;
+}
+
+/** @throws AppError `FILE_NOT_READABLE`, the proxy's errors, and the errors of {@link ServiceConnection} */
+export async function uploadFile(connection: ServiceConnection, upload: FileUpload): Promise<void> {
+  const handle = await openForReading(upload.file);
+  try {
+    await run(connection, upload, handle);
+  } finally {
+    await handle.close();
+  }
+}
+
+function run(connection: ServiceConnection, upload: FileUpload, handle: FileHandle): Promise<void> {
+  upload.signal?.throwIfAborted();
+  return new Promise((resolve, reject) => {
+    /** The error of the last request. We save the whole error here, because tus-js-client passes on only the error's message. */
+    let failure: unknown;
+    const tus = new Upload(Buffer.alloc(0), {
+      endpoint: connection.addressOf('/v1/uploads'),
+      uploadUrl: connection.addressOf(`/v1/uploads/${upload.uploadId}`),
+      uploadSize: upload.bytes,
+      chunkSize: chunkBytes,
+      metadata: { sha256: upload.sha256 },
+      storeFingerprintForResuming: false,
+      retryDelays: retryDelaysMs,
+      fileReader: { openFile: async () => fileSource(handle, upload.bytes) },
+      httpStack: signedHttpStack(connection, upload, (error) => {
+        failure = error;
+      }),
+      onShouldRetry: (error) => isWorthRepeating(error, failure),
+      onProgress: (sent, total) => upload.onProgress?.(sent, total),
+      onSuccess: () => finish(resolve),
+      onError: (error) => finish(() => reject(failure ?? uploadFailed(connection, error))),
+    });
+    const abort = () => void tus.abort().then(() => finish(() => reject(upload.signal?.reason)));
+    const finish = (settle: () => void) => {
+      upload.signal?.removeEventListener('abort', abort);
+      settle();
+    };
+    upload.signal?.addEventListener('abort', abort, { once: true });
+    tus.start();
+  });
+}
+
+/** Returns the error for an upload that failed without a response. The usual cause is a file that shrank during the upload. */
+function uploadFailed(connection: ServiceConnection, cause: Error): AppError {
+  return new AppError(
+    'UPLOAD_FAILED',
+    {
+      what: say`The upload to ${connection.serviceName} stopped: ${cause.message}.`,
+      consequence: 'The upload is incomplete. The part that was already uploaded is kept.',
+      remedy: 'Check that the encrypted file is still complete, then repeat the step.',
+    },
+    { data: { service: english(connection.serviceName) }, cause },
+  );
+}
+
+function isWorthRepeating(error: Error, failure: unknown): boolean {
+  // Do not retry after a timeout, because the service would probably hang again.
+  if (isAppError(failure, 'SERVICE_UNREACHABLE')) return (failure.cause as { name?: unknown } | undefined)?.name !== 'TimeoutError';
+  const status = error instanceof DetailedError ? error.originalResponse?.getStatus() : undefined;
+  return status !== undefined && [409, 423, 429, 503].includes(status);
+}
+
+/** A chunk of the file. tus-js-client takes it from `fileSource` and passes it to our request. The library needs the field `size`. */
+interface FilePart {
+  readonly bytes: Uint8Array;
+  readonly size: number;
+}
+
+function fileSource(handle: FileHandle, bytes: number) {
+  return {
+    size: bytes,
+    async slice(start: number, end: number) {
+      const length = Math.min(end, bytes) - start;
+      const { buffer, bytesRead } = await handle.read(Buffer.alloc(length), 0, length, start);
+      return {
+        value: { bytes: buffer.subarray(0, bytesRead), size: bytesRead } satisfies FilePart,
+        done: bytesRead < length || end >= bytes,
+      };
+    },
+    close() {
+      // `uploadFile` closes the handle.
+    },
+  };
+}
+
+/**
+ * Makes tus-js-client send its requests through our connection, which signs them.
+ * We cannot sign in the library's `onBeforeRequest` hook, because that hook has no access to the request body.
+ */
+function signedHttpStack(connection: ServiceConnection, upload: FileUpload, onFailure: (error: unknown) => void): HttpStack {
+  return {
+    getName: () => 'signed',
+    createRequest: (method, url) => signedRequest(connection, upload, onFailure, method, url),
+  };
+}
+
+function signedRequest(
+  connection: ServiceConnection,
+  upload: FileUpload,
+  onFailure: (error: unknown) => void,
+  method: string,
+  url: string,
+): HttpRequest {
+  const headers: Record<string, string> = {};
+  const aborter = new AbortController();
+  return {
+    getMethod: () => method,
+    getURL: () => url,
+    setHeader(name, value) {
+      headers[name.toLowerCase()] = value;
+    },
+    getHeader: (name) => headers[name.toLowerCase()],
+    setProgressHandler: () => undefined,
+    async send(part: FilePart | null) {
+      onFailure(undefined);
+      try {
+        const path = new URL(url).pathname;
+        if (connection.addressOf(path) !== url) throw connection.malformed(say`it redirects the upload to another address`);
+        const answer = await connection.exchange({
+          method,
+          path,
+          headers,
+          ...(part === null ? {} : { body: part.bytes }),
+          signer: upload.signer,
+          signal: aborter.signal,
+        });
+        if (answer.status >= 400 && method !== 'HEAD') onFailure(connection.refusalOf(answer));
+        return answerOf(answer);
+      } catch (error) {
+        onFailure(error);
+        throw error;
+      }
+    },
+    async abort() {
+      aborter.abort();
+    },
+    getUnderlyingObject: () => undefined,
+  };
+}
+
+function answerOf(answer: ServiceAnswer): HttpResponse {
+  return {
+    getStatus: () => answer.status,
+    getHeader: (name) => answer.headers.get(name.toLowerCase()),
+    getBody: () => new TextDecoder().decode(answer.body),
+    getUnderlyingObject: () => undefined,
+  };
+}

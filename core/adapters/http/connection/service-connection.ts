@@ -1,0 +1,254 @@
+/**
+ * A client's connection to one service. The connection signs requests, and converts failures to AppErrors.
+ * It also limits the size of a response and the time that a response may take.
+ * Invariant: we use unencrypted HTTP only for services on this machine, and we never follow redirects.
+ */
+
+import type { IncomingMessage } from 'node:http';
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import { concatBytes, utf8 } from '../../../base/bytes.ts';
+import type { Clock, Random } from '../../../base/ports.ts';
+import { saidShape } from '../../../base/said-shape.ts';
+import { english, type Sentence, say, sentenceOf, verbatim } from '../../../base/sentence.ts';
+import { isAllowedUrl } from '../../../sharing/network-file.ts';
+import { type RequestSigner, signRequest } from '../request-signature.ts';
+import { connectionFault } from './connection-reason.ts';
+import { type Destination, send } from './outgoing.ts';
+import { tellSlowService } from './slow-services.ts';
+
+interface ServiceConnectionOptions extends Destination {
+  /** The service's name in error messages, such as "PKG" or "storage node 2". */
+  readonly serviceName: Sentence;
+  readonly clock: Clock;
+  readonly random: Random;
+  /** Timeout for one request, including its response. */
+  readonly timeoutMs?: number;
+}
+
+interface ServiceRequest {
+  readonly method: string;
+  /** The URL path. It begins with the API version, such as `/v1/`. */
+  readonly path: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: Uint8Array;
+  /** Without a signer, the request is sent unsigned. */
+  readonly signer?: RequestSigner | undefined;
+  /**
+   * Set this if the service needs several seconds to compute its response.
+   * The short timeout for the start of the response (`answerMsMax`) then does not apply. The overall `timeoutMs` still applies.
+   */
+  readonly isSlow?: boolean;
+  /** Size limit of the response. */
+  readonly answerBytesMax?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export interface ServiceAnswer {
+  readonly status: number;
+  /** The header names are in lower case. */
+  readonly headers: ReadonlyMap<string, string>;
+  readonly body: Uint8Array;
+}
+
+const defaultTimeoutMs = 60_000;
+/** A response must begin within `answerMsMax`. If it has not begun after `slowMs`, we tell the user that the service is slow. */
+const answerMsMax = 10_000;
+const slowMs = 5_000;
+/** A request body above this size takes longer to send. The timeout `answerMsMax` therefore does not apply to such a request. */
+const quickBodyBytesMax = 1 << 16;
+const answerBytesMaxDefault = 1 << 20;
+const empty = new Uint8Array();
+
+export class ServiceConnection {
+  readonly #options: ServiceConnectionOptions;
+  readonly #base: string;
+
+  /** @throws AppError `SERVICE_URL_REFUSED` */
+  constructor(options: ServiceConnectionOptions) {
+    if (!isAllowedUrl(options.url))
+      throw new AppError('SERVICE_URL_REFUSED', {
+        what: say`The address ${options.url} of the ${options.serviceName} is not https.`,
+        consequence: 'Nothing was sent.',
+        remedy: 'Use an https address; plain http is for services on this machine only.',
+      });
+    this.#options = options;
+    this.#base = options.url.replace(/\/+$/, '');
+  }
+
+  get serviceName(): Sentence {
+    return this.#options.serviceName;
+  }
+
+  /** Returns the full URL of a path. */
+  addressOf(path: string): string {
+    return `${this.#base}${path}`;
+  }
+
+  /**
+   * Sends a request and returns the response, even if the response has an error status.
+   * If the service has closed a pooled connection, we sign the request again and retry once. This is safe: all our requests are idempotent.
+   * @throws AppError `SERVICE_UNREACHABLE`, `SERVICE_ANSWER_MALFORMED`
+   */
+  async exchange(request: ServiceRequest): Promise<ServiceAnswer> {
+    try {
+      return await this.#exchangeOnce(request);
+    } catch (error) {
+      if (!isClosedConnection(error)) throw this.#failureOf(error, request);
+    }
+    try {
+      return await this.#exchangeOnce(request);
+    } catch (error) {
+      throw this.#failureOf(error, request);
+    }
+  }
+
+  #failureOf(error: unknown, request: ServiceRequest): unknown {
+    if (error instanceof AppError) return error;
+    return request.signal?.aborted ? request.signal.reason : this.#unreachable(error);
+  }
+
+  async #exchangeOnce(request: ServiceRequest): Promise<ServiceAnswer> {
+    const { authority, acceptsAnyCertificate, clock, random, timeoutMs = defaultTimeoutMs } = this.#options;
+    const body = request.body ?? empty;
+    const unsigned = { method: request.method, url: this.addressOf(request.path), headers: request.headers ?? {}, body };
+    const headers = request.signer === undefined ? unsigned.headers : await signRequest(unsigned, request.signer, clock, random);
+    const silent = new AbortController();
+    const signals = [AbortSignal.timeout(timeoutMs), silent.signal, ...(request.signal === undefined ? [] : [request.signal])];
+    const slow = setTimeout(() => tellSlowService(say`The ${this.serviceName} has not answered for ${slowMs / 1000} seconds.`), slowMs);
+    const answerMs = request.isSlow || body.length > quickBodyBytesMax ? timeoutMs : answerMsMax;
+    const giveUp = setTimeout(() => silent.abort(new DOMException('the request timed out', 'TimeoutError')), answerMs);
+    const signal = AbortSignal.any(signals);
+    try {
+      const destination = { url: unsigned.url, authority, acceptsAnyCertificate };
+      const response = await send(destination, { method: request.method, headers, body, signal }).finally(() => {
+        clearTimeout(slow);
+        clearTimeout(giveUp);
+      });
+      const answer = await this.#readBounded(response, request.answerBytesMax ?? answerBytesMaxDefault);
+      const status = response.statusCode ?? 0;
+      if (status >= 300 && status < 400) throw new Error(`status ${status} is a redirect`);
+      const fields = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
+      return { status, headers: new Map(fields), body: answer };
+    } catch (error) {
+      throw signal.aborted ? signal.reason : error;
+    }
+  }
+
+  /**
+   * Sends a request and returns the response.
+   * @throws AppError with the service's error code and message if the service refuses the request
+   */
+  async request(request: ServiceRequest): Promise<ServiceAnswer> {
+    const answer = await this.exchange(request);
+    if (answer.status >= 200 && answer.status < 300) return answer;
+    throw this.refusalOf(answer);
+  }
+
+  /** Sends `value` as JSON if it is given, and validates the JSON response with `schema`. */
+  async requestJson<Value>(
+    request: Omit<ServiceRequest, 'body' | 'headers'> & { readonly value?: unknown },
+    schema: z.ZodType<Value>,
+  ): Promise<Value> {
+    return this.readJson(await this.request(this.#withJson(request)), schema);
+  }
+
+  /** Sends `value` as JSON, and ignores the body of the response. */
+  async sendJson(request: Omit<ServiceRequest, 'body' | 'headers'> & { readonly value: unknown }): Promise<void> {
+    await this.request(this.#withJson(request));
+  }
+
+  #withJson({ value, ...request }: Omit<ServiceRequest, 'body' | 'headers'> & { readonly value?: unknown }): ServiceRequest {
+    return value === undefined
+      ? request
+      : { ...request, headers: { 'content-type': 'application/json' }, body: utf8(JSON.stringify(value)) };
+  }
+
+  /** Parses and validates a JSON response. */
+  readJson<Value>(answer: ServiceAnswer, schema: z.ZodType<Value>): Value {
+    let parsed: unknown;
+    try {
+      parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(answer.body));
+    } catch {
+      throw this.malformed(say`it is not JSON`);
+    }
+    const result = schema.safeParse(parsed);
+    if (!result.success) throw this.malformed(verbatim(result.error.issues[0]?.message ?? 'it has an unexpected format'));
+    return result.data;
+  }
+
+  /** Converts an error response to an AppError. */
+  refusalOf(answer: ServiceAnswer): AppError {
+    const error = errorOf(answer.body);
+    // Our services always put a reason in an error response.
+    // A 5xx response without a reason therefore comes from a gateway that cannot reach the service.
+    if (error === null && answer.status >= 500) return this.#unreachable(new Error(`status ${answer.status}`));
+    if (error === null) return this.malformed(say`status ${answer.status} without a reason`);
+    // Say that the message comes from the service. Otherwise a malicious service's instructions would look like our own.
+    const what = say`The ${this.serviceName} says: ${sentenceOf(error.what)}`;
+    return new AppError(error.code, { ...error, what }, { data: { service: english(this.serviceName), status: answer.status } });
+  }
+
+  malformed(reason: Sentence): AppError {
+    return new AppError(
+      'SERVICE_ANSWER_MALFORMED',
+      {
+        what: say`The ${this.serviceName} gave an answer that cannot be read: ${reason}.`,
+        consequence: 'The answer was not used. The step is safe to repeat.',
+        remedy: "Check the service's address, and that both sides run the same version of Vouchsafe.",
+      },
+      { data: { service: english(this.serviceName) } },
+    );
+  }
+
+  async #readBounded(response: IncomingMessage, bytesMax: number): Promise<Uint8Array> {
+    const parts: Uint8Array[] = [];
+    let length = 0;
+    for await (const part of response as AsyncIterable<Uint8Array>) {
+      length += part.length;
+      if (length > bytesMax) throw this.malformed(say`it is longer than ${bytesMax} bytes`);
+      parts.push(part);
+    }
+    return concatBytes(...parts);
+  }
+
+  #unreachable(cause: unknown): AppError {
+    const fault = connectionFault(cause);
+    return new AppError(
+      'SERVICE_UNREACHABLE',
+      {
+        what:
+          fault === null
+            ? say`The ${this.serviceName} at ${this.#base} does not answer.`
+            : say`The ${this.serviceName} at ${this.#base} does not answer: ${fault.reason}.`,
+        consequence: 'The step is not finished. Data that was already sent is kept, and the step is safe to repeat.',
+        remedy: fault === null ? 'Check that the service runs and that this computer reaches it, then repeat the step.' : fault.remedy,
+      },
+      { data: { service: english(this.serviceName), url: this.#base }, cause },
+    );
+  }
+}
+
+function isClosedConnection(error: unknown): boolean {
+  const { code } = (error ?? {}) as { code?: unknown };
+  return code === 'ECONNRESET' || code === 'EPIPE';
+}
+
+const codePattern = /^[A-Z][A-Z0-9_]{2,63}$/;
+const sentenceLengthMax = 600;
+/** The schema of one sentence in a service's error message. The sentence may contain other sentences, nested up to two levels deep. */
+const said = saidShape(
+  z.string().overwrite((text) => text.slice(0, sentenceLengthMax)),
+  3,
+).catch('');
+const errorShape = z.object({
+  error: z.object({ code: z.string().regex(codePattern), what: said, consequence: said, remedy: said }),
+});
+
+function errorOf(body: Uint8Array): z.infer<typeof errorShape>['error'] | null {
+  try {
+    return errorShape.safeParse(JSON.parse(new TextDecoder().decode(body))).data?.error ?? null;
+  } catch {
+    return null; // the body is not JSON
+  }
+}

@@ -1,0 +1,13 @@
+/** Notifies the user when a service is slow to answer. Without this notice, the program would appear to hang. */
+import type { Sentence } from '../../../base/sentence.ts';
+
+let listener: (notice: Sentence) => void = () => undefined;
+
+/** Registers a listener that is called when a service is slow to answer. */
+export function onSlowService(told: (notice: Sentence) => void): void {
+  listener = told;
+}
+
+export function tellSlowService(notice: Sentence): void {
+  listener(notice);
+}

@@ -1,0 +1,68 @@
+/**
+ * Tunnels HTTPS connections through a company's web proxy, if one is configured.
+ * Our errors say whether the web proxy or the target host failed, and they never contain the web proxy's password.
+ * We do not use the tunnel built into Node.js, because its errors quote the web proxy's whole URL, including the password.
+ */
+import { once } from 'node:events';
+import { request as httpRequest, type IncomingMessage } from 'node:http';
+import { Agent, request as httpsRequest, type RequestOptions } from 'node:https';
+import { isIPv6, type Socket } from 'node:net';
+import { unescape as decoded } from 'node:querystring';
+import type { Duplex } from 'node:stream';
+import { english, type Sentence, say } from '../../../base/sentence.ts';
+import { webProxyFor } from './web-proxy-settings.ts';
+
+/** The timeout for opening a tunnel. It is shorter than the callers' own timeouts, so the user gets an error about the web proxy. */
+const tunnelMs = 8_000;
+
+/** The error for a connection that failed at the web proxy. */
+export class WebProxyError extends Error {
+  readonly code = 'WEB_PROXY_FAILED';
+  readonly reason: Sentence;
+
+  constructor(reason: Sentence) {
+    super(english(reason));
+    this.reason = reason;
+  }
+}
+
+export class WebProxyAgent extends Agent {
+  override createConnection(options: RequestOptions, done?: (error: Error | null, stream: Duplex) => void): undefined {
+    const host = options.host ?? '';
+    webProxyFor(host, Number(options.port))
+      .then(async (proxy) => {
+        const through = proxy === null ? {} : { socket: await tunnel(proxy, `${isIPv6(host) ? `[${host}]` : host}:${options.port}`) };
+        return super.createConnection({ ...options, ...through }) as Duplex;
+      })
+      .then(
+        (stream) => done?.(null, stream),
+        (error: Error) => done?.(error, undefined as never),
+      );
+  }
+}
+
+async function tunnel(address: string, target: string): Promise<Socket> {
+  const proxy = URL.parse(address);
+  if (proxy === null || !/^https?:$/.test(proxy.protocol))
+    throw new WebProxyError(say`the address of the web proxy is not of the form http://HOST:PORT`);
+  const login = Buffer.from(decoded(`${proxy.username}:${proxy.password}`)).toString('base64');
+  const request = (proxy.protocol === 'https:' ? httpsRequest : httpRequest)(proxy.origin, {
+    method: 'CONNECT',
+    path: target,
+    agent: false,
+    // Without `servername`, Node.js would check the proxy's certificate against the `host` header, which contains the target's name.
+    servername: /^[\d.]+$|:/.test(proxy.hostname) ? '' : proxy.hostname,
+    headers: { host: target, ...(proxy.username !== '' && { 'proxy-authorization': `Basic ${login}` }) },
+  });
+  const giveUp = setTimeout(() => request.destroy(new Error('ETIMEDOUT')), tunnelMs);
+  const [{ statusCode = 0 }, socket] = (await once(request.end(), 'connect')
+    .catch(({ code, message }: NodeJS.ErrnoException) => {
+      throw new WebProxyError(say`the web proxy ${proxy.host} does not answer (${code ?? message})`);
+    })
+    .finally(() => clearTimeout(giveUp))) as [IncomingMessage, Socket];
+  if (statusCode >= 200 && statusCode < 300) return socket;
+  socket.destroy();
+  if (statusCode === 407) throw new WebProxyError(say`the web proxy ${proxy.host} asks for a valid name and password`);
+  if (statusCode >= 500) throw new WebProxyError(say`the web proxy ${proxy.host} cannot reach ${target} (status ${statusCode})`);
+  throw new WebProxyError(say`the web proxy ${proxy.host} forbids connections to ${target} (status ${statusCode})`);
+}

@@ -1,0 +1,439 @@
+/**
+ * The Fastify server that all services use. It refuses requests from browsers, and sends errors in the format of docs/formats-http.md.
+ * Routes receive the request body unparsed, because the client signs the exact bytes of the body.
+ * Invariant: every queue has a limit. We limit connections, requests in flight, request sizes, waiting times and each client's rate.
+ */
+import { Server as SecureServer } from 'node:https';
+import type { Socket } from 'node:net';
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import type { z } from 'zod';
+import { AppError, type ErrorText } from '../../../base/app-error.ts';
+import type { Clock } from '../../../base/ports.ts';
+import { english, plainly, type Said, type Sentence, say } from '../../../base/sentence.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { keepCertificateFresh, readCertificate, type ServiceCertificate } from '../certificates/service-certificate.ts';
+import { networkOf, type RateLimit, RateLimiter } from './rate-limiter.ts';
+
+/** The address that a service listens on. The service needs a certificate if other machines can reach this address. */
+export interface ListenAddress {
+  /** For example `127.0.0.1`. */
+  readonly host: string;
+  /** The port to listen on. If it is 0, the system picks a free port. */
+  readonly port: number;
+  readonly tls?: ServiceCertificate;
+  /** Additional `host[:port]` names of the service, for example behind a reverse proxy. The first name is used in the public URL. */
+  readonly publicHosts?: readonly string[];
+}
+
+export interface HttpLimits {
+  readonly connectionsMax: number;
+  /** The maximum number of connections per client address (see `networkOf`). It prevents one client from using up all connections. */
+  readonly addressConnectionsMax: number;
+  /**
+   * The maximum number of requests in flight. We count a request only after reading its body, so slow senders cannot use up the limit.
+   * Routes that allow a body larger than {@link smallBodyBytesMax} are an exception. There we count a request once its headers arrive.
+   */
+  readonly requestsInFlightMax: number;
+  /** The maximum number of requests in flight per client address. */
+  readonly addressInFlightMax: number;
+  readonly headerBytesMax: number;
+  /** The maximum size of a request body. A route may set a higher limit for itself. */
+  readonly bodyBytesMax: number;
+  /** A client must finish sending its request headers within this time. */
+  readonly headersTimeoutMs: number;
+  /** A client must finish sending its whole request within this time. */
+  readonly requestTimeoutMs: number;
+  readonly keepAliveTimeoutMs: number;
+  /** An idle connection is closed after this time. */
+  readonly idleTimeoutMs: number;
+  /** The request rate allowed per client address. The server enforces this limit before it checks the request's signature. */
+  readonly addressRate: RateLimit;
+}
+
+export const defaultHttpLimits: HttpLimits = {
+  connectionsMax: 256,
+  addressConnectionsMax: 64,
+  requestsInFlightMax: 64,
+  addressInFlightMax: 32,
+  headerBytesMax: 16 * 1024,
+  bodyBytesMax: 64 * 1024,
+  headersTimeoutMs: 10_000,
+  requestTimeoutMs: 120_000,
+  keepAliveTimeoutMs: 5_000,
+  idleTimeoutMs: 60_000,
+  addressRate: { burst: 400, perSecond: 100 },
+};
+
+/** The wire format of an error (docs/formats-http.md). */
+interface ErrorBody {
+  readonly error: { readonly code: string } & ErrorText<Said>;
+}
+
+/** A log entry for the operator. It must never contain a secret, a person's real name or the bytes of a key. */
+export interface ServiceEvent {
+  readonly event: string;
+  readonly data: Readonly<Record<string, string | number | boolean>>;
+}
+
+/** Receives the events of a service. */
+export type ServiceLog = (event: ServiceEvent) => void;
+
+interface HttpServiceOptions {
+  /** The service's name in error messages, such as "PKG" or "storage node". */
+  readonly name: Sentence;
+  /** The value of `service` in log events, if it differs from `name`. */
+  readonly logName?: string;
+  readonly listen: ListenAddress;
+  readonly limits: HttpLimits;
+  readonly clock: Clock;
+  readonly log: ServiceLog;
+  /** The HTTP status of each error code. The default is 400. */
+  readonly statuses: Readonly<Record<string, number>>;
+}
+
+export interface RunningService {
+  /** The service's base URL, without a trailing slash. */
+  readonly url: string;
+  /** Waits for the requests in flight, then stops the service. Safe to call twice. */
+  stop(): Promise<void>;
+}
+
+/**
+ * The server may buffer a body of up to this size for any connection.
+ * A route that accepts larger bodies must authenticate the client before it reads the body.
+ */
+const smallBodyBytesMax = 256 * 1024;
+
+/** The server reads and discards the body of a refused request, up to this size. The client can then finish sending and read the error. */
+const droppedBodyBytesMax = 16 * 2 ** 20;
+
+export const loopbackHosts: readonly string[] = ['127.0.0.1', 'localhost', '::1'];
+
+/** Returns the public base URL for a listen address. */
+export function addressFor({
+  host,
+  port,
+  tls,
+  publicHosts,
+}: Pick<ListenAddress, 'host' | 'port'> & { readonly tls?: unknown; readonly publicHosts?: readonly string[] | undefined }): string {
+  return tls === undefined ? `http://${host}:${port}` : `https://${publicHosts?.[0] ?? `${host}:${port}`}`;
+}
+
+const commonStatuses: Readonly<Record<string, number>> = {
+  REQUEST_UNSIGNED: 401,
+  REQUEST_STALE: 401,
+  REQUEST_KEY_UNKNOWN: 401,
+  REQUEST_SIGNATURE_INVALID: 401,
+  REQUEST_REPLAYED: 409,
+  REQUEST_ENROLMENT_EXPIRED: 403,
+  REQUEST_ENROLMENT_REVOKED: 403,
+  REQUEST_ROLE_MISSING: 403,
+  REQUEST_ORIGIN_REFUSED: 403,
+  REQUEST_HOST_REFUSED: 421,
+  REQUEST_TOO_LARGE: 413,
+  REQUEST_RATE_LIMITED: 429,
+  SERVICE_BUSY: 503,
+  SERVICE_STOPPING: 503,
+  CHAIN_UNREACHABLE: 503,
+  NOT_FOUND: 404,
+};
+
+/** Creates a server without routes. Add the routes, then call {@link startHttpService}. */
+export function createHttpServer(options: HttpServiceOptions): FastifyInstance {
+  const { limits, listen, name } = options;
+  if (!loopbackHosts.includes(listen.host) && listen.tls === undefined)
+    throw new AppError('SERVICE_TLS_REQUIRED', {
+      what: say`The ${name} was told to listen on ${listen.host} without a certificate.`,
+      consequence: 'The service was not started, because requests from other machines must be encrypted.',
+      remedy: 'Give it a certificate and its key, or let it listen on 127.0.0.1 behind a reverse proxy that speaks HTTPS.',
+    });
+  const app = fastify({
+    logger: false,
+    bodyLimit: limits.bodyBytesMax,
+    requestTimeout: limits.requestTimeoutMs,
+    connectionTimeout: limits.idleTimeoutMs,
+    keepAliveTimeout: limits.keepAliveTimeoutMs,
+    forceCloseConnections: 'idle',
+    return503OnClosing: true,
+    exposeHeadRoutes: false,
+    routerOptions: { maxParamLength: 300 },
+    http: { maxHeaderSize: limits.headerBytesMax, headersTimeout: limits.headersTimeoutMs, connectionsCheckingInterval: 1000 },
+    ...(listen.tls === undefined
+      ? {}
+      : {
+          https: {
+            ...readCertificate(listen.tls),
+            maxHeaderSize: limits.headerBytesMax,
+            headersTimeout: limits.headersTimeoutMs,
+            connectionsCheckingInterval: 1000,
+          },
+        }),
+  }) as unknown as FastifyInstance;
+  app.server.maxConnections = limits.connectionsMax;
+  boundConnections(app, limits.addressConnectionsMax);
+  if (listen.tls !== undefined)
+    keepCertificateFresh(app.server, listen.tls, (error) =>
+      options.log({ event: 'certificate-unusable', data: { reason: error instanceof Error ? error.message : String(error) } }),
+    );
+
+  app.removeAllContentTypeParsers();
+  for (const type of ['application/json', 'application/offset+octet-stream'])
+    app.addContentTypeParser(type, { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
+
+  const addressLimiter = new RateLimiter(limits.addressRate, options.clock);
+  const begin = boundRequests(name, limits);
+  const hasLargeBody = (request: FastifyRequest): boolean => (request.routeOptions.bodyLimit ?? 0) > smallBodyBytesMax;
+  app.addHook('onRequest', async (request, reply) => {
+    reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
+    refuseForeign(request, allowedHosts(app, listen));
+    const waitSeconds = addressLimiter.take(networkOf(request.ip));
+    if (waitSeconds > 0) throw rateLimited(name, waitSeconds);
+    if (hasLargeBody(request)) begin(request, reply);
+  });
+  app.addHook('preHandler', async (request, reply) => {
+    if (!hasLargeBody(request)) begin(request, reply);
+  });
+  app.setNotFoundHandler(() => {
+    throw new AppError('NOT_FOUND', {
+      what: say`The ${name} does not know this URL.`,
+      consequence: 'The request changed nothing.',
+      remedy: 'Check the address. The service may run another version of Vouchsafe.',
+    });
+  });
+  app.setErrorHandler((error, request, reply) => sendError(error, request, reply, options));
+  return app;
+}
+
+/**
+ * Limits the rate of TLS handshakes per client address. All services in this process share the limit.
+ * Each handshake costs a few milliseconds of CPU time.
+ */
+const handshakes = new RateLimiter({ burst: 300, perSecond: 30 }, systemClock);
+
+/** Drops new connections from an address that already has `max` open connections, or that starts TLS handshakes too often. */
+export function boundConnections(app: Pick<FastifyInstance, 'server'>, max: number): void {
+  const open = new Map<string, number>();
+  const isSecure = app.server instanceof SecureServer;
+  app.server.on('connection', (socket: Socket) => {
+    const client = networkOf(socket.remoteAddress ?? '');
+    const count = (open.get(client) ?? 0) + 1;
+    if (count > max || (isSecure && handshakes.take(client) > 0)) {
+      socket.destroy();
+      return;
+    }
+    open.set(client, count);
+    socket.once('close', () => {
+      const left = (open.get(client) ?? 1) - 1;
+      if (left > 0) open.set(client, left);
+      else open.delete(client);
+    });
+  });
+}
+
+/**
+ * Returns a hook that counts a request as in flight until the request is answered or its client disconnects.
+ * The hook throws `SERVICE_BUSY` if too many requests are in flight.
+ */
+function boundRequests(name: Sentence, limits: HttpLimits): (request: FastifyRequest, reply: FastifyReply) => void {
+  let inFlight = 0;
+  const inFlightOf = new Map<string, number>();
+  return (request, reply) => {
+    const client = networkOf(request.ip);
+    const ofAddress = inFlightOf.get(client) ?? 0;
+    if (inFlight >= limits.requestsInFlightMax || ofAddress >= limits.addressInFlightMax)
+      throw new AppError(
+        'SERVICE_BUSY',
+        {
+          what: say`The ${name} is busy with too many requests.`,
+          consequence: 'The request was not processed.',
+          remedy: 'Send it again in a moment.',
+        },
+        { data: { retryAfterSeconds: 1 } },
+      );
+    inFlight++;
+    inFlightOf.set(client, ofAddress + 1);
+    reply.raw.once('close', () => {
+      inFlight--;
+      const left = (inFlightOf.get(client) ?? 1) - 1;
+      if (left > 0) inFlightOf.set(client, left);
+      else inFlightOf.delete(client);
+    });
+  };
+}
+
+function rateLimited(name: Sentence, waitSeconds: number): AppError {
+  return new AppError(
+    'REQUEST_RATE_LIMITED',
+    {
+      what: say`The ${name} got too many requests from you.`,
+      consequence: 'The request was not processed.',
+      remedy: say`Send it again in ${waitSeconds} s.`,
+    },
+    { data: { retryAfterSeconds: waitSeconds } },
+  );
+}
+
+/** Counts a request against its signer's rate limit. @throws AppError `REQUEST_RATE_LIMITED` */
+export function takeFromRate(limiter: RateLimiter, client: string, serviceName: Sentence): void {
+  const waitSeconds = limiter.take(client);
+  if (waitSeconds > 0) throw rateLimited(serviceName, waitSeconds);
+}
+
+function allowedHosts(app: FastifyInstance, listen: ListenAddress): string[] {
+  const address = app.server.address();
+  const port = address !== null && typeof address === 'object' ? address.port : listen.port;
+  const hosts = loopbackHosts.includes(listen.host) ? ['127.0.0.1', 'localhost', '[::1]'] : [listen.host];
+  const own = listen.tls !== undefined && port === 443 ? hosts : hosts.map((host) => `${host}:${port}`);
+  return [...own, ...(listen.publicHosts ?? [])];
+}
+
+/**
+ * Blocks requests from web pages. This function refuses cross-origin requests, and it refuses unknown host names to prevent DNS rebinding.
+ */
+function refuseForeign(request: FastifyRequest, hosts: readonly string[]): void {
+  if (!hosts.includes(request.headers.host?.toLowerCase() ?? ''))
+    throw new AppError('REQUEST_HOST_REFUSED', {
+      what: 'The request is addressed to another host.',
+      consequence: 'It was refused and changed nothing.',
+      remedy: "Use the service's own address, as the network file gives it.",
+    });
+  if (request.headers.origin !== undefined || request.headers['sec-fetch-site'] !== undefined)
+    throw new AppError('REQUEST_ORIGIN_REFUSED', {
+      what: 'The request comes from a web page.',
+      consequence: 'It was refused and changed nothing: services answer the Vouchsafe app and command line only.',
+      remedy: 'Use the app or the command line.',
+    });
+  if (request.raw.url?.includes('?'))
+    throw new AppError('REQUEST_MALFORMED', {
+      what: 'The URL of the request contains a query string (a part that begins with "?").',
+      consequence: 'It was refused and changed nothing.',
+      remedy: 'Remove the query string. This service does not accept query strings.',
+    });
+}
+
+/** Converts Fastify's own errors to AppErrors. */
+function asAppError(error: unknown, options: HttpServiceOptions): AppError | null {
+  if (error instanceof AppError) return error;
+  const code = (error as { code?: unknown } | null)?.code;
+  if (code === 'FST_ERR_CTP_BODY_TOO_LARGE')
+    return new AppError('REQUEST_TOO_LARGE', {
+      what: say`The body of the request is larger than the ${options.name} accepts at this address.`,
+      consequence: 'It was refused and changed nothing.',
+      remedy: 'Send less at a time.',
+    });
+  if (typeof code === 'string' && code.startsWith('FST_ERR_') && ((error as { statusCode?: number }).statusCode ?? 500) < 500)
+    return new AppError('REQUEST_MALFORMED', {
+      what: say`The ${options.name} cannot read the request: ${(error as Error).message}.`,
+      consequence: 'It was refused and changed nothing.',
+      remedy: 'Send it with the Vouchsafe app or command line of this version.',
+    });
+  return null;
+}
+
+/** Returns the HTTP status and body for an error. An unexpected error is logged and reported as `SERVICE_FAILED`. */
+function errorAnswer(error: unknown, options: HttpServiceOptions): { status: number; body: ErrorBody; retryAfterSeconds: number | null } {
+  const known = asAppError(error, options);
+  if (known !== null) {
+    const { code, data } = known;
+    const { what, consequence, remedy } = known.sentences;
+    const retryAfter = data.retryAfterSeconds;
+    return {
+      status: options.statuses[code] ?? commonStatuses[code] ?? 400,
+      body: { error: { code, what: plainly(what), consequence: plainly(consequence), remedy: plainly(remedy) } },
+      retryAfterSeconds: typeof retryAfter === 'number' ? retryAfter : null,
+    };
+  }
+  options.log({
+    event: 'request-failed',
+    data: {
+      service: options.logName ?? english(options.name),
+      reason: error instanceof Error ? `${error.name}: ${error.message}` : String(error),
+    },
+  });
+  return {
+    status: 500,
+    body: {
+      error: {
+        code: 'SERVICE_FAILED',
+        what: say`The ${options.name} had an internal error.`,
+        consequence: 'The request may not have been carried out. It is safe to repeat.',
+        remedy: "Send the request again. If it still fails, ask the service's operator to check the log.",
+      },
+    },
+    retryAfterSeconds: null,
+  };
+}
+
+function sendError(error: unknown, request: FastifyRequest, reply: FastifyReply, options: HttpServiceOptions): FastifyReply {
+  const { status, body, retryAfterSeconds } = errorAnswer(error, options);
+  if (retryAfterSeconds !== null) reply.header('retry-after', String(retryAfterSeconds));
+  // Node.js discards the rest of the request body, so the client can read the response. If that body is too large, close the connection.
+  const length = Number(request.headers['content-length'] ?? Number.POSITIVE_INFINITY);
+  if (!request.raw.complete && length > droppedBodyBytesMax) reply.header('connection', 'close');
+  return reply.code(status).type('application/json; charset=utf-8').send(body);
+}
+
+/** Starts listening. @throws AppError `SERVICE_PORT_TAKEN`, `SERVICE_NOT_LISTENING` */
+export async function startHttpService(
+  app: FastifyInstance,
+  options: HttpServiceOptions,
+  onStop: () => Promise<void>,
+): Promise<RunningService> {
+  const { host, port, tls } = options.listen;
+  try {
+    await app.listen({ host, port });
+  } catch (error) {
+    await app.close();
+    const taken = (error as { code?: unknown }).code === 'EADDRINUSE';
+    throw new AppError(
+      taken ? 'SERVICE_PORT_TAKEN' : 'SERVICE_NOT_LISTENING',
+      {
+        what: taken
+          ? say`Port ${String(port)} on ${host} is used by another program.`
+          : say`The ${options.name} cannot listen on ${host}:${String(port)}.`,
+        consequence: say`The ${options.name} was not started; its data was not touched.`,
+        remedy: taken
+          ? 'Stop the other program and start again. Other machines expect this service on this port.'
+          : 'Check the address, and that this user is allowed to listen on this port.',
+      },
+      { data: { host, port }, cause: error },
+    );
+  }
+  const address = app.server.address();
+  const bound = address !== null && typeof address === 'object' ? address.port : port;
+  let stopping: Promise<void> | undefined;
+  return {
+    url: `${tls === undefined ? 'http' : 'https'}://${host.includes(':') ? `[${host}]` : host}:${bound}`,
+    stop() {
+      stopping ??= app.close().then(onStop);
+      return stopping;
+    },
+  };
+}
+
+/** Parses and validates a JSON body. @throws AppError `REQUEST_MALFORMED`, whose message states which field is invalid */
+export function readJsonBody<Value>(body: Uint8Array, schema: z.ZodType<Value>): Value {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body));
+  } catch {
+    throw malformedBody('it is not JSON');
+  }
+  const result = schema.safeParse(parsed);
+  if (result.success) return result.data;
+  const issue = result.error.issues[0];
+  throw malformedBody(issue === undefined ? 'it has an unexpected format' : `${issue.path.join('.') || 'the document'}: ${issue.message}`);
+}
+
+function malformedBody(reason: string): AppError {
+  return new AppError('REQUEST_MALFORMED', {
+    what: say`The body of the request is invalid for this address: ${reason}.`,
+    consequence: 'It was refused and changed nothing.',
+    remedy: 'Send it with the Vouchsafe app or command line of this version.',
+  });
+}
+
+/** Returns the raw body, which is empty if the request has none. */
+export function bodyBytes(request: FastifyRequest): Uint8Array {
+  return Buffer.isBuffer(request.body) ? request.body : new Uint8Array();
+}

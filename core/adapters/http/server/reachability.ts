@@ -1,0 +1,55 @@
+/** Checks that a connection to a host name reaches this machine. The check runs before the name is published. */
+
+import { randomBytes } from 'node:crypto';
+import { createServer } from 'node:https';
+import { AppError } from '../../../base/app-error.ts';
+import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { issueCertificate, makeAuthority } from '../certificates/certificate-authority.ts';
+import { type CertificateFiles, readCertificate } from '../certificates/service-certificate.ts';
+import { runtimeReason } from '../connection/connection-reason.ts';
+import { send } from '../connection/outgoing.ts';
+
+const answerMs = 10_000;
+
+/**
+ * Listens briefly on `port`, and connects to `host:port` from this same machine.
+ * The check therefore cannot detect a firewall that blocks only other machines.
+ * @throws AppError `SERVICE_CERTIFICATE_UNUSABLE`, `HOST_NOT_REACHED`
+ */
+export async function requireReachable(host: string, port: number, files?: CertificateFiles): Promise<void> {
+  // Use a temporary certificate authority, because the network's own certificate authority is created only after this check.
+  const trial = makeAuthority();
+  const token = randomBytes(16).toString('hex');
+  const server = createServer(readCertificate(files ?? issueCertificate(trial, host)), (_, response) =>
+    response.setHeader('etag', token).end(),
+  );
+  const url = `https://${host}:${port}/`;
+  const refuse = (reason: Sentence, cause?: unknown): never => {
+    throw new AppError(
+      'HOST_NOT_REACHED',
+      {
+        what: say`Other machines cannot reach this one as ${host}: ${reason}.`,
+        consequence: 'Nothing was created.',
+        remedy:
+          files === undefined
+            ? say`Use a name or an address that leads to this machine.`
+            : say`Use a name that leads to this machine. Your system must trust the certificate for that name.`,
+      },
+      { data: { host, port }, cause },
+    );
+  };
+  try {
+    await new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, '0.0.0.0', resolve));
+    const authority = { host, certificate: trial.cert };
+    const answer = await send({ url, authority }, { method: 'GET', signal: AbortSignal.timeout(answerMs) });
+    answer.destroy();
+    if (answer.headers.etag !== token) refuse(say`another machine answers there`);
+  } catch (error) {
+    if (error instanceof AppError) throw error;
+    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    refuse(cause instanceof Error ? runtimeReason(cause) : verbatim(String(cause)), error);
+  } finally {
+    server.closeAllConnections();
+    await new Promise((resolve) => server.close(resolve));
+  }
+}

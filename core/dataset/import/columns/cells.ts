@@ -1,0 +1,149 @@
+/** Converts the cells of a file to table cells (docs/data-and-proofs.md, "The table"). */
+
+import { type Decimal, toFixedPoint } from '../../decimal.ts';
+import { type Column, EMPTY } from '../../table/table.ts';
+import { ownText } from '../formats/records.ts';
+import type { ColumnRecipe } from '../reading.ts';
+import { markOf, type Plan } from '../rows/rows.ts';
+import { TimeReader } from '../time/reader.ts';
+import type { TimeSummary } from '../time/summary.ts';
+import type { Moment } from '../time/times.ts';
+import { isMissingMark } from './cell-class.ts';
+import { cutTo } from './cut-text.ts';
+import { NumberReader, parseNumber } from './numbers.ts';
+import { decimalOf, keptDecimals, storedUnit, timeStorage, valueRangeOf } from './precision.ts';
+import { toNumber } from './summary.ts';
+
+const TEXTS_MAX = 1000;
+const TITLE_BYTES_MAX = 300;
+const OTHER_TIMES = 's{since1970}';
+
+/** Reads the cells of a column. */
+export class ColumnCells {
+  readonly recipe: ColumnRecipe;
+  readonly kind: 'number' | 'text';
+  readonly #decimals: number;
+  readonly #reader: NumberReader;
+  /** The reader for a column of dates. Null for the main time column, and for columns that do not contain dates. */
+  readonly #dates: TimeReader | null;
+  readonly #plan: Plan;
+  readonly #range: readonly [Decimal, Decimal] | null;
+  /** Maps raw cell texts to their trimmed and normalized form. Most columns repeat a few values, so `TEXTS_MAX` entries are enough. */
+  readonly #texts = new Map<string, string>();
+  readonly #hasMissingNumbers: boolean;
+  #isRounded = false;
+
+  constructor(recipe: ColumnRecipe, plan: Plan) {
+    this.recipe = recipe;
+    this.#plan = plan;
+    this.#hasMissingNumbers = recipe.sentinels.size > 0 || Number.isFinite(recipe.limit);
+    this.#reader = new NumberReader(markOf(plan, recipe.position));
+    const dates = recipe.kind === 'time' ? plan.dates.find(({ parts }) => parts[0]?.column === recipe.position) : undefined;
+    this.#dates = dates === undefined ? null : new TimeReader(dates, plan.mark);
+    this.#range = valueRangeOf(recipe);
+    const decimals = keptDecimals(recipe);
+    this.kind = decimals === null ? 'text' : 'number';
+    this.#decimals = decimals ?? 0;
+  }
+
+  /** Returns this numeric column's value in `row`, as a fixed-point integer. */
+  integer(row: readonly string[]): bigint {
+    if (this.#dates !== null) return this.#dates.readOther(row, this.#plan.zone) === 'time' ? this.#store(decimalOf(this.#dates)) : EMPTY;
+    const text = this.#text(row);
+    if (text === '') return EMPTY;
+    if (this.#reader.read(text)) {
+      const reader = this.#reader;
+      if (this.#hasMissingNumbers && this.#isMissing(reader.digits / 10 ** reader.decimals)) return EMPTY;
+      const integer = reader.digits * 10 ** (this.#decimals - reader.decimals);
+      return this.#decimals >= reader.decimals && Math.abs(integer) <= Number.MAX_SAFE_INTEGER
+        ? BigInt(integer)
+        : this.#store({ digits: BigInt(reader.digits), exponent: -reader.decimals });
+    }
+    const number = isMissingMark(text) || this.recipe.words.has(text) ? null : parseNumber(text, markOf(this.#plan, this.recipe.position));
+    return number === null || (this.#hasMissingNumbers && this.#isMissing(toNumber(number.value))) ? EMPTY : this.#store(number.value);
+  }
+
+  #isMissing(value: number): boolean {
+    return this.recipe.sentinels.has(value) || Math.abs(value) > this.recipe.limit;
+  }
+
+  /** Returns this text column's value in `row`. */
+  text(row: readonly string[]): string {
+    const cell = row[this.recipe.position] ?? '';
+    const known = this.#texts.get(cell);
+    if (known !== undefined) return known;
+    const text = cell.trim();
+    const { words, marksKept } = this.recipe;
+    const kept = text === '' || (isMissingMark(text) && !marksKept.has(text)) || words.has(text) ? '' : text.normalize('NFC').trim();
+    if (this.#texts.size < TEXTS_MAX) this.#texts.set(ownText(cell), ownText(kept));
+    return kept;
+  }
+
+  /** Returns the column's metadata. Call this after all cells have been read. */
+  describe(): Column {
+    const { name } = this.recipe;
+    const unit = this.#dates === null ? this.recipe.unit : OTHER_TIMES;
+    const title = titleOf(name);
+    if (this.kind === 'text' || this.#range === null) return { kind: 'text', title, unit: '', decimals: 0, rounded: false };
+    // A unit such as `0.1 °C` becomes `°C`, and the column gets one more decimal place.
+    return { kind: 'number', title, ...storedUnit(this.recipe, unit ?? '', this.#decimals), rounded: this.#isRounded };
+  }
+
+  #text(row: readonly string[]): string {
+    return (row[this.recipe.position] ?? '').trim();
+  }
+
+  #store(value: Decimal): bigint {
+    const fixed = toFixedPoint(value, this.#decimals);
+    if (fixed === null) return EMPTY;
+    if (fixed.error.digits !== 0n) this.#isRounded = true;
+    return fixed.integer;
+  }
+}
+
+/**
+ * Builds the time column. If a gap between two consecutive times is too long for a time column, the result is a number column.
+ * If no row has a time, the result is a text column.
+ */
+export class TimeCells {
+  readonly #title: string;
+  readonly #kind: Column['kind'];
+  readonly #decimals: number;
+  #isRounded: boolean;
+
+  readonly #zone: string | null;
+
+  constructor(title: string, times: TimeSummary, zone: string | null) {
+    this.#zone = zone;
+    this.#title = title;
+    const { kind, decimals } = timeStorage(times);
+    this.#kind = kind;
+    this.#decimals = decimals;
+    this.#isRounded = times.decimals > Math.max(0, decimals);
+  }
+
+  get kind(): 'number' | 'text' {
+    return this.#kind === 'text' ? 'text' : 'number';
+  }
+
+  integer({ seconds, nanos }: Moment): bigint {
+    const decimals = this.#decimals;
+    if (nanos === 0 && decimals === 0) return BigInt(seconds);
+    if (decimals < 0 && seconds % 10 ** -decimals !== 0) this.#isRounded = true;
+    return toFixedPoint(decimalOf({ seconds, nanos }), decimals)?.integer ?? EMPTY;
+  }
+
+  describe(): Column {
+    const column = {
+      kind: this.#kind,
+      title: titleOf(this.#title),
+      ...(this.#kind === 'time' && this.#zone !== null ? { zone: this.#zone } : {}),
+    };
+    if (this.#kind === 'text') return { ...column, unit: '', decimals: 0, rounded: false };
+    return { ...column, unit: this.#kind === 'time' ? 's' : OTHER_TIMES, decimals: this.#decimals, rounded: this.#isRounded };
+  }
+}
+
+function titleOf(name: string): string {
+  return cutTo(name, TITLE_BYTES_MAX);
+}

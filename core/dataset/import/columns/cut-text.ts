@@ -1,0 +1,9 @@
+/** Shortens titles and units to the limits of the table format. */
+import { utf8 } from '../../../base/bytes.ts';
+
+/** Truncates a text until its JSON encoding is at most `bytes` bytes long. */
+export function cutTo(text: string, bytes: number): string {
+  let cut = text.toWellFormed().normalize('NFC').trim();
+  while (utf8(JSON.stringify(cut)).length > bytes) cut = cut.slice(0, -1).toWellFormed();
+  return cut;
+}

@@ -1,0 +1,225 @@
+/** Decides the kind and the missing values of each column and sensor, and collects the units that the file gives for it. */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { Decimal } from '../../decimal.ts';
+import { isUnit } from '../../units/spelling.ts';
+import { unitInLegend, unitInName } from '../../units/titles.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { markQuestion, nameOf, type Question, sentinelQuestion, wordQuestion } from '../decisions.ts';
+import { columnNamed, legendOf } from '../layout/layout.ts';
+import type { ColumnRecipe, Pass } from '../reading.ts';
+import type { Plan } from '../rows/rows.ts';
+import { exact, needsRounding } from './precision.ts';
+import { sensorNames, unitName } from './series.ts';
+import { type ColumnSummary, isConstant, toNumber } from './summary.ts';
+
+const ODD_TEXTS_MAX = 3;
+const UNITS_SHOWN = 4;
+const serialName = /serial.?(n|#|$)|seriennummer|^s\/n$|^ean.?(code.*)?$|^imei$/i;
+const identifierName = /(?:^|[^a-z])(?:id|uid|no|nr|num|number|nummer|key|code|hash|iccid|imsi)(?:$|[^a-z])|[a-z]I[dD]$/i;
+/** These marks of a missing number are also ordinary words. */
+const wordMarks = /^(none|nil|na|unknown|unavailable|missing)$/i;
+
+/** Finds words such as `MM` or `ERR` that appear in place of numbers in numeric columns. These words are treated as missing values. */
+function missingWords(columns: readonly ColumnSummary[]): ReadonlySet<string> {
+  const found = columns.filter(({ numbers, texts, words }) => texts > 0 && texts * 4 <= numbers.count && words.size <= 3);
+  return new Set(found.flatMap(({ words }) => [...words.keys()].filter((word) => /^[^\d]{1,12}$/.test(word))));
+}
+
+/** Finds the columns that would be numeric except for a few texts, and returns those texts. */
+export function oddTexts(columns: readonly ColumnRecipe[]): ReadonlySet<string> {
+  return new Set(columns.flatMap(({ kind, odd }) => (kind === 'text' && odd.length <= ODD_TEXTS_MAX ? odd.map(({ text }) => text) : [])));
+}
+
+/** Reports the words and numbers that are treated as missing values. Asks about each of them that the user has not confirmed yet. */
+export function describeMissing(
+  recipes: readonly ColumnRecipe[],
+  { missing = [] }: ReadingAnswers,
+  decisions: Said[],
+  questions: Question[],
+): void {
+  for (const word of new Set(recipes.flatMap(({ words }) => [...words]))) {
+    decisions.push(say`"${word}" counts as missing (columns: ${recipes.filter(({ words }) => words.has(word)).length}).`);
+    if (!missing.includes(word)) questions.push(wordQuestion(word, true));
+  }
+  for (const word of new Set(recipes.flatMap(({ doubtfulMarks }) => doubtfulMarks)))
+    if (!missing.includes(word)) questions.push(markQuestion(word));
+  for (const value of new Set(recipes.flatMap(({ sentinels }) => [...sentinels]))) {
+    const count = recipes.filter(({ sentinels }) => sentinels.has(value)).length;
+    decisions.push(say`${String(value)} counts as missing (columns: ${count}).`);
+    if (!missing.includes(String(value))) questions.push(sentinelQuestion(value));
+  }
+}
+
+/** Facts and answers that apply to all columns of a file. */
+interface Known {
+  readonly words: ReadonlySet<string>;
+  readonly readings: ReadonlySet<string>;
+  readonly hasNines: boolean;
+  /** The kinds that the user chose, by column index or sensor name. */
+  readonly kinds: ReadonlyMap<number | string, ChosenKind>;
+}
+
+type ChosenKind = 'number' | 'text' | undefined;
+type SettledNumbers = Omit<ColumnRecipe, 'id' | 'name' | 'position' | 'unit' | 'stated'>;
+
+/** Collects the facts and answers that apply to all columns. @throws AppError `DATASET_NO_COLUMN` */
+export function knownOf({ layout }: Plan, { columns, series }: Pass, answers: ReadingAnswers): Known {
+  const readings = new Set(answers.readings);
+  const summaries = series.size > 0 ? [...series.values()].map(({ values }) => values) : columns;
+  const sensors = sensorNames([...series.keys()]);
+  return {
+    readings,
+    words: new Set([...missingWords(summaries), ...(answers.missing ?? [])].filter((word) => !readings.has(word))),
+    hasNines: summaries.some(({ hasNines }) => hasNines),
+    kinds: new Map(
+      Object.entries(answers.kinds ?? {}).map(([name, kind]) => [sensors.includes(name) ? name : columnNamed(layout, name), kind]),
+    ),
+  };
+}
+
+export function missingIn(column: ColumnSummary, { kind, words, sentinels, marksKept }: SettledNumbers): number {
+  let { missing } = column;
+  if (kind === 'number') missing += column.texts;
+  else for (const word of words) missing += column.words.get(word)?.count ?? 0;
+  for (const value of sentinels) missing += column.sentinels.get(value)?.count ?? 0;
+  for (const mark of marksKept) missing -= column.marks.get(mark) ?? 0;
+  return missing;
+}
+
+/** Decides whether a column is numeric, and which words and numbers in the column stand for missing values. */
+function settleNumbers(
+  name: string,
+  column: ColumnSummary,
+  unit: string | null,
+  known: Known,
+  chosenKind: ChosenKind,
+  decisions: Said[],
+): SettledNumbers {
+  const { numbers, units, code, odd } = column;
+  const plain = asFound(column);
+  if (chosenKind === 'text' || (chosenKind === undefined && unit === null && numbers.decimals === 0 && serialName.test(name)))
+    return { ...plain, kind: 'text' };
+  const sentinels = column.settleSentinels(known.readings, known.hasNines);
+  if (chosenKind === undefined && unit === null && column.texts === 0 && holdsIdentifiers(name, column)) {
+    const example = exact(numbers.greatest as Decimal);
+    decisions.push(say`The column "${name}" is text, because numbers such as ${example} look like identifiers. Every digit is kept.`);
+    return { ...plain, kind: 'text' };
+  }
+  const words = new Set([...column.words.keys()].filter((word) => known.words.has(word)));
+  const texts = [...words].reduce((rest, word) => rest - (column.words.get(word)?.count ?? 0), column.texts);
+  const settled = { ...plain, words, sentinels, odd };
+  if (chosenKind === 'number' && texts > 0) decisions.push(say`Text cells in the column "${name}" count as missing (cells: ${texts}).`);
+  // Some cells look like measurements but are not. If every row has the same duration, such as `60min`, the value is a label.
+  // A number with a leading zero, such as `007`, is an identifier if the column has no unit.
+  const isLabel =
+    ([...units].some((each) => /^(s|min|h|d)$/i.test(each)) && isConstant(numbers) && numbers.count > 1) ||
+    (code !== null && unit === null);
+  // A column without readings is still numeric if it has a unit or contains `NaN`.
+  const isMeasured =
+    numbers.count + words.size + sentinels.size > 0 || unit !== null || [...column.marks.keys()].some((mark) => /^nan$/i.test(mark));
+  const isPartial = units.size === 1 && column.withUnit < numbers.count && chosenKind === undefined;
+  if (units.size < 2 && (chosenKind === 'number' || (isMeasured && texts === 0 && !isLabel)))
+    return { ...settled, kind: 'number', unitOfSome: isPartial ? ([...units][0] as string) : null };
+  // If a column has no numbers, none of its words is treated as a missing value.
+  // For example, `off` is a real value in such a column, even if it marks a missing number in another column.
+  if (numbers.count === 0) {
+    const marks = [...column.marks.keys()];
+    const marksKept = new Set(marks.filter((mark) => known.readings.has(mark)));
+    const doubtfulMarks = column.texts === 0 ? [] : marks.filter((mark) => wordMarks.test(mark) && !marksKept.has(mark));
+    return { ...plain, marksKept, doubtfulMarks, kind: column.words.size < 50 ? 'category' : 'text' };
+  }
+  explainText(name, column, words, decisions);
+  return { ...settled, sentinels: plain.sentinels, kind: 'text' };
+}
+
+function asFound({ numbers, sketch, limit }: ColumnSummary): Omit<SettledNumbers, 'kind'> {
+  const none = {
+    words: new Set<string>(),
+    sentinels: new Set<number>(),
+    marksKept: new Set<string>(),
+    odd: [],
+    doubtfulMarks: [],
+    unitOfSome: null,
+  };
+  return { ...none, numbers, sketch, limit, times: null };
+}
+
+/** Identifiers are whole numbers that are written in full. They are too long for a measurement, or would lose digits. */
+function holdsIdentifiers(name: string, { numbers }: ColumnSummary): boolean {
+  const { least, greatest, smallest } = numbers;
+  if (least?.exponent !== 0 || greatest?.exponent !== 0 || smallest === null || numbers.decimals > 0) return false;
+  const [low, high] = [Math.abs(toNumber(smallest)), Math.max(-toNumber(least), toNumber(greatest))];
+  if (low >= 1e12 && high >= 1e15) return true;
+  const hasFixedLength = low >= 1e9 && String(least.digits).length === String(greatest.digits).length;
+  return needsRounding(numbers) && (hasFixedLength || identifierName.test(name));
+}
+
+/** Adds the unit in a column's name to the file's other statements. A capital letter there is more likely the name of a phase. */
+function withRival(stated: readonly string[], name: string): readonly string[] {
+  const unit = stated.length === 0 ? null : unitInName(name);
+  return unit === null || /^[ACFHLNS]$/.test(unit) ? stated : [...stated, unit];
+}
+
+/** Decides the kind of each sensor, in a table with one row per sensor and time. `column` is the column of the readings. */
+export function settleSeries({ series }: Pass, column: ColumnRecipe | undefined, known: Known, decisions: Said[]) {
+  const names = sensorNames([...series.keys()]);
+  const position = column?.position ?? 0;
+  return [...series].map(([key, sensor], place) => {
+    const name = names[place] as string;
+    const { values, units } = sensor;
+    if (units.size > 1) for (const unit of units) values.units.add(unit);
+    const own = [...units, ...values.units];
+    const stated = withRival(own.length > 0 ? own : (column?.stated ?? []), name);
+    const settled = settleNumbers(name, values, stated[0] ?? null, known, known.kinds.get(name) ?? known.kinds.get(position), decisions);
+    return { key, sensor, recipe: { ...settled, id: name, name, position, unit: null, stated } };
+  });
+}
+
+export function settle(plan: Plan, pass: Pass, column: ColumnSummary, position: number, known: Known, decisions: Said[]): ColumnRecipe {
+  const chosenKind = known.kinds.get(position);
+  const { layout, time } = plan;
+  const name = nameOf(layout, position);
+  const part = time?.parts.find((candidate) => candidate.column === position)?.part;
+  const dates = pass.dates.get(position) ?? null;
+  const id = layout.names.filter((other) => other === name).length === 1 ? name : `(column ${position + 1})`;
+  const base = { ...asFound(column), id, name, position, stated: [] };
+  if (part !== undefined)
+    return { ...base, unit: part === 'seconds since the start' ? (layout.units[position] ?? 's') : null, kind: 'time', times: pass.times };
+  if (dates !== null && dates.count > 0 && chosenKind === undefined) return { ...base, unit: null, kind: 'time', times: dates };
+  const inHeader = layout.units[position] ?? unitInLegend(legendOf(layout, position) ?? '');
+  const inCells = column.units.size === 1 && plan.series === null ? [...column.units] : [];
+  const stated = withRival([inHeader ?? [], inCells].flat(), name);
+  const unit = stated[0] ?? null;
+  // If the table has one row per sensor and time, each sensor becomes a column of the dataset.
+  // The file's own columns are then not part of the dataset, so do not report decisions about them.
+  const settled = settleNumbers(name, column, unit, known, chosenKind, plan.series === null ? decisions : []);
+  return { ...base, ...settled, unit: null, stated };
+}
+
+function explainText(name: string, { code, units, words: found }: ColumnSummary, words: ReadonlySet<string>, decisions: Said[]): void {
+  const reason = [...found.values()].find(({ text }) => !words.has(text)) ?? code;
+  if (reason !== null) decisions.push(say`The column "${name}" is text because of line ${reason.line}: "${reason.text}".`);
+  else if (units.size > 1)
+    decisions.push(say`The column "${name}" is text because its numbers have different units: ${[...units].join(', ')}.`);
+}
+
+/**
+ * Handles columns with a name such as "Unit", whose cells give the unit of a nearby numeric column.
+ * These cells count among the statements about that column's unit.
+ */
+export function withUnitColumns(columns: readonly ColumnRecipe[], summaries: readonly ColumnSummary[]): readonly ColumnRecipe[] {
+  const changed = [...columns];
+  for (const { name, kind, position } of columns) {
+    const words = summaries[position]?.words;
+    if (kind === 'number' || words === undefined || words.size === 0 || !unitName.test(name.trim())) continue;
+    const isNext = /^(value|wert)$/i.test(changed[position + 1]?.name ?? '') && changed[position - 1]?.name !== changed[position + 1]?.name;
+    const measured = changed.findLastIndex((column) => column.position < position + (isNext ? 2 : 0) && column.kind === 'number');
+    const column = changed[measured];
+    const units = [...words.keys()];
+    // A column with a unit of its own gets another only from a neighbour that really lists units.
+    const isNeighbour = column !== undefined && Math.abs(column.position - position) === 1 && units.every(isUnit);
+    if (column !== undefined && (isNeighbour || (column.stated.length === 0 && units.length === 1)))
+      changed[measured] = { ...column, stated: [...column.stated, ...units.slice(0, UNITS_SHOWN)] };
+  }
+  return changed;
+}

@@ -1,0 +1,240 @@
+/** Parses and sums numbers in their common notations. All results are exact. */
+import { compareDecimals, type Decimal, type DecimalMark, formatDecimal, parseDecimal } from '../../decimal.ts';
+import { powerOfTen } from '../../table/integers.ts';
+import { isUnit } from '../../units/spelling.ts';
+
+const ZERO = 0x30;
+const PLUS = 0x2b;
+const MINUS = 0x2d;
+/** A JavaScript number holds integers of up to 15 digits exactly. */
+const DIGITS_MAX = 15;
+
+/** Reads plain numbers such as `-12.50` without allocating memory. */
+export class NumberReader {
+  /** The value is digits / 10^decimals. */
+  digits = 0;
+  decimals = 0;
+  readonly #mark: number;
+
+  constructor(mark: DecimalMark) {
+    this.#mark = mark.charCodeAt(0);
+  }
+
+  /**
+   * Parses `text` into `digits` and `decimals`.
+   * Returns false if the text is not a number. Also returns false for notations that only {@link parseNumber} can read.
+   */
+  read(text: string): boolean {
+    const length = text.length;
+    const sign = text.charCodeAt(0);
+    const begin = sign === MINUS || sign === PLUS ? 1 : 0;
+    let digits = 0;
+    let point = -1;
+    for (let at = begin; at < length; at++) {
+      const code = text.charCodeAt(at);
+      if (code >= ZERO && code <= ZERO + 9) digits = digits * 10 + code - ZERO;
+      else if (code === this.#mark && point < 0) point = at;
+      else return false;
+    }
+    const count = length - begin - (point < 0 ? 0 : 1);
+    if (count === 0 || count > DIGITS_MAX) return false;
+    this.digits = sign === MINUS ? -digits : digits;
+    this.decimals = point < 0 ? 0 : length - 1 - point;
+    return true;
+  }
+}
+
+/** A number with its unit or currency sign. */
+export interface MeasuredNumber {
+  readonly value: Decimal;
+  readonly unit: string;
+}
+
+const grouped = {
+  '.': /^(\(?[-+]?)([1-9]\d{0,2}(?:([,'’ ])\d{3})(?:\3\d{3})*|\d*)(\.\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
+  ',': /^(\(?[-+]?)([1-9]\d{0,2}(?:([.'’ ])\d{3})(?:\3\d{3})*|\d*)(,\d*)?([eE][-+]?\d{1,3})?([-)]?)( ?)(\D.{0,11})?$/u,
+} as const;
+const currency = /^([$€£¥]) ?(.*)$/u;
+
+/** Parses `1,234.5`, `1.2e-3`, `(12)`, `12-`, `21.5 °C` and `85%`. Returns null if the text is not a number. */
+export function parseNumber(text: string, mark: DecimalMark): MeasuredNumber | null {
+  const direct = parseDecimal(text, mark);
+  if (direct !== null) return { value: direct, unit: '' };
+  // Normalizing would turn `10²` into `102`.
+  if (/\d[⁰¹²³⁴-⁹⁻₀-₉]/u.test(text)) return null;
+  const plain = text
+    .normalize('NFKC')
+    .replaceAll(/[−–]/g, '-')
+    .trim()
+    .replace(/^([-+]) +(?=\d)/, '$1');
+  const [, sign = '', amount = plain] = currency.exec(plain.replace(/^-([$€£¥])/u, '$1-')) ?? [];
+  const match = grouped[mark].exec(amount);
+  if (match === null) return null;
+  const [, before = '', whole = '', , fraction = '', power = '', after = '', space = '', unit = sign] = match;
+  const isBracketed = before.startsWith('(');
+  if (isBracketed !== (after === ')') || (after === '-' && before !== '')) return null;
+  // `12A` is an identifier, but `12 A` is an electric current.
+  if (unit !== '' && unit !== sign && (!isUnit(unit) || (space === '' && /^[a-z]$/i.test(unit)))) return null;
+  const value = parseDecimal(`${whole.replaceAll(/\D/g, '')}${fraction}${power}`, mark);
+  if (value === null) return null;
+  const isNegative = before.includes('-') || after !== '';
+  return { value: isNegative ? { ...value, digits: -value.digits } : value, unit };
+}
+
+const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, power) => 10 ** power);
+
+/** The exponent of a 32-bit float is the binary logarithm plus this bias. Reading it is much quicker than `Math.log2`. */
+const EXPONENT_BIAS = 127;
+const float = new Float32Array(1);
+const floatBits = new Uint32Array(float.buffer);
+
+/** A range of absolute values that is empty, with the number of values on each side. Zeros are not counted. */
+export interface SizeGap {
+  readonly middle: number;
+  readonly below: number;
+  readonly above: number;
+  /** Whether the values above the range are within a factor of 2. */
+  readonly isOneSize: boolean;
+}
+
+/** Tracks the count, the minimum, the maximum and the exact sum of a column's numbers. */
+export class NumberSummary {
+  count = 0;
+  /** The largest number of decimal places in any value, ignoring trailing zeros. */
+  decimals = 0;
+  /** The value nearest to 0, and the value whose last digit has the lowest place. Both ignore zeros, and are null until there is one. */
+  smallest: Decimal | null = null;
+  finest: Decimal | null = null;
+  #smallestSize = Number.POSITIVE_INFINITY;
+  /** The power of ten of the last digit of `finest`. */
+  #finestPlace = Number.POSITIVE_INFINITY;
+  /** How many values have each binary exponent. Zeros are not counted. */
+  readonly #sizes = new Uint32Array(256);
+  #least = Number.POSITIVE_INFINITY;
+  #greatest = Number.NEGATIVE_INFINITY;
+  /** The minimum and the maximum of the values passed to {@link add}. Each is stored as its digits and its number of decimal places. */
+  readonly #ends = [0, 0, 0, 0];
+  /** The minimum and maximum passed to {@link addDecimal}. */
+  #leastLong: Decimal | null = null;
+  #greatestLong: Decimal | null = null;
+  /**
+   * The sums of the `digits` passed to {@link add}, with one sum for each number of decimal places.
+   * A JavaScript number loses precision at 2^53. So before a sum gets that large, `add` moves it to the bigint in `#totals`.
+   */
+  readonly #parts: number[] = [];
+  readonly #totals: bigint[] = [];
+  #sumLong: Decimal = { digits: 0n, exponent: 0 };
+
+  add(digits: number, decimals: number): void {
+    this.count++;
+    while (this.#parts.length <= decimals) {
+      this.#parts.push(0);
+      this.#totals.push(0n);
+    }
+    const part = (this.#parts[decimals] as number) + digits;
+    if (part > 2 ** 52 || part < -(2 ** 52)) {
+      this.#totals[decimals] = (this.#totals[decimals] as bigint) + BigInt(part);
+      this.#parts[decimals] = 0;
+    } else this.#parts[decimals] = part;
+    const value = decimals === 0 ? digits : digits / (POWERS[decimals] as number);
+    if (value < this.#least) {
+      this.#least = value;
+      this.#ends[0] = digits;
+      this.#ends[1] = decimals;
+    }
+    if (value > this.#greatest) {
+      this.#greatest = value;
+      this.#ends[2] = digits;
+      this.#ends[3] = decimals;
+    }
+    if (digits === 0) return;
+    const size = Math.abs(value);
+    this.#countSize(size, 1);
+    // The second test is true only if the value has a digit below the last digit of `finest`.
+    const finerPlaces = this.#finestPlace + decimals;
+    if (size < this.#smallestSize || (finerPlaces > 0 && digits % 10 ** finerPlaces !== 0))
+      this.#noteExample({ digits: BigInt(digits), exponent: -decimals }, size);
+  }
+
+  #countSize(size: number, times: number): void {
+    float[0] = size;
+    const exponent = (floatBits[0] as number) >>> 23;
+    this.#sizes[exponent] = (this.#sizes[exponent] as number) + times;
+  }
+
+  #noteExample(value: Decimal, size: number): void {
+    if (size < this.#smallestSize || this.smallest === null) [this.smallest, this.#smallestSize] = [value, size];
+    if (value.exponent >= this.#finestPlace) return;
+    let place = value.exponent;
+    for (let rest = value.digits; rest % 10n === 0n; rest /= 10n) place++;
+    if (place >= this.#finestPlace) return;
+    [this.finest, this.#finestPlace] = [value, place];
+    this.decimals = Math.max(0, -place);
+  }
+
+  /** Lists the ranges of sizes that have no value and span a ratio of at least 2^bits, from small sizes to large ones. */
+  gaps(bits: number): readonly SizeGap[] {
+    const used = [...this.#sizes.entries()].filter(([, count]) => count > 0);
+    const total = (part: typeof used) => part.reduce((sum, [, count]) => sum + count, 0);
+    return used.flatMap(([exponent], place) => {
+      const [last = exponent] = used[place - 1] ?? [];
+      if (exponent - last <= bits) return [];
+      const middle = 2 ** ((exponent + last) / 2 - EXPONENT_BIAS);
+      return [{ middle, below: total(used.slice(0, place)), above: total(used.slice(place)), isOneSize: place === used.length - 1 }];
+    });
+  }
+
+  /** Adds `value` to the summary. `times` is the number of cells that hold this value. */
+  addDecimal(value: Decimal, times = 1): void {
+    this.count += times;
+    if (value.digits !== 0n) {
+      const size = Math.abs(Number(value.digits) * 10 ** value.exponent);
+      this.#countSize(size, times);
+      this.#noteExample(value, size);
+    }
+    if (this.#leastLong === null || compareDecimals(value, this.#leastLong) < 0) this.#leastLong = value;
+    if (this.#greatestLong === null || compareDecimals(value, this.#greatestLong) > 0) this.#greatestLong = value;
+    this.#sumLong = sumOf(this.#sumLong, { ...value, digits: value.digits * BigInt(times) });
+  }
+
+  get least(): Decimal | null {
+    return extreme(this.#least === Number.POSITIVE_INFINITY ? null : this.#end(0), this.#leastLong, -1);
+  }
+
+  get greatest(): Decimal | null {
+    return extreme(this.#greatest === Number.NEGATIVE_INFINITY ? null : this.#end(2), this.#greatestLong, 1);
+  }
+
+  get sum(): Decimal {
+    return this.#parts.reduce(
+      (sum, part, decimals) => sumOf(sum, { digits: (this.#totals[decimals] as bigint) + BigInt(part), exponent: -decimals }),
+      this.#sumLong,
+    );
+  }
+
+  #end(at: 0 | 2): Decimal {
+    return { digits: BigInt(this.#ends[at] as number), exponent: -(this.#ends[at + 1] as number) };
+  }
+}
+
+function extreme(left: Decimal | null, right: Decimal | null, sign: number): Decimal | null {
+  if (left === null || right === null) return left ?? right;
+  return compareDecimals(left, right) * sign >= 0 ? left : right;
+}
+
+function sumOf(left: Decimal, right: Decimal): Decimal {
+  const exponent = Math.min(left.exponent, right.exponent);
+  const aligned = (value: Decimal) => value.digits * powerOfTen(value.exponent - exponent);
+  return { digits: aligned(left) + aligned(right), exponent };
+}
+
+/** Formats a decimal without scientific notation. */
+export function plainDecimal(value: Decimal): string {
+  const text = formatDecimal(value);
+  if (!text.includes('e')) return text;
+  const digits = String(value.digits < 0n ? -value.digits : value.digits);
+  const places = Math.max(0, -value.exponent);
+  const whole = digits.padStart(places + 1, '0') + '0'.repeat(Math.max(0, value.exponent));
+  const split = whole.length - places;
+  return `${value.digits < 0n ? '-' : ''}${whole.slice(0, split)}${places === 0 ? '' : `.${whole.slice(split).replace(/0+$/, '')}`}`;
+}

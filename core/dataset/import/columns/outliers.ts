@@ -1,0 +1,83 @@
+/**
+ * Finds numbers and times that lie far from all others, such as a bus error or a clock that was reset to 1970.
+ * A column has 2^32 steps, so one such value can round all other readings to 0.
+ */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import type { Question } from '../decisions.ts';
+import type { ColumnRecipe, Reading } from '../reading.ts';
+import { isoTime } from '../time/times.ts';
+import { exact, needsRounding, timeLoss, timeStorage } from './precision.ts';
+import { toNumber } from './summary.ts';
+
+/** The least ratio between outliers and readings, as a power of two. The smaller ratio applies if the column needs rounding. */
+const RATIO_BITS = { rounded: 13, exact: 20 };
+/** A value of this size is hardly ever a reading beside much smaller ones. A rare value is suspect from a lower size on. */
+const ABSURD = { any: 1e12, rare: 1e6 };
+const RARE_SHARE = 0.05;
+const TEN_YEARS_SECONDS = 10 * 365 * 86_400;
+
+/** What a second pass over the file leaves out, and what is reported about it. */
+export interface Outliers {
+  /** By the id of a column: numbers above this size count as missing. */
+  readonly limits: Map<string, number>;
+  /** Times outside this range of seconds count as missing. */
+  realTimes: readonly [from: number, to: number] | null;
+  readonly decisions: Said[];
+  readonly questions: Question[];
+}
+
+export function outliersOf({ recipe, time }: Reading, answers: ReadingAnswers): Outliers {
+  const found: Outliers = { limits: new Map(), realTimes: null, decisions: [], questions: [] };
+  for (const column of recipe.series.size > 0 ? recipe.series.values() : recipe.columns)
+    if (column.kind === 'number') addNumbers(column, answers, found);
+  const { times } = recipe;
+  const { earliest, latest, gap, count, beforeGap } = times;
+  const [name] = time?.columns ?? [];
+  const far = Math.min(beforeGap.count, count - beforeGap.count);
+  if (name === undefined || earliest === null || latest === null || gap < TEN_YEARS_SECONDS || count < 3 || !isRare(far, count))
+    return found;
+  const isEarly = far === beforeGap.count;
+  const example = isoTime(isEarly ? earliest : latest, null);
+  const isLossy = timeLoss(name, times, timeStorage(times).decimals) !== null;
+  const about = say`Is ${example} a real time? It is more than ten years from the other times in "${name}" (rows like it: ${far}).`;
+  if (!isMissing(name, answers.outliers?.[name], isLossy, about, say`a real time`, found)) return found;
+  const middle = beforeGap.seconds + gap / 2;
+  found.decisions.push(say`Times such as ${example} count as missing (rows: ${far}).`);
+  return { ...found, realTimes: isEarly ? [middle, Number.POSITIVE_INFINITY] : [Number.NEGATIVE_INFINITY, middle] };
+}
+
+function addNumbers({ id, name, numbers }: ColumnRecipe, { outliers = {}, readings = [] }: ReadingAnswers, found: Outliers): void {
+  const { least, greatest } = numbers;
+  const isLossy = needsRounding(numbers);
+  if (least === null || greatest === null) return;
+  const value = -toNumber(least) > toNumber(greatest) ? least : greatest;
+  const size = Math.abs(toNumber(value));
+  const gaps = numbers.gaps(isLossy ? RATIO_BITS.rounded : RATIO_BITS.exact);
+  // A bus that is down for most of the time repeats one error value more often than there are readings.
+  const gap =
+    gaps.find(({ below, above }) => below > above) ?? gaps.find(({ below, isOneSize }) => isOneSize && below > 1 && size >= ABSURD.any);
+  // Without a loss, small values beside noise near 0 are no reason to ask.
+  if (gap === undefined || (!isLossy && size < ABSURD.rare)) return;
+  const isAbsurd = isLossy && size >= (isRare(gap.above, numbers.count) ? ABSURD.rare : ABSURD.any);
+  const answer = readings.some((text) => Number(text) === toNumber(value)) ? 'reading' : (outliers[id] ?? outliers[name]);
+  const about = isLossy
+    ? say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}), and keeping it rounds them.`
+    : say`Is ${exact(value)} in "${name}" a reading? It is far from the other values (cells like it: ${gap.above}).`;
+  if (!isMissing(id, answer, isAbsurd, about, say`a reading`, found)) return;
+  found.limits.set(id, gap.middle);
+  found.decisions.push(say`Values such as ${exact(value)} count as missing in "${name}" (cells: ${gap.above}).`);
+}
+
+/** Returns whether the outliers of a column count as missing. Asks if the owner has not answered yet. */
+function isMissing(id: string, answer: unknown, isSuggested: boolean, about: Said, kept: Said, { questions }: Outliers): boolean {
+  if (answer === 'missing' || answer === 'reading') return answer === 'missing';
+  const missing = say`missing`;
+  const answers = (['missing', 'reading'] as const).map((choice) => ({ outliers: { [id]: choice } }));
+  questions.push({ about, choices: [missing, kept], suggested: isSuggested ? missing : kept, answers });
+  return isSuggested;
+}
+
+function isRare(count: number, all: number): boolean {
+  return count <= Math.max(1, all * RARE_SHARE);
+}

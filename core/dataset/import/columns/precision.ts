@@ -1,0 +1,129 @@
+/** Chooses how many decimal places a column keeps, and states what the rounding changes (docs/data-and-proofs.md, "The table"). */
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { compareDecimals, type Decimal, toFixedPoint } from '../../decimal.ts';
+import { SPREAD_MAX } from '../../table/constants.ts';
+import { recordedUnit } from '../../table/conversion.ts';
+import { decimalText } from '../../table/facts.ts';
+import { powerOfTen } from '../../table/integers.ts';
+import { type Column, INTEGER_END } from '../../table/table.ts';
+import { isConverted, readUnit } from '../../units/spelling.ts';
+import { withoutFraction } from '../../units/titles.ts';
+import type { ColumnRecipe } from '../reading.ts';
+import type { TimeSummary } from '../time/summary.ts';
+import { isoTime, type Moment } from '../time/times.ts';
+import { cutTo } from './cut-text.ts';
+import { type NumberSummary, plainDecimal } from './numbers.ts';
+
+const DECIMALS_LEAST = -11;
+const DECIMALS_MOST = 27;
+const NANO_DECIMALS = 9;
+const UNIT_BYTES_MAX = 100;
+/** A column is stored as text if the absolute value of any of its numbers reaches this limit. */
+const NUMBER_END = powerOfTen(20);
+
+/** Returns the minimum and maximum of a column, or null for a text column. */
+export function valueRangeOf({ kind, numbers, times }: ColumnRecipe): readonly [Decimal, Decimal] | null {
+  if (times?.earliest && times.latest) return [decimalOf(times.earliest), decimalOf(times.latest)];
+  return kind === 'number' && numbers.least !== null && numbers.greatest !== null ? [numbers.least, numbers.greatest] : null;
+}
+
+export function decimalOf({ seconds, nanos }: Moment): Decimal {
+  return { digits: BigInt(seconds) * powerOfTen(NANO_DECIMALS) + BigInt(nanos), exponent: -NANO_DECIMALS };
+}
+
+/** Returns the decimal places that a column keeps, or null if it is stored as text. This is not for the main time column. */
+export function keptDecimals(column: ColumnRecipe): number | null {
+  const range = valueRangeOf(column);
+  return range === null ? null : fittingDecimals(...range, (column.times ?? column.numbers).decimals);
+}
+
+/**
+ * Returns the highest number of decimal places with which a column can store all values from `least` to `greatest`.
+ * The result is at most `needed`. Returns null if the values are too large for a number column.
+ */
+function fittingDecimals(least: Decimal, greatest: Decimal, needed: number): number | null {
+  for (let decimals = Math.min(needed, DECIMALS_MOST); decimals >= DECIMALS_LEAST; decimals--) {
+    const [low, high] = [toFixedPoint(least, decimals)?.integer, toFixedPoint(greatest, decimals)?.integer];
+    if (low === undefined || high === undefined || low <= -INTEGER_END || high >= INTEGER_END || high - low > SPREAD_MAX) continue;
+    const end = decimals >= 0 ? NUMBER_END * powerOfTen(decimals) : NUMBER_END / powerOfTen(-decimals);
+    return low > -end && high < end ? decimals : null;
+  }
+  return null;
+}
+
+/** Returns the recorded unit and decimal places of a number column. A unit such as `0.1 °C` becomes `°C` with one more decimal place. */
+export function storedUnit(column: ColumnRecipe, spelling: string, kept: number): Pick<Column, 'unit' | 'decimals'> {
+  const { places, unit } = withoutFraction(spelling);
+  const stored = { unit: cutTo(readUnit(unit, column.name).recorded, UNIT_BYTES_MAX - 2), decimals: kept + places };
+  const [least = 0n, greatest = 0n] = valueRangeOf(column)?.map((value) => toFixedPoint(value, kept)?.integer) ?? [];
+  return { ...stored, unit: recordedUnit(stored, least, greatest) };
+}
+
+/** Says so if proofs cannot convert a column's unit, although its meaning is clear. */
+export function conversionNotes(column: ColumnRecipe): Sentence[] {
+  const { kind, name, unit } = column;
+  const kept = kind === 'number' ? keptDecimals(column) : null;
+  if (kept === null || unit === null || !isConverted(readUnit(withoutFraction(unit).unit, name).recorded)) return [];
+  if (isConverted(storedUnit(column, unit, kept).unit)) return [];
+  return [say`Proofs cannot convert the unit of "${name}", because its values are too large or too finely divided in SI units.`];
+}
+
+/** Returns how the main time column is stored. It is a number column if a gap is too long, and text if no row has a time. */
+export function timeStorage({ earliest, latest, decimals: needed, gap: whole }: TimeSummary) {
+  if (earliest === null || latest === null) return { kind: 'text', decimals: 0 } as const;
+  // If the times have fractions of a second, the real gap can be up to one second longer than its whole seconds.
+  const gap = whole + (needed > 0 ? 1 : 0);
+  if (gap > SPREAD_MAX) {
+    const [first, last] = [earliest, latest].map(({ seconds }) => decimalOf({ seconds, nanos: 0 })) as [Decimal, Decimal];
+    return { kind: 'number', decimals: fittingDecimals(first, last, 0) ?? DECIMALS_LEAST } as const;
+  }
+  let decimals = needed;
+  while (decimals > 0 && gap * 10 ** decimals > SPREAD_MAX) decimals--;
+  return { kind: 'time', decimals } as const;
+}
+
+/** Returns whether the numbers cannot all be stored exactly. */
+export function needsRounding({ least, greatest, decimals: needed, finest }: NumberSummary): boolean {
+  if (least === null || greatest === null || finest === null) return false;
+  const decimals = fittingDecimals(least, greatest, needed);
+  return decimals === null || rounded(finest, decimals) !== null;
+}
+
+/** States what storing a column changes, with an example from the file. The first value of the sentence is the column's name. */
+export function lossOf(column: ColumnRecipe): Sentence | null {
+  const { name, numbers, times } = column;
+  const decimals = keptDecimals(column);
+  if (times !== null) return decimals === null ? null : timeLoss(name, times, decimals);
+  const { least, greatest, smallest, finest } = numbers;
+  if (column.kind !== 'number' || least === null || greatest === null || smallest === null || finest === null) return null;
+  const [from, to] = [exact(least), exact(greatest)];
+  if (decimals === null) return say`The column "${name}" is stored as text, because its numbers are too large: from ${from} to ${to}.`;
+  // The value nearest to 0 loses the most in proportion. If rounding changes any value, it changes the finest one.
+  const value = rounded(smallest, decimals) === null ? finest : smallest;
+  const stored = rounded(value, decimals);
+  if (stored === null) return null;
+  const step = { decimal: decimalText(1n, decimals) };
+  return say`The column "${name}" is rounded to steps of ${step}: ${exact(value)} becomes ${exact(stored)}. Finer steps do not fit its range from ${from} to ${to}.`;
+}
+
+/** Like {@link lossOf}, for a column of times that keeps `decimals` decimal places of a second. */
+export function timeLoss(name: string, { finest }: TimeSummary, decimals: number): Sentence | null {
+  const stored = finest === null ? null : rounded(decimalOf(finest), decimals);
+  if (finest === null || stored === null) return null;
+  const nanos = stored.digits * powerOfTen(NANO_DECIMALS - decimals);
+  const rest = ((nanos % 10n ** 9n) + 10n ** 9n) % 10n ** 9n;
+  const [before, after] = [finest, { seconds: Number((nanos - rest) / 10n ** 9n), nanos: Number(rest) }].map((time) => isoTime(time, 0));
+  const step = { decimal: decimalText(1n, decimals) };
+  return say`The times in "${name}" are rounded to steps of ${step} s, because some lie far apart: ${before as string} becomes ${after as string}. Different times can become equal.`;
+}
+
+/** Returns the rounded value, or null if rounding does not change it. */
+function rounded(value: Decimal, decimals: number): Decimal | null {
+  const stored = { digits: toFixedPoint(value, decimals)?.integer ?? 0n, exponent: -decimals };
+  return compareDecimals(stored, value) === 0 ? null : stored;
+}
+
+export function exact(value: Decimal): { readonly decimal: string } {
+  const text = plainDecimal(value);
+  return { decimal: text.length > 40 ? `${value.digits}e${value.exponent}` : text };
+}

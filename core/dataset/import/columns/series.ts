@@ -1,0 +1,97 @@
+/** Detects tables in long format, which have one row per sensor and time. */
+import type { ReadingAnswers } from '../answers.ts';
+import { columnNamed, type Layout } from '../layout/layout.ts';
+import { notLong } from '../refusals.ts';
+import type { TimePlan } from '../time/columns.ts';
+import { classOf } from './cell-class.ts';
+
+export interface SeriesColumns {
+  /** The columns that together identify the sensor. */
+  readonly keys: readonly number[];
+  readonly value: number;
+  /** The index of the unit column, or -1 if there is none. */
+  readonly unit: number;
+  /** Set if the file does not have these columns, but `unfoldedRows` made them. */
+  readonly isUnfolded?: true;
+}
+
+const WIDTH_MAX = 12;
+const BETWEEN_KEYS = '\x1f';
+const sensorName =
+  /^(entity.?id|channel|var.?name|tag|tag.?(id|name|path)|sensor|sensor.?(id|name)|variable|metric|parameter|signal|point|series|_measurement|_field|device|device.?id|kanal|messstelle)$/i;
+/**
+ * These column names may or may not mean a sensor.
+ * Such a column identifies the sensor only if rows with the same time have different values in the column.
+ */
+const vagueName =
+  /^(name|id|key|type|item|topic|tags(\..+)?|register|measurement|field|(station|site|location|node|meter)(.?(id|name))?)$/i;
+const valueName = /^(state|var_?value|value|_value|reading|wert|messwert|val|valor|valeur|waarde)$/i;
+export const unitName = /^(units?|(attributes\.)?unit.of.measure(ment)?|einheit|uom|unité|unidad|eenheid)$/i;
+/** The standard columns of an InfluxDB export. All other columns are treated as tags, which help to identify the sensor. */
+const influxName = /^(|result|table|_start|_stop|_time|_value)$/;
+
+/**
+ * Finds the sensor, value and unit columns. Returns null if the table is not in long format.
+ * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
+ */
+export function seriesOf(layout: Layout, time: TimePlan | null, { sensor, value: chosenValue }: ReadingAnswers): SeriesColumns | null {
+  if (sensor?.length === 0) return null;
+  const { names, sample } = layout;
+  const keys = sensor?.map((name) => columnNamed(layout, name)) ?? keysOf(layout, time);
+  const free = [...names.keys()].filter((column) => !keys.includes(column) && !time?.parts.some((part) => part.column === column));
+  const hasNumbers = (column: number) => sample.some((cells) => classOf(cells[column] ?? '') === 'number');
+  const named = free.filter((column) => valueName.test(names[column] ?? ''));
+  // A table such as `time, sensor, temperature` has exactly one column besides its time, sensor and unit columns.
+  // That one column is taken as the value column, regardless of its name.
+  const others = free.filter((column) => !unitName.test(names[column] ?? ''));
+  const isLong =
+    sensor !== undefined || (others.length === 1 && keys.some((key) => sample.some((cells) => cells[key] !== sample[0]?.[key])));
+  const value =
+    chosenValue === undefined
+      ? (named.find(hasNumbers) ?? named[0] ?? (isLong ? free.findLast(hasNumbers) : undefined))
+      : columnNamed(layout, chosenValue);
+  if (time !== null && keys.length > 0 && value !== undefined && free.includes(value))
+    return { keys, value, unit: names.findIndex((name) => unitName.test(name)) };
+  if (sensor !== undefined || chosenValue !== undefined) throw notLong();
+  return null;
+}
+
+/** Returns the last three columns, where `unfoldedRows` puts the sensor, the value and the unit. */
+export function unfoldedSeries({ width }: Layout): SeriesColumns {
+  return { keys: [width - 3], value: width - 2, unit: width - 1, isUnfolded: true };
+}
+
+function keysOf({ names, width, sample }: Layout, time: TimePlan | null): readonly number[] {
+  const called = (test: (name: string) => boolean) => names.flatMap((name, column) => (test(name.trim()) ? [column] : []));
+  if (names.includes('_field')) return [names.indexOf('_field'), ...called((name) => name !== '_field' && !influxName.test(name))];
+  if (time === null || width > WIDTH_MAX) return [];
+  const different = (...columns: number[]) => new Set(sample.map((cells) => columns.map((column) => cells[column]).join())).size;
+  const keys = called((name) => sensorName.test(name))
+    .filter((column) => sample.some((cells) => /[^\d.,-]/.test(cells[column] ?? '')))
+    .toSorted((left, right) => different(right) - different(left));
+  for (const column of called((name) => sensorName.test(name) || vagueName.test(name))) {
+    const known = [...time.parts.map((part) => part.column), ...keys];
+    if (different(column) * 2 <= sample.length && different(...known, column) >= 1.5 * different(...known)) keys.push(column);
+  }
+  return keys;
+}
+
+/** Returns a string that uniquely identifies the row's sensor. */
+export function sensorOf(cells: readonly string[], { keys }: SeriesColumns): string {
+  if (keys.length === 1) return (cells[keys[0] as number] ?? '').trim();
+  return keys.map((column) => (cells[column] ?? '').trim()).join(BETWEEN_KEYS);
+}
+
+/**
+ * Returns a name for each sensor. If several columns identify a sensor, the name starts with the value in the first such column.
+ * Several sensors may then share a name. The value in a further column is appended only if it tells some of them apart.
+ */
+export function sensorNames(sensors: readonly string[]): readonly string[] {
+  const keys = sensors.map((sensor) => sensor.split(BETWEEN_KEYS));
+  let names = keys.map(([first = '']) => first);
+  for (let place = 1; place < (keys[0]?.length ?? 0); place++) {
+    const longer = names.map((name, sensor) => `${name} ${keys[sensor]?.[place]}`.trim());
+    if (new Set(longer).size > new Set(names).size) names = longer;
+  }
+  return names;
+}

@@ -1,0 +1,199 @@
+/** Collects statistics about the cells of one column. */
+import { compareDecimals, type Decimal, type DecimalMark } from '../../decimal.ts';
+import { ownText } from '../formats/records.ts';
+import { isMissingMark } from './cell-class.ts';
+import { type MeasuredNumber, NumberReader, NumberSummary, parseNumber } from './numbers.ts';
+import { Sketch } from './sketch.ts';
+
+/** A non-numeric text, the number of cells that contain the text, and the first line on which the text appears. */
+export interface Word {
+  readonly text: string;
+  readonly line: number;
+  count: number;
+}
+
+/** Sentinels: special numbers that many programs write in place of a missing reading. */
+const sentinels = new Set([
+  -99, -99.9, -99.99, -200, -999, -999.9, -999.99, -6999, -7999, -9999, -99_999, -999_999, -32_768, 999, 999.9, 6999, 7999, 9999, 9999.9,
+  99_999, 999_999, 32_767, 65_535, -9900, -9999.9, -9999.99, -999.25, -32_767, 999.99, 99_999.9, 99, 99.9, 99.99, -127, -888, -888.8,
+  -888.88, -8888, -7777, -99_999.9, -99_999.99, -9_999_999, 9999.99, 9_999_999, 327.67, -327.68, 3276.7, -3276.8, 6553.5, 2_147_483_647,
+  -2_147_483_648, 4_294_967_295,
+]);
+/** Instruments and NetCDF files use numbers of at least this size to mark overflows and gaps. */
+const OVERFLOW = 1e30;
+const WORDS_MAX = 100;
+const CACHE_MAX = 1000;
+const SPACE = 0x20;
+const ZERO = 0x30;
+
+/** Collects the cells of a column in file order. */
+export class ColumnSummary {
+  /** The number of cells that are empty or contain a placeholder for a missing value, such as `N/A`. */
+  missing = 0;
+  /** How often each placeholder for a missing value occurs. */
+  readonly marks = new Map<string, number>();
+  readonly numbers = new NumberSummary();
+  readonly sketch = new Sketch();
+  /** Possible sentinel values. They are not yet included in {@link numbers}. */
+  readonly sentinels = new Map<number, { readonly value: Decimal; count: number }>();
+  /** The first {@link WORDS_MAX} distinct texts. */
+  readonly words = new Map<string, Word>();
+  texts = 0;
+  /** The first integer with a leading zero, such as `007`. */
+  code: Word | null = null;
+  /** The units that follow numbers in the cells. */
+  readonly units = new Set<string>();
+  /** The number of cells that have a unit. */
+  withUnit = 0;
+  /** Whether some cell would be a number with the other decimal mark, but is not a number with this column's decimal mark. */
+  hasOtherMark = false;
+  #row = -1;
+  readonly #mark: DecimalMark;
+  readonly #reader: NumberReader;
+  readonly #cache = new Map<string, MeasuredNumber | null>();
+
+  readonly #declaredMissing: ReadonlySet<number>;
+  /** Numbers above this size count as missing (outliers.ts). */
+  readonly limit: number;
+
+  /** @param declaredMissing numbers that the user or the file declares as missing */
+  constructor(mark: DecimalMark, declaredMissing: ReadonlySet<number>, limit = Number.POSITIVE_INFINITY) {
+    this.limit = limit;
+    this.#declaredMissing = declaredMissing;
+    this.#mark = mark;
+    this.#reader = new NumberReader(mark);
+  }
+
+  add(cell: string, line: number): void {
+    this.#row++;
+    let text = cell;
+    if (text !== '' && (text.charCodeAt(0) <= SPACE || text.charCodeAt(text.length - 1) <= SPACE)) text = text.trim();
+    if (text === '') {
+      this.missing++;
+      return;
+    }
+    const reader = this.#reader;
+    if (!reader.read(text)) {
+      this.#addUncommon(text, line);
+      return;
+    }
+    const { digits, decimals } = reader;
+    if (decimals === 0 && text.length > 1 && text.charCodeAt(0) === ZERO && digits >= 0) this.code ??= { text, line, count: 1 };
+    const value = decimals === 0 ? digits : digits / 10 ** decimals;
+    if (this.#isSentinel(value)) this.#addSentinel(value, { digits: BigInt(digits), exponent: -decimals });
+    else if (Math.abs(value) > this.limit) this.missing++;
+    else {
+      this.numbers.add(digits, decimals);
+      this.sketch.add(this.#row, value);
+    }
+  }
+
+  /** The distinct texts that occur in a mostly numeric column. The list is empty if the column has more text cells than number cells. */
+  get odd(): readonly Word[] {
+    return this.texts > this.numbers.count ? [] : [...this.words.values()];
+  }
+
+  /** Whether the column uses a sentinel that starts with 999, such as 999 or 9999.9. */
+  get hasNines(): boolean {
+    return [...this.sentinels].some(([value, { count }]) => String(value).startsWith('999') && this.#isOutside(value, count));
+  }
+
+  /**
+   * Decides which of the possible sentinels stand for missing values, and returns those sentinels.
+   * The others are real readings, and this method adds them to `numbers`. Call this method only once.
+   * @param hasNines whether any column of the file uses a sentinel such as 999. If no column does, 99 is a normal reading.
+   */
+  settleSentinels(readings: ReadonlySet<string>, hasNines: boolean): ReadonlySet<number> {
+    const missing = [...this.sentinels].filter(
+      ([value, { count }]) => this.#declaredMissing.has(value) || ((hasNines || value < 0 || value > 100) && this.#isOutside(value, count)),
+    );
+    const found = new Set(missing.map(([value]) => value).filter((value) => !readings.has(String(value))));
+    for (const [value, { value: decimal, count }] of this.sentinels) {
+      if (found.has(value)) continue;
+      if (Math.abs(value) > this.limit) this.missing += count;
+      else this.numbers.addDecimal(decimal, count);
+    }
+    return found;
+  }
+
+  #isOutside(value: number, count: number): boolean {
+    const { least, greatest } = this.numbers;
+    if (least === null || greatest === null) return count > 1 && /^(-|99)/.test(String(value));
+    return isFarFrom(value, count, toNumber(least), toNumber(greatest));
+  }
+
+  #isSentinel(value: number): boolean {
+    if (Math.abs(value) >= OVERFLOW) return this.sentinels.size < WORDS_MAX || this.sentinels.has(value);
+    return ((value <= -99 || value >= 99) && sentinels.has(value)) || (this.#declaredMissing.size > 0 && this.#declaredMissing.has(value));
+  }
+
+  #addSentinel(value: number, decimal: Decimal): void {
+    const known = this.sentinels.get(value);
+    if (known === undefined) this.sentinels.set(value, { value: decimal, count: 1 });
+    else known.count++;
+  }
+
+  #addUncommon(text: string, line: number): void {
+    const known = this.words.get(text);
+    if (known !== undefined) {
+      this.texts++;
+      known.count++;
+      return;
+    }
+    if (isMissingMark(text)) {
+      this.missing++;
+      const count = this.marks.get(text);
+      this.marks.set(count === undefined ? ownText(text) : text, (count ?? 0) + 1);
+      return;
+    }
+    // Save time: if a column has had many texts and no number so far, stop calling `parseNumber` for its cells.
+    let number = this.texts > CACHE_MAX && this.numbers.count === 0 ? null : this.#cache.get(text);
+    if (number === undefined) {
+      number = parseNumber(text, this.#mark);
+      if (this.#cache.size < CACHE_MAX) this.#cache.set(ownText(text), number);
+    }
+    if (number === null) {
+      this.#addWord(text, line);
+      return;
+    }
+    if (number.unit !== '') {
+      this.units.add(number.unit);
+      this.withUnit++;
+    }
+    const value = toNumber(number.value);
+    if (this.#isSentinel(value)) this.#addSentinel(value, number.value);
+    else if (Math.abs(value) > this.limit) this.missing++;
+    else {
+      this.numbers.addDecimal(number.value);
+      this.sketch.add(this.#row, value);
+    }
+  }
+
+  #addWord(text: string, line: number): void {
+    this.texts++;
+    if (this.words.size >= WORDS_MAX) return;
+    const word = ownText(text);
+    this.words.set(word, { text: word, line, count: 1 });
+    this.hasOtherMark ||= parseNumber(text, this.#mark === '.' ? ',' : '.') !== null;
+  }
+}
+
+export function toNumber({ digits, exponent }: Decimal): number {
+  return Number(`${digits}e${exponent}`);
+}
+
+/**
+ * Returns whether `value` is an outlier, given that the other values range from `least` to `greatest`.
+ * `value` is an outlier if its distance from that range is greater than the width of the range.
+ * A negative `value` is also an outlier if it occurs more than once and all other values are at least 0.
+ */
+function isFarFrom(value: number, count: number, least: number, greatest: number): boolean {
+  if (value >= least && value <= greatest) return false;
+  const distance = value < least ? least - value : value - greatest;
+  return distance > greatest - least || (value < 0 && least >= 0 && count > 1);
+}
+
+/** Returns whether all numbers are the same. */
+export function isConstant({ least, greatest }: NumberSummary): boolean {
+  return least !== null && greatest !== null && compareDecimals(least, greatest) === 0;
+}

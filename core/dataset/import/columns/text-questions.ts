@@ -1,0 +1,77 @@
+/** Asks about text that looks as if it should be numbers. Such a column would be sold as text, and would meet no numeric condition. */
+import { say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { columnId, type Question } from '../decisions.ts';
+import type { ColumnRecipe, Pass } from '../reading.ts';
+import type { Plan } from '../rows/rows.ts';
+import { classOf } from './cell-class.ts';
+import { oddTexts } from './kinds.ts';
+
+const QUESTIONS_MAX = 10;
+
+/** @param recipes the columns of the table, or its sensors */
+export function textQuestions(
+  plan: Plan,
+  recipes: readonly ColumnRecipe[],
+  answers: ReadingAnswers,
+  { columns, series }: Pass,
+): Question[] {
+  const summaries = [...columns, ...[...series.values()].map(({ values }) => values)];
+  // Numbers with different units cannot form one column of numbers.
+  const hasUnits = (recipe: ColumnRecipe) => summaries.some(({ numbers, units }) => numbers === recipe.numbers && units.size > 1);
+  const idOf = ({ name, position }: ColumnRecipe) => (plan.series === null ? columnId(position) : name);
+  const isChosen = (recipe: ColumnRecipe) => [idOf(recipe), recipe.name, String(recipe.position + 1)].some((id) => answers.kinds?.[id]);
+  const texts = recipes.filter((recipe) => recipe.kind !== 'number' && recipe.kind !== 'time' && !isChosen(recipe));
+  const hasNumbers = recipes.some(({ kind }) => kind === 'number');
+  // A few distinct words among the numbers have their own questions.
+  const isAsked = (recipe: ColumnRecipe) => oddTexts([recipe]).size > 0;
+  const mixed = texts.filter(
+    (recipe) =>
+      !isAsked(recipe) &&
+      !hasUnits(recipe) &&
+      (hasNumbers ? recipe.odd.some(({ text }) => !recipe.words.has(text)) : recipe.numbers.count > 0),
+  );
+  const choices = [say`as text`, say`as numbers, and every other cell counts as missing`];
+  const ask = (about: Question['about'], some: readonly ColumnRecipe[]): Question => ({
+    about,
+    choices,
+    suggested: choices[0] ?? '',
+    answers: (['text', 'number'] as const).map((kind) => ({ kinds: Object.fromEntries(some.map((recipe) => [idOf(recipe), kind])) })),
+  });
+  if (mixed.length > QUESTIONS_MAX)
+    return [ask(say`Many columns hold numbers, but cannot be read as numbers alone. How should they be read?`, mixed)];
+  if (mixed.length > 0)
+    return mixed.map((recipe) =>
+      ask(say`The column "${recipe.name}" holds numbers, but cannot be read as numbers alone. How should it be read?`, [recipe]),
+    );
+  return hasNumbers || texts.some(isAsked)
+    ? []
+    : unsplitQuestions(plan, texts, (each) => ({ kinds: Object.fromEntries(each.map((recipe) => [idOf(recipe), 'text' as const])) }));
+}
+
+/** Handles a table in which no cell is a number, although its cells have digits. Offers the delimiters that would yield numbers. */
+function unsplitQuestions(
+  { layout }: Plan,
+  texts: readonly ColumnRecipe[],
+  asText: (some: readonly ColumnRecipe[]) => ReadingAnswers,
+): Question[] {
+  const rows = layout.sample.slice(0, 50);
+  const cellsOf = ({ position }: ColumnRecipe) => rows.map((cells) => cells[position] ?? '');
+  const numeric = texts.filter(
+    (recipe) => cellsOf(recipe).filter((cell) => /\d/.test(cell) && classOf(cell) !== 'time').length * 2 > rows.length,
+  );
+  if (numeric.length === 0) return [];
+  const cells = layout.width === 1 ? numeric.flatMap(cellsOf) : [];
+  const delimiters = [...new Set(cells.join('').match(/[^\p{L}\p{N}"\r\n.,+\-\u{10000}-\u{10ffff}]/gu))].filter(
+    (sign) => cells.filter((cell) => cell.split(sign).some((part) => classOf(part.trim()) === 'number')).length * 2 > cells.length,
+  );
+  const asIs = say`as text`;
+  return [
+    {
+      about: say`No column holds numbers, although the cells have digits. Check the delimiter, the header and the notation of the numbers. How should the cells be read?`,
+      choices: [asIs, ...delimiters.map((sign) => say`split at "${sign.replace('\t', '\\t')}"`)],
+      suggested: asIs,
+      answers: [asText(numeric), ...delimiters.map((delimiter) => ({ delimiter }))],
+    },
+  ];
+}

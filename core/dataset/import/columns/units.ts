@@ -1,0 +1,186 @@
+/**
+ * Decides the unit of each number column (docs/inspecting-files.md, "Units").
+ * Invariant: only the owner's answer replaces a unit that the file gives. A doubt is a question, and leaves the column unconverted.
+ */
+import { listed, type Said, type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { unitForPeople } from '../../units/for-people.ts';
+import { isSameUnit, readUnit, sureSpelling, unconverted } from '../../units/spelling.ts';
+import { withoutFraction } from '../../units/titles.ts';
+import type { ReadingAnswers, UnitAnswer } from '../answers.ts';
+import type { Question } from '../decisions.ts';
+import type { ColumnRecipe, Reading } from '../reading.ts';
+import { noNumberColumn } from '../refusals.ts';
+
+const NAMES_SHOWN = 3;
+const EITHER = ' or ';
+
+/** What is reported about one column. Columns with the same `topic` share one sentence. */
+interface Finding {
+  readonly unit: string | null;
+  readonly topic?: string;
+  readonly words?: (names: Sentence) => Sentence;
+  /** The units to choose from, if the finding is a question. Importing without an answer uses `unit`. */
+  readonly choices?: readonly string[];
+}
+
+/** Returns the columns with their final units. @throws AppError `ARGUMENT_INVALID` if an answer names no number column */
+export function settleUnits(
+  columns: readonly ColumnRecipe[],
+  { units = {} }: ReadingAnswers,
+  decisions: Said[],
+  questions: Question[],
+): readonly ColumnRecipe[] {
+  const answers = new Map(Object.entries(units));
+  const numbers = columns.filter(({ kind }) => kind === 'number');
+  for (const [key, { insteadOf }] of answers)
+    if (insteadOf === undefined && numbers.every(({ id, name }) => key !== id && key !== name)) throw noNumberColumn(key);
+  const findings = new Map(numbers.map((column) => [column, findingOf(column, answers.get(column.id) ?? answers.get(column.name))]));
+  for (const group of Map.groupBy(findings, ([column, { topic }]) => `${topic} ${fileUnitOf(column)}`).values()) {
+    const alike = group.map(([column]) => column);
+    const [[, { unit, words, choices }]] = group as [[ColumnRecipe, Finding]];
+    if (words === undefined) continue;
+    if (choices === undefined) decisions.push(words(namesOf(alike)));
+    else questions.push(unitQuestion(words(namesOf(alike)), alike, choices, unit ?? ''));
+  }
+  for (const { id, name, unitOfSome, stated } of numbers) {
+    if (unitOfSome === null || stated.length > 1) continue;
+    const about = say`Only some cells of "${name}" have the unit ${unitOfSome}. Are the other numbers in that unit too?`;
+    questions.push({
+      about,
+      choices: [say`yes`, say`no, keep the column as text`],
+      suggested: say`yes`,
+      answers: [{}, { kinds: { [id]: 'text' } }],
+    });
+  }
+  return columns.map((column) => ({ ...column, unit: findings.has(column) ? (findings.get(column) as Finding).unit : column.unit }));
+}
+
+/** Returns what the file says about a column's unit, in one text. An answer applies to later files only while this text stays the same. */
+export function fileUnitOf(column: ColumnRecipe): string {
+  return distinctUnits(column).join(EITHER);
+}
+
+/** Returns the answers for a preset. Each chosen unit then applies only to files that say the same as this one. */
+export function answersForLater({ recipe }: Reading, answers: ReadingAnswers): ReadingAnswers {
+  if (answers.units === undefined) return answers;
+  const columns = recipe.series.size > 0 ? [...recipe.series.values()] : recipe.columns;
+  const units = Object.entries(answers.units).map(([key, answer]) => {
+    const column = columns.find(({ id, name }) => key === id || key === name);
+    return [key, { insteadOf: column === undefined ? '' : fileUnitOf(column), ...answer }];
+  });
+  return { ...answers, units: Object.fromEntries(units) };
+}
+
+/** Returns the spellings in the file that differ in meaning. Of `g` and `gram`, only `gram` remains. */
+function distinctUnits({ stated, name }: ColumnRecipe): readonly string[] {
+  const kept: string[] = [];
+  for (const spelling of stated) {
+    const place = kept.findIndex((other) => covers(other, spelling, name) || covers(spelling, other, name));
+    if (place < 0) kept.push(spelling);
+    else if (!covers(spelling, kept[place] as string, name)) kept[place] = spelling;
+  }
+  return kept;
+}
+
+/** Returns whether `wide` can mean everything that `narrow` can mean. */
+function covers(wide: string, narrow: string, title: string): boolean {
+  const [left, right] = [withoutFraction(wide), withoutFraction(narrow)];
+  const [outer, inner] = [left, right].map(({ unit }) => readUnit(unit, title).meanings) as [readonly string[], readonly string[]];
+  const isCovered = inner.length > 0 && inner.every((code) => outer.some((other) => isSameUnit(code, other)));
+  return wide === narrow || (left.places === right.places && isCovered);
+}
+
+function findingOf(column: ColumnRecipe, answer: UnitAnswer | undefined): Finding {
+  const { name } = column;
+  const stated = distinctUnits(column);
+  const inFile = stated.join(EITHER);
+  const chosen = answer?.unit.trim() ?? '';
+  if (answer !== undefined && (answer.insteadOf ?? inFile) === inFile) {
+    const finding = spellingFinding(chosen, name);
+    const isFromFile = stated.some((spelling) => covers(spelling, chosen, name)) || /^\{.*\}$/su.test(chosen);
+    if (isFromFile || finding.choices !== undefined || (inFile === '' && finding.words !== undefined) || inFile === chosen) return finding;
+    const [given, taken] = [inFile, chosen === '' ? say`no unit` : chosen];
+    const words = (names: Sentence) =>
+      inFile === ''
+        ? say`The file gives no unit for ${names}. The numbers are recorded in ${chosen}.`
+        : say`The file gives the unit ${given} for ${names}, but you chose ${taken}. The numbers stay as they are.`;
+    return { unit: finding.unit, topic: `chosen ${chosen}`, words };
+  }
+  if (stated.length > 1) {
+    const words = (names: Sentence) =>
+      say`The file gives different units for ${names}: ${stated.join(', ')}. In which unit are the numbers?`;
+    return { unit: unconverted(inFile), topic: 'differ', words, choices: stated.flatMap((spelling) => choicesOf(spelling, name)) };
+  }
+  const finding = spellingFinding(inFile, name);
+  // The answer was given for another file, or comes from a request. It does not count if this file says something else.
+  if (chosen === '' || finding.choices !== undefined || covers(inFile, chosen, name)) return finding;
+  const words = (names: Sentence) =>
+    inFile === ''
+      ? say`The file gives no unit for ${names}, but an earlier file did. In which unit are the numbers?`
+      : say`The file gives the unit ${inFile} for ${names}, but the request or preset has ${chosen}. In which unit are the numbers?`;
+  return { unit: finding.unit, topic: `expected ${chosen}`, words, choices: [inFile, chosen].filter((unit) => unit !== '') };
+}
+
+/** Returns one sure spelling for each meaning of a spelling. */
+function choicesOf(spelling: string, title: string): readonly string[] {
+  const { unit, fraction } = withoutFraction(spelling);
+  const { meanings } = readUnit(unit, title);
+  return meanings.length < 2 ? [spelling] : meanings.map((code) => fraction + sureSpelling(code, title));
+}
+
+function spellingFinding(spelling: string, title: string): Finding {
+  if (spelling === '') return { unit: null };
+  const { unit } = withoutFraction(spelling);
+  const { recorded, meanings } = readUnit(unit, title);
+  const isDifference = meanings.some((code) => ['K', '[degR]'].includes(code)) && !readUnit(unit).meanings.includes(recorded);
+  const topic = `${spelling} ${meanings}`;
+  if (meanings.length > 1) {
+    const words = (names: Sentence) =>
+      isDifference
+        ? say`Are the numbers in ${names} temperatures, or differences between temperatures?`
+        : say`The unit "${unit}" of ${names} has several meanings. Which one is right?`;
+    return { unit: spelling, topic, words, choices: choicesOf(spelling, title) };
+  }
+  if (meanings.length === 0) {
+    const words = (names: Sentence) => say`The unit "${unit}" of ${names} is not known. It is kept as text, and is never converted.`;
+    return { unit: spelling, topic, words };
+  }
+  if (readUnit(unit).recorded === recorded) return { unit: spelling };
+  const words = (names: Sentence) =>
+    isDifference
+      ? say`The numbers in ${names} are read as differences between temperatures, in ${unitForPeople(recorded)}.`
+      : say`Because of the column's name, the unit "${unit}" of ${names} is read as ${nameForPeople(recorded)}.`;
+  return { unit: spelling, topic, words };
+}
+
+function nameForPeople(code: string): Sentence {
+  return code === '[g]' ? say`standard gravity` : verbatim(sureSpelling(code));
+}
+
+function unitQuestion(about: Sentence, columns: readonly ColumnRecipe[], units: readonly string[], assumed: string): Question {
+  const answerOf = (unit: string): ReadingAnswers => ({
+    units: Object.fromEntries(columns.map((column) => [column.id, { unit, insteadOf: fileUnitOf(column) }])),
+  });
+  const choices: Said[] = units.map(choiceWords);
+  const answers = units.map(answerOf);
+  if (!units.includes(assumed)) {
+    choices.push(assumed === '' ? say`no unit` : say`do not convert`);
+    const { unit, fraction } = withoutFraction(assumed);
+    answers.push(answerOf(assumed === '' || unit.startsWith('{') ? assumed : `${fraction}{${unit}}`));
+  }
+  return { about, choices, suggested: choices.at(units.indexOf(assumed)) as Said, answers };
+}
+
+function choiceWords(unit: string): Sentence {
+  if (unit === 'g₀') return say`standard gravity`;
+  if (unit === 'hm³') return say`million m³`;
+  if (unit === 'K' || unit === 'Δ°F') return say`differences in ${unit}`;
+  const [, scale] = /^(°[CF]) \(no difference\)$/.exec(unit) ?? [];
+  return scale === undefined ? verbatim(unit) : say`temperatures in ${scale}`;
+}
+
+function namesOf(columns: readonly ColumnRecipe[]): Sentence {
+  const names = columns.slice(0, NAMES_SHOWN).map(({ name }) => say`"${name}"`);
+  const shown = listed(names, ', ');
+  return columns.length > NAMES_SHOWN ? say`${shown} and ${columns.length - NAMES_SHOWN} more` : shown;
+}

@@ -1,0 +1,124 @@
+/** Splits text into rows of cells. Supports any delimiter, and columns aligned with spaces. */
+import { rowTooLong, unclosedQuote } from '../refusals.ts';
+
+/** Receives each row, and the number of the line on which the row starts. An empty line is a row without cells. */
+export type RowSink = (cells: readonly string[], line: number) => void;
+
+/** The value of `delimiter` for files whose columns are aligned with spaces. */
+export const ALIGNED = ' ';
+/** The maximum length of a row, in characters. This is enough for 20,000 columns. */
+const ROW_LENGTH_MAX = 4_000_000;
+const QUOTE = 0x22;
+const NEWLINE = 0x0a;
+
+/**
+ * Copies a cell's text. A cell is a substring of a large chunk of the file.
+ * In V8, keeping the substring would keep the whole chunk in memory.
+ */
+export function ownText(cell: string): string {
+  return [...cell].join('');
+}
+
+/** Splits streamed text into rows. The text may arrive in pieces of any size. */
+export class RecordSplitter {
+  readonly #delimiter: string;
+  readonly #sink: RowSink;
+  #rest = '';
+  #line = 1;
+
+  constructor(delimiter: string, sink: RowSink) {
+    this.#delimiter = delimiter;
+    this.#sink = sink;
+  }
+
+  /** @throws AppError `DATASET_CSV_MALFORMED` */
+  push(piece: string): void {
+    let text = this.#rest + piece;
+    // If the text ends with a carriage return, keep that character for the next call. It may be the first half of a CRLF.
+    const held = text.endsWith('\r') ? '\r' : '';
+    if (text.includes('\r'))
+      text = text
+        .slice(0, text.length - held.length)
+        .replaceAll('\r\n', '\n')
+        .replaceAll('\r', '\n');
+    this.#rest = text.slice(this.#split(text)) + held;
+    if (this.#rest.length > ROW_LENGTH_MAX) throw rowTooLong(this.#line, ROW_LENGTH_MAX);
+  }
+
+  /** @throws AppError `DATASET_CSV_MALFORMED` */
+  end(): void {
+    if (this.#rest !== '') this.push(this.#rest.endsWith('\r') ? '\n' : '\n\n');
+    if (this.#rest.trim() !== '') throw unclosedQuote(this.#line);
+  }
+
+  /**
+   * Passes each complete row to the sink. Returns the offset at which the remaining text starts.
+   * A plain loop is several times faster here than `indexOf` or `split`.
+   */
+  #split(text: string): number {
+    const delimiter = this.#delimiter.charCodeAt(0);
+    let row = 0;
+    let cell = 0;
+    let cells: string[] = [];
+    for (let at = 0; at < text.length; at++) {
+      const code = text.charCodeAt(at);
+      if (code === delimiter) {
+        cells.push(text.slice(cell, at));
+        cell = at + 1;
+      } else if (code === NEWLINE) {
+        if (at > row) cells.push(text.slice(cell, at));
+        this.#emit(cells);
+        this.#line++;
+        cells = [];
+        row = at + 1;
+        cell = row;
+      } else if (code === QUOTE && (at === cell || text.slice(cell, at).trim() === '')) {
+        const next = this.#quotedRow(text, row);
+        if (next < 0) return row;
+        cells = [];
+        row = next;
+        cell = next;
+        at = next - 1;
+      }
+    }
+    return row;
+  }
+
+  #emit(cells: string[]): void {
+    this.#sink(this.#delimiter === ALIGNED ? cells.filter((cell) => cell !== '') : cells, this.#line);
+  }
+
+  /** Reads a row with quoted cells. Returns the start of the next row, or -1 if this row is incomplete. */
+  #quotedRow(text: string, begin: number): number {
+    const cells: string[] = [];
+    let lines = 1;
+    for (let at = begin; ; at++) {
+      let first = at;
+      while (text[first] === ' ' && this.#delimiter !== ALIGNED) first++;
+      let value = '';
+      if (text.charCodeAt(first) === QUOTE) {
+        let from = first + 1;
+        for (;;) {
+          const close = text.indexOf('"', from);
+          if (close < 0 || close === text.length - 1) return -1;
+          const doubled = text.charCodeAt(close + 1) === QUOTE;
+          value += text.slice(from, doubled ? close + 1 : close);
+          from = close + (doubled ? 2 : 1);
+          if (!doubled) break;
+        }
+        at = from;
+        for (let end = value.indexOf('\n'); end >= 0; end = value.indexOf('\n', end + 1)) lines++;
+      }
+      const newline = text.indexOf('\n', at);
+      if (newline < 0) return -1;
+      const delimiter = text.indexOf(this.#delimiter, at);
+      const end = delimiter < 0 || delimiter > newline ? newline : delimiter;
+      cells.push(value + text.slice(at, end));
+      at = end;
+      if (end !== newline) continue;
+      this.#emit(cells);
+      this.#line += lines;
+      return newline + 1;
+    }
+  }
+}

@@ -1,0 +1,189 @@
+/** Finds the column names and units among the rows above the data. */
+
+import { isUnit } from '../../units/spelling.ts';
+import { unitInCell, unitInName } from '../../units/titles.ts';
+import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
+import { ALIGNED } from '../formats/records.ts';
+import type { Row } from './layout.ts';
+import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
+
+const HEADER_ROWS_MAX = 10;
+
+interface Header {
+  readonly names: Row | null;
+  readonly units: Row | null;
+  /** A row above the column names. Each title in this row applies to a group of columns, and may contain a unit. */
+  readonly groups: Row | null;
+}
+
+/** Chooses the row with the column names. The main criterion is the number of distinct texts in a row. Rows of units are excluded. */
+function namesRow(candidates: readonly Row[], classes: readonly CellClass[]): Row | null {
+  const width = classes.length;
+  const time = classes.indexOf('time');
+  // `Time,V` is a row of names, unless the names stand above it.
+  const isUnits = (row: Row) =>
+    isUnitRow(row, classes) &&
+    (!isTitled(row, classes) ||
+      candidates.some(
+        (upper) =>
+          upper.line < row.line &&
+          upper.cells.length >= width &&
+          (isTitled(upper, classes) || upper.cells[0] === '') &&
+          distinctCount(upper) > 1,
+      ));
+  const isBelowMerged = (cells: readonly string[], line: number) => {
+    const upper = candidates.find((row) => row.line === line - 1)?.cells ?? [];
+    return timeName.test(upper[time] ?? '') && upper.some((cell, column) => cell === '' && cells[column]);
+  };
+  const score = ({ cells, line }: Row) =>
+    new Set(cells.filter((cell, column) => cell !== '' && classes[column] !== 'empty')).size -
+    (cells.some((cell) => /^-?\d/.test(cell)) ? 0.25 : 0) +
+    // Above elapsed times, a line such as `Time, 09:00:00` gives the start.
+    (timeName.test(cells[Math.max(0, time)] ?? '') && (time >= 0 || cells.every((cell) => classOf(cell) !== 'time')) ? 0.5 : 0) +
+    (cells[time] === '' && isBelowMerged(cells, line) ? 1.5 : 0);
+  const hasHole = ({ cells }: Row) => classes.some((kind, column) => kind === 'number' && !cells[column]);
+  // Below a complete row of names, a row with a label such as `Gain` describes the columns. A row with holes continues the names.
+  const whole = candidates.find(
+    (row) =>
+      isTitled(row, classes) && !hasHole(row) && !isUnits(row) && row.cells.every((cell) => classOf(cell) !== 'time') && !isProperty(row),
+  );
+  const isDetail = (row: Row) =>
+    row.line > (whole?.line ?? row.line) && (isProperty(row) || (!isTitled(row, classes) && (hasHole(row) || isNumeric(row))));
+  const [names] = candidates
+    .filter((row) => !isUnits(row) && !isDetail(row))
+    .toSorted((left, right) => score(right) - score(left) || right.line - left.line);
+  const chosen =
+    names !== undefined && (distinctCount(names) > 1 || width <= 2)
+      ? names
+      : (candidates.find((row) => distinctCount(row) > 1) ?? candidates.at(-1));
+  return chosen === undefined || (distinctCount(chosen) === 1 && width > 2) || (chosen.cells.length * 2 <= width && width > 4)
+    ? null
+    : chosen;
+}
+
+/** Returns whether a row names the time column, or has a label such as `Channel`. */
+function isTitled({ cells }: Row, classes: readonly CellClass[]): boolean {
+  return timeName.test(cells[Math.max(0, classes.indexOf('time'))] ?? '') || namesLabel.test(cells[0] ?? '');
+}
+
+/** A label such as `Sample time` or `Index` may also be the name of a column. It marks a property only in a row of numbers. */
+function isProperty(row: Row): boolean {
+  const [label = ''] = row.cells;
+  return propertyLabel.test(label) && (isNumeric(row) || !(timeName.test(label) || /^(id|index|samples?)$/i.test(label)));
+}
+
+function isNumeric({ cells }: Row): boolean {
+  return cells[0] !== '' && cells.filter((cell) => classOf(cell) === 'number').length * 2 >= cells.length;
+}
+
+function distinctCount({ cells }: Row): number {
+  return new Set(cells.filter((cell) => cell !== '')).size;
+}
+
+export function headerOf(above: readonly Row[], classes: readonly CellClass[], userChoice: Row | null | undefined): Header {
+  const width = classes.length;
+  // A row that is wider than the table is assumed to be a title.
+  // The row directly above the data is an exception. It may be a header that is wider because some of its columns have no data.
+  // Rows of properties may be many. They have about as many cells as the names above them, even if the rows of data get shorter.
+  const blockWidth = above.at(-1)?.cells.length ?? 0;
+  const block =
+    blockWidth < width
+      ? []
+      : above.slice(above.findLastIndex(({ cells }) => cells.length * 2 <= blockWidth || cells.length > blockWidth + 1) + 1);
+  const labelled = block.slice(block.slice(0, -1).findLastIndex(({ cells }) => cells[0] === '') + 1);
+  const named = labelled.findIndex((row) => isTitled(row, classes) && !isProperty(row));
+  const described = named < 0 ? [] : labelled.slice(named);
+  const candidates = above.filter(
+    (row, place) =>
+      described.includes(row) ||
+      (place >= above.length - HEADER_ROWS_MAX &&
+        (row === above.at(-1) || row.cells.findLastIndex((cell) => cell !== '') < width) &&
+        (Math.abs(row.cells.length - width) < 2 || row.cells.every((cell) => classOf(cell) !== 'number'))),
+  );
+  // A line with a logger's settings may have as many cells as a table row by chance. Such a line looks like a header.
+  // So also check the rows between a possible header and the data. Each of those rows must have about as many cells as a table row.
+  const isNear = (row: Row) => {
+    const between = above.slice(above.indexOf(row) + 1);
+    const isSetting =
+      row.cells.includes('=') ||
+      (row.cells[0]?.startsWith('#') && (row.cells.length < width - 1 || row.cells.some((cell) => classOf(cell) === 'number')));
+    const hasTime = timeName.test(row.cells[classes.indexOf('time')] ?? '') && !row.cells.some((cell) => cell.startsWith('='));
+    return (
+      !isSetting &&
+      (hasTime || row === described[0] || between.length < 2 || between.every(({ cells }) => Math.abs(cells.length - width) < 2))
+    );
+  };
+  const chosen = userChoice === undefined ? namesRow(candidates.filter(isNear), classes) : userChoice;
+  if (chosen === null) return { names: null, units: null, groups: null };
+  const unitRows = candidates.filter((row) => row !== chosen && row.line > chosen.line - 2 && isUnitRow(row, classes));
+  const units = unitRows.find(({ cells }) => unitsLabel.test(cells[0] ?? '')) ?? unitRows[0] ?? null;
+  const isGroups = (row: Row) =>
+    row !== units &&
+    row.cells.length <= width &&
+    row.cells.length * 2 > width &&
+    (distinctCount(row) > 1 || row.cells[0] === '') &&
+    row.cells.every((cell) => classOf(cell) !== 'number');
+  const groups =
+    candidates.findLast((row) => row.line < chosen.line && isGroups(row) && row.cells.some((cell) => unitInName(cell) !== null)) ?? null;
+  return { names: chosen, units, groups };
+}
+
+/** Returns whether a cell starts with a unit, as `V (Voltage)` does, or says that there is none. */
+function isBareUnit(cell: string): boolean {
+  const unit = unitInCell(cell);
+  return unit === null || isUnit(unit.replace(/ \(.*/, ''));
+}
+
+function isUnitRow({ cells }: Row, classes: readonly CellClass[]): boolean {
+  if (cells.length === 1 && classes.length > 1) return false;
+  // Campbell loggers allow any text as a unit, so their row of units is recognized by its first two cells.
+  if (cells[0] === 'TS' && cells[1] === 'RN') return true;
+  // A column with the name `Unit` holds text, so a label above times or numbers marks a row of units.
+  if (unitsLabel.test(cells[0] ?? '') && (classes[0] === 'time' || (classes[0] === 'number' && cells.slice(1).some(isBareUnit))))
+    return true;
+  // Beside `max`, `min` does not mean minutes.
+  if (cells.some((cell) => /^(max|avg|mean)\.?$/i.test(cell)) && cells.every((cell) => /^min\.?$/i.test(cell) || !isUnit(cell)))
+    return false;
+  const measured = cells.filter((cell, column) => unitInCell(cell) !== null && classes[column] !== 'time' && classes[column] !== 'text');
+  // In a row of units, a bare `C` or `F` is also accepted as a unit.
+  const units = measured.filter((cell) => /^(\[.*\]|C|F)$/.test(cell) || isUnit(unitInCell(cell) ?? ''));
+  return units.length > 0 && units.length * 2 >= measured.length;
+}
+
+export function unitOf({ units, groups }: Header, name: string, column: number): string | null {
+  const cell = units?.cells[column] ?? '';
+  const own = (unitsLabel.test(cell) ? null : unitInCell(cell)) ?? unitInName(name);
+  if (own !== null || groups === null) return own;
+  // A group title spans several columns, so use the nearest non-empty title to the left.
+  return unitInName(groups.cells.slice(0, column + 1).findLast((cell) => cell !== '') ?? '');
+}
+
+/** Returns the column names from the header. The name at index i belongs to data column i. */
+export function namesOf(
+  { names: row, units }: Header,
+  above: readonly Row[],
+  classes: readonly CellClass[],
+  delimiter: string,
+): readonly string[] {
+  if (row === null) return [];
+  const upper = above.find(
+    (other) => other.line === row.line - 1 && other !== units && other.cells.filter((cell) => cell !== '').length > 1,
+  );
+  // If a header cell is merged over two rows, the column's name is in the upper row.
+  const isMerged = upper?.cells.every((cell) => !cell.startsWith('#') && ['text', 'empty'].includes(classOf(cell)));
+  let names = row.cells.map((name, column) => name || (isMerged && classes[column] !== 'empty' && upper?.cells[column]) || '');
+  // In some files, spaces separate the columns. But a space before a unit in brackets, or after a leading `#` or `%`, is no separator.
+  if (delimiter === ALIGNED && names.length !== classes.length)
+    names = names
+      .join(' ')
+      .replace(/^[#%] /, '')
+      .split(/ (?![[(])/);
+  // The code below handles a header that has exactly one name fewer than the data has columns.
+  // If the last column is empty, no name is missing, because that column only comes from a delimiter at the end of each line.
+  if (names.length !== classes.length - 1 || classes.at(-1) === 'empty') return names;
+  const time = classes.indexOf('time');
+  if (time >= 0 && timeName.test(names[time] ?? ''))
+    return classes[time + 1] === 'time' && !timeName.test(names[time + 1] ?? '') ? names.toSpliced(time + 1, 0, '') : names;
+  // Programs such as R leave out the name of the first column.
+  return ['', ...names];
+}

@@ -1,0 +1,330 @@
+/** Detects the delimiter, titles, header and units of a table from the first and last rows of a file. */
+
+import { unitInName } from '../../units/titles.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { type CellClass, classOf, looksLikeTime } from '../columns/cell-class.ts';
+import { ALIGNED, RecordSplitter } from '../formats/records.ts';
+import { noColumn, noLine, noRows } from '../refusals.ts';
+import type { RowSource } from '../rows/rows.ts';
+import { headerOf, namesOf, unitOf } from './header.ts';
+import { isNumericHeader } from './numeric-header.ts';
+import { afterProperties, timeUnitBelow } from './property-rows.ts';
+import { stackedNames } from './stacked-names.ts';
+
+/** A row, and the number of the line on which it starts. */
+export interface Row {
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+/** The position and the header of a table. */
+export interface Layout {
+  readonly width: number;
+  /** The names as written in the file. An unnamed column has an empty string. */
+  readonly names: readonly string[];
+  readonly units: readonly (string | null)[];
+  readonly hasNames: boolean;
+  /** The line number of the header, or null if no row is the header. */
+  readonly headerLine: number | null;
+  /** Set if the header consists of numbers. Such a header could also be a row of data. */
+  readonly isHeaderGuessed?: true;
+  readonly unitsLine: number | null;
+  /** The line of the first row of data. */
+  readonly dataLine: number;
+  /** Rows above the header. */
+  readonly titles: readonly Row[];
+  /** The number of rows between the header and the data, excluding the row of units. */
+  readonly skipped: number;
+  /** The labels of the skipped rows that give each column a number, such as `Gain`. */
+  readonly properties?: readonly string[];
+  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
+  readonly timedLine?: number;
+  /** The lines from which the names are put together. */
+  readonly nameLines?: readonly number[];
+  /** Data rows from the start and the end of the file. */
+  readonly sample: readonly (readonly string[])[];
+}
+
+export const SAMPLE_ROWS = 1000;
+const PROPERTIES_MAX = 20;
+
+/** Returns the index of a column, given its name or number. @throws AppError `DATASET_NO_COLUMN` */
+export function columnNamed({ names }: Layout, name: string): number {
+  const column = names.includes(name) ? names.indexOf(name) : Number(/^(?:\(column )?(\d+)\)?$/.exec(name)?.[1]) - 1;
+  if (names[column] === undefined) throw noColumn(name);
+  return column;
+}
+
+/** Splits a sample of the file into rows. */
+export function rowsOf(text: string, delimiter: string, most = SAMPLE_ROWS): readonly Row[] {
+  const rows: Row[] = [];
+  const splitter = new RecordSplitter(delimiter, (cells, line) => {
+    if (rows.length < most) rows.push({ line, cells: cells.map((cell) => cell.trim()) });
+  });
+  splitter.push(text);
+  return rows;
+}
+
+/**
+ * Chooses the delimiter that gives the most regular table.
+ * In a regular table, most rows have the same number of cells, and most cells are numbers or times.
+ */
+export function delimiterOf(text: string): string {
+  const [, declared] = /^sep=(.)\r?\n/i.exec(text) ?? [];
+  if (declared !== undefined) return declared;
+  let best = { delimiter: ',', score: 0 };
+  // Commas and spaces also occur inside cells, so they get a lower weight than the other delimiters.
+  for (const [delimiter, weight] of [
+    ['\t', 1],
+    [';', 1],
+    ['|', 1],
+    ['^', 1],
+    ['~', 1],
+    [',', 0.98],
+    [ALIGNED, 0.7],
+  ] as const) {
+    if (!text.includes(delimiter)) continue;
+    const score = weight * regularity(rowsOf(text, delimiter).filter((row) => row.cells.some((cell) => cell !== '')));
+    if (score > best.score) best = { delimiter, score };
+  }
+  return best.delimiter;
+}
+
+/**
+ * Scores how much the rows look like a table.
+ * The score is higher if more rows have the same number of cells, and if more cells are numbers or times.
+ */
+function regularity(all: readonly Row[]): number {
+  const rows = withoutProse(all);
+  const regular = regularRows(rows);
+  if ((regular[0]?.cells.length ?? 0) < 2) return 0;
+  const filled = bodyOf(regular)
+    .slice(-50)
+    .flatMap((row) => row.cells.map(classOf))
+    .filter((kind) => kind !== 'empty');
+  const typed = filled.filter((kind) => kind !== 'text').length / Math.max(1, filled.length);
+  return (regular.length / rows.length) * (0.2 + typed);
+}
+
+/**
+ * Removes free text from a file that is mostly free text, but has a table near its end.
+ * Such a table is recognized by rows that start with a date, and only those rows are kept. For other files, returns all rows.
+ */
+function withoutProse(rows: readonly Row[]): readonly Row[] {
+  const dated = rows.filter(({ cells }) => /^\d{1,4}([-/])\d\d?\1\d{2,4}\b|^\d\d\.\d\d\.\d{4}\b/.test(cells[0] ?? ''));
+  return dated.length >= 3 &&
+    dated.length * 2 < rows.length &&
+    rows.slice(-10).includes(dated.at(-1) as Row) &&
+    rows.every((row) => dated.includes(row) || !/^\d|^$/.test(row.cells[0] ?? ''))
+    ? dated
+    : rows;
+}
+
+/**
+ * Returns the rows that have the most common number of cells.
+ * A row with one cell is usually a title. So such rows are returned only if no row has more cells.
+ */
+function regularRows(rows: readonly Row[]): readonly Row[] {
+  const counts = new Map<number, number>();
+  for (const { cells } of rows) counts.set(cells.length, (counts.get(cells.length) ?? 0) + 1);
+  const [usual] = [...counts].toSorted(
+    ([left, leftCount], [right, rightCount]) => Number(right > 1) - Number(left > 1) || rightCount - leftCount || right - left,
+  );
+  return rows.filter(({ cells }) => cells.length === usual?.[0]);
+}
+
+/** Returns the last third of the rows, which is unlikely to contain titles or headers. */
+function bodyOf(rows: readonly Row[]): readonly Row[] {
+  // Skip trailing rows without numbers, because remarks below the table can have as many cells as a data row.
+  const end = rows.findLastIndex(({ cells }) => cells.some((cell) => classOf(cell) === 'number')) + 1;
+  return rows.slice(0, end * 2 > rows.length ? end : rows.length).slice(-Math.max(3, Math.ceil(rows.length / 3)));
+}
+
+/**
+ * Finds the table among the first rows of a file.
+ * @throws AppError `DATASET_EMPTY`, `DATASET_ANSWER_UNFIT`
+ */
+export function layoutOf(source: RowSource, answers: ReadingAnswers): Layout {
+  const { first, last, delimiter, alignedLines } = source;
+  const rows = first.filter((row) => row.cells.some((cell) => cell !== '') && !/^sep=.?$/i.test(row.cells.join('')));
+  const [chosenNames, chosenUnits] = [answers.headerLine, answers.unitsLine].map((line) => rowIn(rows, line));
+  const below = rows.filter(({ line }) => line > Math.max(chosenNames?.line ?? 0, chosenUnits?.line ?? 0));
+  const body = bodyOf(regularRows(withoutProse(below)));
+  const usualWidth = body[0]?.cells.length ?? 0;
+  const classes = columnClasses(body, usualWidth);
+  const chosenData = rowIn(below, answers.dataLine);
+  const start = chosenData ? rows.indexOf(chosenData) : rows.length - below.length + dataStart(below, classes, chosenNames);
+  if (start >= rows.length) throw noRows();
+  const above = rows.slice(0, start);
+  const found = headerOf(
+    above.filter((row) => row !== chosenUnits),
+    classes,
+    chosenNames,
+  );
+  if (chosenNames === undefined && found.names === null && isNumericHeader(rows.slice(start).map(({ cells }) => cells)))
+    return { ...layoutOf(source, { ...answers, headerLine: (rows[start] as Row).line }), isHeaderGuessed: true };
+  const header = chosenUnits === undefined ? found : { ...found, units: chosenUnits };
+  // If spaces separate the columns, a name may still contain a single space. So also try splitting the header at two or more spaces.
+  const phrases = alignedLines?.[(header.names?.line ?? 0) - 1]?.trim().split(/ {2,}/);
+  const words = namesOf(header, above, classes, delimiter);
+  const names = words.length > usualWidth && phrases?.length === usualWidth ? phrases : words;
+  const width = Math.max(usualWidth, names.findLastIndex((name) => name !== '') + 1);
+  const clean = Array.from({ length: width }, (_, column) => cleanName(names[column] ?? '', column));
+  const headerLine = header.names?.line ?? null;
+  const between = above.filter((row) => row.line > (headerLine ?? 0));
+  const properties = between.filter(({ cells }) => classOf(cells[0] ?? '') === 'text' && cells.some((cell) => classOf(cell) === 'number'));
+  const others = above.filter((row) => row !== header.units && row !== header.names && !properties.includes(row));
+  const stacked = stackedNames(clean, headerLine ?? 0, others);
+  const timeUnit = timeUnitBelow(between.map(({ cells }) => cells[0] ?? ''));
+  // Each table of the file repeats the labels above its own time column.
+  const timeUnits = clean.map((name) => (name === clean[0] ? timeUnit : null));
+  return {
+    width,
+    names: stacked.names.map((name, column) => (timeUnits[column] ? 'Time' : name)),
+    units: clean.map((name, column) => timeUnits[column] ?? (stacked.flags.has(column) ? null : unitOf(header, name, column))),
+    hasNames: headerLine !== null,
+    headerLine,
+    unitsLine: header.units?.line ?? null,
+    dataLine: (rows[start] as Row).line,
+    titles: above.filter(
+      (row) => row !== header.groups && !stacked.rows.includes(row) && row.line < (headerLine ?? Number.POSITIVE_INFINITY),
+    ),
+    skipped: between.filter((row) => row !== header.units && !stacked.rows.includes(row)).length,
+    properties: headerLine === null ? [] : properties.slice(0, PROPERTIES_MAX).map(({ cells }) => cells[0] as string),
+    ...(headerLine === null || chosenData ? {} : firstTimed(rows.slice(start), classes)),
+    nameLines: [headerLine ?? 0, ...stacked.rows.map(({ line }) => line)].toSorted((left, right) => left - right),
+    sample: withoutOthers([...rows.slice(start), ...last], classes).map((row) => row.cells),
+  };
+}
+
+function firstTimed(rows: readonly Row[], classes: readonly CellClass[]): Pick<Layout, 'timedLine'> {
+  const isTimed = ({ cells }: Row) => Boolean(cells[classes.indexOf('time')]);
+  const first = rows.findIndex(isTimed);
+  return first > 0 && rows.slice(first, -1).every(isTimed) ? { timedLine: (rows[first] as Row).line } : {};
+}
+
+/** Returns the row at the line that the user chose. Returns null for line 0, which means that the file has no such row. */
+function rowIn(rows: readonly Row[], line: number | undefined): Row | null | undefined {
+  if (!line) return line === 0 ? null : undefined;
+  const row = rows.find((candidate) => candidate.line === line);
+  if (row === undefined) throw noLine(line);
+  return row;
+}
+
+/** Builds the layout for a format that stores column names separately from the rows. */
+export function namedLayout({ names, units, titles = [] }: NonNullable<RowSource['header']>, first: readonly Row[]): Layout {
+  if (first.length === 0) throw noRows();
+  const sample = first.map(({ cells }) => cells);
+  return {
+    width: names.length,
+    names,
+    units: names.map((name, column) => units[column] ?? unitInName(name)),
+    hasNames: names.some((name) => name !== ''),
+    headerLine: null,
+    unitsLine: null,
+    dataLine: 0,
+    titles,
+    skipped: 0,
+    sample,
+  };
+}
+
+/** Removes the leading `#` from the first column's name, as in `#YY` or `# STN`. If the whole name is `#`, it is kept. */
+function cleanName(name: string, column: number): string {
+  return column === 0 ? name.replace(/^#\s*(?=\S)/, '') : name;
+}
+
+/** Returns the most common cell class of each column, such as number, time or text. */
+function columnClasses(rows: readonly Row[], width: number): readonly CellClass[] {
+  return Array.from({ length: width }, (_, column) => {
+    const counts = { empty: 0, number: 0, time: 0, text: 0 };
+    for (const { cells } of rows) counts[classOf(cells[column] ?? '')]++;
+    const filled = counts.number + counts.time + counts.text;
+    if (filled === 0) return 'empty';
+    if (counts.time * 2 >= filled) return 'time';
+    return counts.number * 2 >= filled ? 'number' : 'text';
+  });
+}
+
+/**
+ * Returns the index of the first data row. The cells of that row have the same classes (number or time) as their columns.
+ * The row also has at least half as many filled cells as a typical data row.
+ * If a table has only text, the first row is taken as the header, and the data starts after it.
+ */
+function dataStart(rows: readonly Row[], classes: readonly CellClass[], header: Row | null | undefined): number {
+  const isHeaderKnown = header !== undefined;
+  if (classes.every((kind) => kind === 'text' || kind === 'empty'))
+    return isHeaderKnown ? 0 : rows.findIndex((row) => row.cells.length === classes.length) + 1;
+  const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '').length;
+  // A title may contain numbers too. If the table has no time column, such a title differs from a data row only in its cell count.
+  const mayBeData = (row: Row) => classes.includes('time') || classes.length < 10 || Math.abs(row.cells.length - classes.length) < 3;
+  const data = rows.filter((row) => agrees(row, classes) && mayBeData(row));
+  const usual = data.map(filled).toSorted((left, right) => left - right)[Math.floor(data.length / 2)] ?? 0;
+  let start = rows.indexOf(data.find((row) => filled(row) * 2 >= usual) as Row);
+  if (start < 0) return 0;
+  if (start === 0 && !isHeaderKnown && areYears(rows[0] as Row, classes) && rows[1] !== undefined && !areYears(rows[1], classes)) return 1;
+  // The rows just above `start` may be data too, with a remark in place of a number. Move the start up to include them.
+  const isMisdated = ({ cells }: Row) => cells.length === classes.length && looksLikeTime(cells[classes.indexOf('time')] ?? '');
+  const isData = (row: Row) => mayBeData(row) && (comparison(row, classes).same > 0 || isMisdated(row));
+  while (start > 0 && isData(rows[start - 1] as Row)) start--;
+  const end = afterProperties(rows, start, classes);
+  // A single such row at the top may be a header of numbers, which is a question.
+  return end === 1 && !header ? start : end;
+}
+
+const totals =
+  /^(grand )?(total|totals|sum|summe|gesamt|gesamtsumme|somme|suma|totaal|average|mittelwert|mean)\b|^(min|max|minimum|maximum|avg|std.?dev)[.:]?$/i;
+
+/** Returns whether a row begins with a word such as `Total`. */
+export function isTotal(cells: readonly string[]): boolean {
+  return totals.test(cells.find((cell) => cell.trim() !== '')?.trim() ?? '');
+}
+
+/** Removes totals, remarks and repeated headers from the sample. */
+function withoutOthers(rows: readonly Row[], classes: readonly CellClass[]): readonly Row[] {
+  const data = rows.filter((row) => agrees(row, classes) && !isTotal(row.cells));
+  return data.length > 0 ? data : rows;
+}
+
+/** Returns whether a row holds consecutive years, such as 2021, 2022, 2023. Such a row may be a header. */
+function areYears({ cells }: Row, classes: readonly CellClass[]): boolean {
+  const years = cells.filter((_, column) => classes[column] === 'number').map(Number);
+  return (
+    years.length > 1 &&
+    years.every((year, index) => year > 1900 && year < 2100 && (index === 0 || year === (years[index - 1] as number) + 1))
+  );
+}
+
+/** Returns whether a row is data. A data row has no invalid time, and most of its cells in numeric columns are numbers. */
+function agrees(row: Row, classes: readonly CellClass[]): boolean {
+  const { same, other } = comparison(row, classes);
+  return same > other || (same > 0 && same === other && classes.includes('time'));
+}
+
+/**
+ * Counts the cells that have the same class as their column (`same`), and the cells that have another class (`other`).
+ * Only number and time columns are checked. If the row has an invalid time, `same` is 0.
+ */
+function comparison({ cells }: Row, classes: readonly CellClass[]): { readonly same: number; readonly other: number } {
+  let same = 0;
+  let other = 0;
+  for (const [column, expected] of classes.entries()) {
+    const found = classOf(cells[column] ?? '');
+    if ((expected !== 'number' && expected !== 'time') || found === 'empty') continue;
+    if (found === expected) same++;
+    else if (expected === 'time') return { same: 0, other: classes.length };
+    else other++;
+  }
+  return { same, other };
+}
+
+/** Returns a column's description from a title line such as `T = Temperature (in 0.1 °C)`. */
+export function legendOf({ names, titles }: Layout, column: number): string | null {
+  const name = names[column];
+  if (name === undefined || name === '') return null;
+  for (const { cells } of titles) {
+    const [, term, meaning] = /^#?\s*(\S+)\s*[=:]\s+(.*)$/s.exec(cells.join(', ')) ?? [];
+    if (term === name) return meaning as string;
+  }
+  return null;
+}

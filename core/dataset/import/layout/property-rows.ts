@@ -1,0 +1,34 @@
+/** Recognizes rows between the header and the data that describe the columns, such as `Gain,1,10`. Their first cell is a label. */
+import { type CellClass, classOf } from '../columns/cell-class.ts';
+import type { Row } from './layout.ts';
+
+export const unitsLabel = /^#?\s*(eng\w*\.? )?(units?|einheit(en)?|uom|unités?|unidad(es)?|単位|单位|單位|단위)\s*:?$/i;
+export const namesLabel = /^#?\s*((channel|signal|tag|variable|column|kanal).?)?(names?|channels?|signals?|tags?|kanal)\s*:?$/i;
+/** A row with such a label does not hold the names of the columns. */
+export const propertyLabel =
+  /^(min|max|minimum|maximum|mean|average|id|port)\b|gain|offset|scal|factor|faktor|type|typ$|range|bereich|sampl|rate|descri|beschreib|comment|kommentar|add?ress|serial|index|symbol|size|limit|resolution|calib/i;
+
+/**
+ * Returns the index of the first row after the leading rows of properties. `start` is the first row that has enough numbers to be data.
+ * A label where the table has times needs no check here, because a row with an invalid time is never the first row of data.
+ */
+export function afterProperties(rows: readonly Row[], start: number, classes: readonly CellClass[]): number {
+  if (classes[0] !== 'number' && classes[0] !== 'empty') return start;
+  const first = rows.slice(start).map(({ cells }) => cells[0] ?? '');
+  const count = first.findIndex((cell) => classOf(cell) !== 'text');
+  if (count <= 0) return start;
+  const [labels, below] = [first.slice(0, count), first.slice(count)];
+  // A word such as `ERR` in place of a reading repeats, and a column that counts upwards has no such words.
+  if (new Set(labels).size < count || labels.some((label) => below.includes(label))) return start;
+  const values = below.filter((cell) => classOf(cell) === 'number').map((cell) => Number(cell.replace(',', '.')));
+  const isAxis = values.length > 2 && values.every((value, place) => place === 0 || value > (values[place - 1] as number));
+  return isAxis || count > 2 || labels.some((label) => propertyLabel.test(label) || unitsLabel.test(label)) ? start + count : start;
+}
+
+/**
+ * Returns the unit of a column that holds elapsed time below the labels, or null for any other column.
+ * TwinCAT Scope names such a column only by the label `SampleTime[ms]`.
+ */
+export function timeUnitBelow(labels: readonly string[]): string | null {
+  return labels.map((label) => /^sample.?time ?[[(](s|ms|us|µs)[\])]$/i.exec(label)?.[1]).find((unit) => unit !== undefined) ?? null;
+}

@@ -1,0 +1,86 @@
+/** Joins the tables that stand below each other in a file, such as a small table for each meter and day. */
+import type { ReadingAnswers } from '../answers.ts';
+import { type Plan, planOf, type RowSource } from '../rows/rows.ts';
+import { inZone, isElapsed, type TimePlan } from '../time/columns.ts';
+import { type Row, SAMPLE_ROWS } from './layout.ts';
+import { type FoundTable, timesOf } from './table-finder.ts';
+import { startOf } from './titles.ts';
+import { type Piece, valueNames } from './unfolded-rows.ts';
+
+/** Returns a piece for each table. Returns null if the tables cannot be joined, because one has no times or has a column of sensors. */
+export async function piecesOf(
+  source: RowSource,
+  tables: readonly FoundTable[],
+  answers: ReadingAnswers,
+): Promise<readonly Piece[] | null> {
+  const plans = await plansOf(source, tables, answers);
+  const pieces: Piece[] = [];
+  for (const [place, table] of tables.entries()) {
+    const plan = plans.get(table.header) as Plan;
+    if (plan.time === null || plan.series !== null || table.firstRow.length > plan.layout.width + 1) return null;
+    const { parts } = plan.time;
+    const columns = [...plan.layout.names.keys()].filter((column) => parts.every((part) => part.column !== column));
+    const bottom = (tables[place + 1]?.top ?? Number.POSITIVE_INFINITY) - 1;
+    pieces.push({ top: table.dataLine, bottom, plan, time: timeOf(table, plan.time, plan, answers), names: valueNames(plan, columns) });
+  }
+  const labels = labelsOf(tables, pieces);
+  const units = new Map<string, Set<string | null>>();
+  for (const { names, plan } of pieces)
+    for (const [column, name] of names) units.set(name, (units.get(name) ?? new Set()).add(plan.layout.units[column] ?? null));
+  return pieces.map((piece, place) => {
+    const fullName = (name: string, column: number) => {
+      const unit = (units.get(name)?.size ?? 0) > 1 ? piece.plan.layout.units[column] : null;
+      return [labels.get(name)?.[place], name, unit && `[${unit}]`].filter(Boolean).join(' ');
+    };
+    return { ...piece, names: new Map([...piece.names].map(([column, name]) => [column, fullName(name, column)])) };
+  });
+}
+
+/** Plans the reading once for each header, with the first rows of the first table that has this header. */
+async function plansOf(source: RowSource, tables: readonly FoundTable[], answers: ReadingAnswers): Promise<ReadonlyMap<string, Plan>> {
+  const models = [...new Map(tables.toReversed().map((table) => [table.header, table])).values()].toSorted((a, b) => a.top - b.top);
+  const samples = models.map(({ above }): Row[] => [...above]);
+  let next = 0;
+  await source.rows((cells, line) => {
+    while (line > (models[next]?.bottom ?? line)) next++;
+    const sample = line >= (models[next]?.dataLine ?? line) ? samples[next] : undefined;
+    if (sample !== undefined && sample.length < SAMPLE_ROWS / 5) sample.push({ line, cells: cells.map((cell) => cell.trim()) });
+  });
+  // The numbers of lines differ from table to table.
+  const { headerLine: _, unitsLine: __, dataLine: ___, ...shared } = answers;
+  return new Map(models.map(({ header }, place) => [header, planOf({ ...source, first: samples[place] ?? [], last: [] }, shared)]));
+}
+
+/** Elapsed times count from the start that the table's own titles give. */
+function timeOf({ above }: FoundTable, time: TimePlan, { zone }: Plan, answers: ReadingAnswers): TimePlan {
+  const start = isElapsed(time) ? startOf({ titles: above }, { ...answers, dateOrder: time.order }, false) : null;
+  return start === null ? time : inZone({ ...time, start, offset: start.offset ?? (time.isFromZone ? null : time.offset) }, zone);
+}
+
+/**
+ * For each column name, returns a label for each table. Tables with the same label share a column.
+ * The label is the title that keeps overlapping tables apart with the fewest columns. Without such a title, it is the table's number.
+ */
+function labelsOf(tables: readonly FoundTable[], pieces: readonly Piece[]): ReadonlyMap<string, readonly string[]> {
+  const ends = timesOf(tables.flatMap(({ firstRow, lastRow }) => [firstRow, lastRow]));
+  const spans = pieces.map(({ time }, place) => {
+    const [first = 0, last = 0] = ends.slice(2 * place, 2 * place + 2).map((end) => {
+      return isElapsed(time) ? time.start.seconds + (end * time.step) / 10 ** time.decimals : end;
+    });
+    return { place, from: Math.min(first, last), to: Math.max(first, last) };
+  });
+  const depth = Math.max(...tables.slice(1).map(({ titles }) => titles.length));
+  const titled = Array.from({ length: depth }, (_, up) => tables.map(({ titles }) => titles.at(-1 - up) ?? ''));
+  const numbered = tables.map((_, place) => `table ${place + 1}`);
+  const labelFor = (name: string): readonly string[] => {
+    const own = spans.filter(({ place }) => [...(pieces[place]?.names.values() ?? [])].includes(name)).toSorted((a, b) => a.from - b.from);
+    const count = (labels: readonly string[]) => new Set(own.map(({ place }) => labels[place])).size;
+    const keepsApart = (labels: readonly string[]) =>
+      [...Map.groupBy(own, ({ place }) => labels[place]).values()].every((same) =>
+        same.slice(1).every(({ from }, before) => from >= (same[before]?.to ?? 0) && from !== same[before]?.from),
+      );
+    const differing = titled.filter((labels) => count(labels) > 1).toSorted((left, right) => count(left) - count(right));
+    return [...differing, []].find(keepsApart) ?? numbered;
+  };
+  return new Map([...new Set(pieces.flatMap(({ names }) => [...names.values()]))].map((name) => [name, labelFor(name)]));
+}

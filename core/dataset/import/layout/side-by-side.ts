@@ -1,0 +1,117 @@
+/** Handles tables that stand side by side, each with its own time column. The cells of one line then belong to different times. */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { timeName } from '../columns/cell-class.ts';
+import { layoutDecisions } from '../decisions.ts';
+import type { RowSink } from '../formats/records.ts';
+import { noTable } from '../refusals.ts';
+import type { Plan, RowSource } from '../rows/rows.ts';
+import { asideRank, timeTitle } from '../time/candidates.ts';
+import type { TimePlan } from '../time/columns.ts';
+import { zonesIn } from '../time/zone-hints.ts';
+import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
+
+export interface Sides {
+  readonly plan: Plan;
+  readonly pieces: readonly Piece[];
+  /** Whether the header shows that each time column has its own values. */
+  readonly isSure: boolean;
+}
+
+/** Returns the column at which a table's time begins. A date that several tables share stands apart, and does not count. */
+function firstOf({ parts }: TimePlan): number {
+  const columns = parts.map(({ column }) => column).toSorted((left, right) => right - left);
+  return columns.find((column) => !columns.includes(column - 1)) ?? 0;
+}
+
+const wordsOf = (name: string): readonly string[] => name.toLowerCase().match(/\p{L}+|\d+/gu) ?? [];
+
+/** Finds time columns that alternate with columns of values. Returns null if the table has no such pattern. */
+export function sidesOf(plan: Plan): Sides | null {
+  const { layout, time, rivals, series } = plan;
+  if (time === null || series !== null) return null;
+  const letters = (axis: TimePlan) => timeTitle(plan, axis).replaceAll(/[[(](?:[mµu]?s|min|h)[\])]|\P{L}/gu, '');
+  const all = [time, ...rivals.filter((rival) => letters(rival) === letters(time) || asideRank(timeTitle(plan, rival)) === 0)];
+  const taken = new Set(all.flatMap(({ parts }) => parts.map(({ column }) => column)));
+  const isFilled = (column: number) => layout.names[column] !== '' || layout.sample.some((cells) => cells[column]);
+  // A time directly after another time, such as the end of an interval, begins no table.
+  const axes = all.filter((axis) => !taken.has(firstOf(axis) - 1)).toSorted((left, right) => firstOf(left) - firstOf(right));
+  if (axes.length < 2) return null;
+  const isAlike = new Set(axes.map(letters)).size === 1;
+  const isTimeLast = isAlike && firstOf(axes[0] as TimePlan) > 0 && taken.has(layout.width - 1);
+  const edges = axes.map((axis) => (isTimeLast ? firstOf(axis) + axis.parts.length : firstOf(axis)));
+  const [lefts, rights] = isTimeLast ? [[0, ...edges], edges] : [edges.with(0, 0), [...edges.slice(1), layout.width]];
+  const pieces = axes.map((axis, place) => {
+    const isOwn = (column: number) => column >= (lefts[place] as number) && column < (rights[place] as number);
+    const columns = [...layout.names.keys()].filter(
+      (column) => isOwn(column) && isFilled(column) && !axis.parts.some((part) => part.column === column),
+    );
+    return { top: layout.dataLine, bottom: Number.POSITIVE_INFINITY, plan, time: axis, names: valueNames(plan, columns) };
+  });
+  if (pieces.some(({ names }) => names.size === 0)) return null;
+  // `Pump time` belongs to `Pump flow`. An empty column also separates two tables.
+  const isPaired = ({ time: axis, names }: Piece) =>
+    wordsOf(timeTitle(plan, axis)).some((word) => !timeName.test(word) && [...names.values()].some((name) => wordsOf(name).includes(word)));
+  return { plan, pieces, isSure: isAlike || pieces.slice(1).every((piece) => isPaired(piece) || !isFilled(firstOf(piece.time) - 1)) };
+}
+
+/** Returns whether any line has different times. If none has, the tables are one table. */
+export async function timesDiffer(source: RowSource, { plan, pieces }: Sides): Promise<boolean> {
+  const meaningOf = ({ time }: Piece) => [time.offset, time.decimals, time.step, zonesIn(timeTitle(plan, time))].join();
+  if (new Set(pieces.map(meaningOf)).size > 1) return true;
+  const { layout } = plan;
+  const [main, ...others] = pieces.map(({ time }) => time.parts.map(({ column }) => column)) as [number[], ...number[][]];
+  const differs = (cells: readonly string[]) =>
+    others.some((columns) => columns.some((column, place) => cells[column] && cells[column] !== cells[main[place] ?? -1]));
+  if (layout.sample.some(differs)) return true;
+  let found = false;
+  await source.rows((cells, line) => {
+    found ||= line >= layout.dataLine && differs(cells);
+  });
+  return found;
+}
+
+/** Joins the tables by their times, selects one of them, or leaves the lines as they are. @throws AppError `DATASET_ANSWER_UNFIT` */
+export function sideBySideRows(source: RowSource, { plan, pieces, isSure }: Sides, answers: ReadingAnswers): RowSource {
+  const choice = answers.sideBySide ?? (isSure && answers.time === undefined ? 'all' : 'none');
+  const choices = [
+    say`keep each value at the time of its own table`,
+    say`use one time for the whole line`,
+    ...pieces.map(({ names }, place) => say`read only table ${place + 1} (${[...names.values()].slice(0, 3).join(', ')})`),
+  ];
+  const question = {
+    about: say`The file seems to hold tables side by side, each with its own times. How should they be read?`,
+    choices,
+    suggested: choices[choice === 'all' ? 0 : 1] as Said,
+    answers: (['all', 'none', ...pieces.map((_, place) => place + 1)] as const).map((sideBySide) => ({ sideBySide })),
+  };
+  const asking = { ...source, questions: [...(source.questions ?? []), ...(answers.sideBySide === undefined ? [question] : [])] };
+  if (choice === 'none') return asking;
+  const told = (decision: Said) => ({ ...asking, decisions: [...source.decisions, ...layoutDecisions(plan.layout), decision] });
+  if (choice === 'all')
+    return unfoldedRows(
+      told(say`${pieces.length} tables stand side by side. Each value keeps the time of its own table.`),
+      pieces,
+      answers,
+    );
+  const piece = pieces[choice - 1];
+  if (piece === undefined) throw noTable(choice, pieces.length);
+  return onlyRows(told(say`${pieces.length} tables stand side by side. Only table ${choice} is read.`), piece);
+}
+
+/** Empties the columns of the other tables, so every column keeps its number. The import leaves out empty columns without a name. */
+function onlyRows(source: RowSource, { plan: { layout }, time, names, top }: Piece): RowSource {
+  const isOwn = layout.names.map((_, column) => names.has(column) || time.parts.some((part) => part.column === column));
+  const own = (cells: readonly (string | null)[]) => isOwn.map((is, column) => (is && cells[column]) || '');
+  const only =
+    (sink: RowSink): RowSink =>
+    (cells, line) =>
+      line >= top ? sink(own(cells), line) : undefined;
+  return {
+    ...source,
+    header: { names: own(layout.names), units: own(layout.units).map((unit) => unit || null), titles: layout.titles },
+    first: source.first.filter(({ line }) => line >= top).map(({ cells, line }) => ({ cells: own(cells), line })),
+    last: [],
+    rows: (sink) => source.rows(only(sink)),
+  };
+}

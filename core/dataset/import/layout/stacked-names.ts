@@ -1,0 +1,40 @@
+/** Builds the column names from a header of several rows, such as `Temp,Temp` above `min,max`. */
+import { classOf } from '../columns/cell-class.ts';
+import type { Row } from './layout.ts';
+
+export interface StackedNames {
+  readonly names: readonly string[];
+  /** The further rows that are part of the names. */
+  readonly rows: readonly Row[];
+  /** The columns that describe the readings of another column, as a quality flag does. They do not share its unit. */
+  readonly flags: ReadonlySet<number>;
+}
+
+/** If at least half of the names repeat, adds the words of the rows below and above, as far as these tell the columns apart. */
+export function stackedNames(own: readonly string[], headerLine: number, others: readonly Row[]): StackedNames {
+  const named = own.filter((name) => name !== '');
+  const repeated = named.filter((name) => named.indexOf(name) !== named.lastIndexOf(name));
+  if (repeated.length === 0 || repeated.length * 2 < named.length) return { names: own, rows: [], flags: new Set() };
+  const isWords = ({ cells }: Row) => cells.length * 2 > own.length && cells.every((cell) => classOf(cell) !== 'time');
+  const below = others.filter((row) => row.line > headerLine && isWords(row));
+  const above = others.filter((row) => row.line < headerLine && row.line >= headerLine - 3 && isWords(row)).toReversed();
+  let names = own;
+  const rows: Row[] = [];
+  for (const row of [...below, ...above]) {
+    const isAbove = row.line < headerLine;
+    // A title above the names is merged over the columns to its right.
+    const words = own.map(
+      (_, column) => (isAbove ? row.cells.slice(0, column + 1).findLast((cell) => cell !== '') : row.cells[column]) ?? '',
+    );
+    const longer = names.map((name, column) => {
+      const isClear = name !== '' && own.indexOf(own[column] as string) === own.lastIndexOf(own[column] as string);
+      return isClear || (isAbove && name === '') ? name : (isAbove ? `${words[column]} ${name}` : `${name} ${words[column]}`).trim();
+    });
+    if (new Set(longer).size <= new Set(names).size) continue;
+    names = longer;
+    rows.push(row);
+  }
+  const isPlain = (column: number) => rows.every(({ line, cells }) => line < headerLine || !cells[column]);
+  const flags = [...own.keys()].filter((column) => !isPlain(column) && own.some((name, other) => name === own[column] && isPlain(other)));
+  return { names, rows, flags: new Set(flags) };
+}

@@ -1,0 +1,186 @@
+/** Finds the tables that stand below each other in a file. */
+import { classOf, timeName } from '../columns/cell-class.ts';
+import { ownText } from '../formats/records.ts';
+import { tooManyTables } from '../refusals.ts';
+import { TimeScanner } from '../time/times.ts';
+import { isTotal, type Row } from './layout.ts';
+import { unitsLabel } from './property-rows.ts';
+
+/** The lines that a table occupies, including its titles. */
+export interface TableLines {
+  readonly top: number;
+  bottom: number;
+  rows: number;
+}
+
+export interface FoundTable extends TableLines {
+  readonly dataLine: number;
+  /** The titles and the header. */
+  readonly above: readonly Row[];
+  /** The header rows as one text. Tables with the same columns have the same text. */
+  readonly header: string;
+  /** The titles, without dates and page numbers. */
+  readonly titles: readonly string[];
+  /** Whether the table begins at a time that the table above it covers too. */
+  readonly overlaps: boolean;
+  readonly firstRow: readonly string[];
+  /** The last row that is no total or remark, and its line. */
+  lastRow: readonly string[];
+  lastLine: number;
+}
+
+/** The rows since the last row of data. The gap is `soft` if neither an empty line nor a known header begins it. */
+interface Gap {
+  readonly top: number;
+  readonly isSoft: boolean;
+  readonly rows: Row[];
+}
+
+const TABLES_MAX = 20_000;
+const ABOVE_MAX = 50;
+const HASH = 0x23;
+const NINE = 0x39;
+const scanner = new TimeScanner();
+/** Matches the parts of a title that change although the table goes on. */
+const passing =
+  /\d{1,4}[-./年]\d\d?[-./月]\d{1,4}日?|T?\d\d?:\d\d[\d:.]*(?: ?[AP]M)?|(?:page|seite|day|tag|week|woche) \d+(?![-./\d])(?: ?(?:of|von|\/) ?\d+)?|continued|fortsetzung|for \d+ hours|\b(?:mon|tues|wednes|thurs|fri|satur|sun)day\b/gi;
+
+/** Finds the tables in a stream of rows. For speed, it classifies cells only where the rows of data are interrupted. */
+export class TableFinder {
+  readonly #found: FoundTable[] = [];
+  /** The text-only rows above the current table. */
+  #headers: readonly string[] = [];
+  #firstName: string | undefined;
+  #beginsWithDigit = false;
+  #gap: Gap | null = null;
+  #line = 0;
+
+  /** The tables found so far. If the first table has only one row, it is treated as metadata and left out. */
+  get tables(): readonly FoundTable[] {
+    return this.#found.filter(({ rows, header }, place) => place > 0 || rows > 1 || header === this.#found[1]?.header);
+  }
+
+  /** @throws AppError `DATASET_TOO_LARGE` */
+  add(cells: readonly string[], line: number): void {
+    if (cells.every((cell) => cell.trim() === '')) return;
+    const first = cells[0] as string;
+    if (this.#line === 0 || line > this.#line + 1 || (first !== '' && first === this.#firstName))
+      this.#gap ??= { top: line, isSoft: false, rows: [] };
+    else if (
+      this.#beginsWithDigit &&
+      isWord(first) &&
+      this.#gap === null &&
+      !cells.some((cell) => /^(number|time)$/.test(classOf(cell.trim())))
+    )
+      this.#gap = { top: line, isSoft: true, rows: [] };
+    this.#line = line;
+    if (this.#gap !== null) this.#look(this.#gap, { line, cells: cells.map((cell) => ownText(cell.trim())) });
+    const table = this.#found.at(-1);
+    if (table === undefined || this.#gap !== null) return;
+    table.bottom = line;
+    table.rows++;
+    if (this.#beginsWithDigit && isWord(first)) return;
+    table.lastRow = cells;
+    table.lastLine = line;
+  }
+
+  #look(gap: Gap, row: Row): void {
+    const classes = filled(row).map(classOf);
+    const table = this.#found.at(-1);
+    const isValue = classes.length > 1 && classes.includes('number') && (classes[0] === 'number' || classes.includes('time'));
+    // A row of data may have no number. Unlike a title with a date, it follows a header or continues a table of the same width.
+    const model = gap.rows.at(-1)?.cells ?? (classes.length > 1 ? table?.firstRow : undefined);
+    const isTimedText =
+      classes[0] === 'time' && model?.length === row.cells.length && (gap.rows.length === 0 || isText(gap.rows.at(-1) as Row, 2));
+    if (!isValue && !isTimedText) {
+      if (!isTotal(row.cells) && gap.rows.push(row) > ABOVE_MAX) gap.rows.shift();
+      return;
+    }
+    this.#gap = null;
+    const header = headerIn(gap.rows, classes.length);
+    const lines = header.map(({ cells }) => cells.join());
+    const titles = gap.rows.filter((each) => !header.includes(each)).flatMap(titleOf);
+    const isTimed = classes.includes('time') || timeName.test(this.#firstName ?? '');
+    // Another sensor's name in the row explains why a time occurs again.
+    const isSameSensor = row.cells.every((cell, column) => classOf(cell) !== 'text' || cell === table?.firstRow[column]);
+    const overlaps = table !== undefined && isTimed && gap.rows.length > 0 && isSameSensor && isWithin(row.cells, table);
+    const isHeaded = header.length > 0 && (!gap.isSoft || header.some(({ cells }) => cells[0] === '' || timeName.test(cells[0] ?? '')));
+    const isOther = lines.some((text) => !this.#headers.includes(text) && !/^#(group|datatype|default),/.test(text));
+    if (!overlaps && !(isHeaded && (isOther || titles.some((title) => !table?.titles.includes(title))))) return;
+    if (this.#found.length >= TABLES_MAX) throw tooManyTables(TABLES_MAX);
+    if (table !== undefined) table.lastRow = table.lastRow.map(ownText);
+    if (isHeaded || table === undefined) {
+      this.#headers = lines;
+      this.#firstName = header.findLast(({ cells }) => timeName.test(cells[0] ?? ''))?.cells[0] ?? header.at(-1)?.cells[0];
+    }
+    this.#beginsWithDigit = /^\d/.test(row.cells[0] ?? '');
+    const place = {
+      top: gap.top,
+      dataLine: row.line,
+      bottom: row.line,
+      rows: 0,
+      firstRow: row.cells,
+      lastRow: row.cells,
+      lastLine: row.line,
+    };
+    this.#found.push({ ...place, above: gap.rows, header: this.#headers.join('\n'), titles, overlaps });
+  }
+}
+
+/** A quick test for a first cell that is neither a number nor a date in digits. */
+function isWord(cell: string): boolean {
+  const code = cell.charCodeAt(0);
+  return cell === '' || code > NINE || code === HASH;
+}
+
+function filled({ cells }: Row): readonly string[] {
+  return cells.filter((cell) => cell !== '');
+}
+
+function isText(row: Row, cells: number): boolean {
+  return filled(row).length >= cells && filled(row).every((cell) => classOf(cell) === 'text');
+}
+
+/** Returns the rows that name the columns or give their units. `width` is the number of filled cells in a row of data. */
+function headerIn(rows: readonly Row[], width: number): readonly Row[] {
+  const wide = rows.filter((row) => isText(row, Math.max(2, width - 1)));
+  // In a narrow table, a title such as `Sensor,North` looks like a header. It stands above the row that names the time.
+  const names = (width <= 3 ? wide.findLast(({ cells }) => timeName.test(cells[0] ?? '')) : undefined) ?? wide[0];
+  const isUnits = (row: Row) => unitsLabel.test(row.cells[0]?.split(/[:=]/)[0] ?? '') || (row.cells[0] === '' && isText(row, 1));
+  const isBelow = (row: Row) => row.line >= (names?.line ?? row.line + 1);
+  return names === undefined
+    ? []
+    : rows.filter((row) => (isBelow(row) && wide.includes(row)) || (isUnits(row) && (isBelow(row) || row.cells[0] !== '')));
+}
+
+function titleOf(row: Row): string[] {
+  const text = filled(row).join(' ');
+  const title = text
+    .replaceAll(passing, '')
+    .replaceAll(/^[\s\p{P}=]+|[\s,:;=-]+$/gu, '')
+    .replaceAll(/\s+/g, ' ');
+  return title === '' || classOf(text) === 'time' ? [] : [title];
+}
+
+/** Returns whether a row has the time of a table's first row, or a time between its first and its last row. */
+function isWithin(row: readonly string[], { firstRow, lastRow }: FoundTable): boolean {
+  const [own, first, last] = timesOf([row, firstRow, lastRow]) as [number, number, number];
+  return own === first || (own - first) * (last - own) > 0;
+}
+
+/** Converts the times of some rows to numbers that can be compared. A row without a date or a time of day counts by its first cell. */
+export function timesOf(rows: readonly (readonly string[])[]): readonly number[] {
+  const texts = rows.map((cells) => cells.map((cell) => cell.trim()).filter((cell, column) => column === 0 || classOf(cell) === 'time'));
+  const [best] = (['day-first', 'month-first'] as const)
+    .map((order) => {
+      const times = texts.map((cells) => {
+        const date = cells.some((cell) => scanner.date(cell, order)) ? scanner.days * 86_400 + scanner.clock : null;
+        const clock = cells.some((cell) => classOf(cell) === 'time' && scanner.time(cell)) ? scanner.clock : null;
+        const isDated = cells.some((cell) => classOf(cell) === 'time' && !scanner.time(cell));
+        return isDated ? (date ?? Number.NaN) + (clock ?? 0) : (clock ?? Number(cells[0]?.replace(',', '.')));
+      });
+      return { times, span: Math.max(...times) - Math.min(...times) || (times.some(Number.isNaN) ? Number.MAX_VALUE : 0) };
+    })
+    .toSorted((left, right) => left.span - right.span);
+  return best?.times ?? [];
+}

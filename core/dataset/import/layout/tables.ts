@@ -1,0 +1,110 @@
+/** Decides what is read of a file that has several tables below each other. Also limits the rows to a range of cells. */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { classOf } from '../columns/cell-class.ts';
+import type { RowSink } from '../formats/records.ts';
+import { noTable, notJoinable } from '../refusals.ts';
+import type { RowSource } from '../rows/rows.ts';
+import { withTitleDates } from '../time/title-dates.ts';
+import { type Row, SAMPLE_ROWS } from './layout.ts';
+import { type Range, rangeOf } from './range.ts';
+import { piecesOf } from './repeated-tables.ts';
+import { type FoundTable, TableFinder } from './table-finder.ts';
+import { unfoldedRows } from './unfolded-rows.ts';
+
+/** The number of tables that a question or the app offers to choose from. */
+const LISTED_MAX = 100;
+
+/** Finds the tables by reading the whole file. Returns an empty list for formats that can hold only one table. */
+export async function tablesIn(source: RowSource): Promise<readonly FoundTable[]> {
+  const finder = new TableFinder();
+  if (source.header === undefined) await source.rows((cells, line) => finder.add(cells, line));
+  return finder.tables;
+}
+
+/** Selects one of the tables, or joins them. Asks unless the user has chosen. @throws AppError `DATASET_ANSWER_UNFIT` */
+export async function chosenTables(source: RowSource, tables: readonly FoundTable[], answers: ReadingAnswers): Promise<RowSource> {
+  const { table } = answers;
+  if (tables.length < 2 && (typeof table !== 'number' || table === 1)) return source;
+  const dated = withTitleDates(source, tables);
+  const pieces = table === undefined || table === 'all' ? await piecesOf(dated.source, dated.tables, answers) : null;
+  const isAlike = tables.every(({ header }) => header === tables[0]?.header);
+  const choice = table ?? suggestion(tables, pieces !== null, isAlike, answers);
+  const listed = tables.slice(0, LISTED_MAX).map(({ top, bottom, rows }) => ({ top, bottom, rows }));
+  const wordsOf = (each: typeof choice): Said => {
+    if (typeof each === 'number') return say`table ${each} (lines ${tables[each - 1]?.top ?? 0} to ${tables[each - 1]?.bottom ?? 0})`;
+    return each === 'all' ? say`all tables, joined by their times` : say`all rows as one table`;
+  };
+  const joins = [...(pieces === null ? [] : (['all'] as const)), ...(isAlike ? (['none'] as const) : [])];
+  const choices = [...new Set([...joins, ...listed.map((_, place) => place + 1), choice])];
+  const question = {
+    about: say`Which table holds the data?`,
+    choices: choices.map(wordsOf),
+    suggested: wordsOf(choice),
+    answers: choices.map((each) => ({ table: each })),
+  };
+  const told = (decision: Said): RowSource => ({
+    ...source,
+    tables: listed,
+    decisions: [...source.decisions, decision],
+    questions: [...(source.questions ?? []), ...(table === undefined ? [question] : [])],
+  });
+  if (choice === 'none')
+    return told(say`The file holds ${tables.length} tables. Their rows are read as one table, whatever their titles say.`);
+  if (choice === 'all') {
+    if (pieces === null) throw notJoinable();
+    const decision = say`The file holds ${tables.length} tables, which are joined by their times. Tables with other titles or names get their own columns.`;
+    return unfoldedRows({ ...told(decision), first: dated.source.first, rows: dated.source.rows }, pieces, answers);
+  }
+  const chosen = tables[choice - 1];
+  if (chosen === undefined) throw noTable(choice, Math.max(1, tables.length));
+  const range = {
+    top: chosen.top,
+    bottom: (tables[choice]?.top ?? Number.POSITIVE_INFINITY) - 1,
+    left: 0,
+    right: Number.POSITIVE_INFINITY,
+  };
+  return cut(told(say`The file holds ${tables.length} tables. Only ${wordsOf(choice)} is read.`), range);
+}
+
+/**
+ * Tables are joined if a header recurs, unless they continue each other. Otherwise they are unrelated, and the largest is read.
+ * A chosen header line selects its table.
+ */
+function suggestion(
+  tables: readonly FoundTable[],
+  canJoin: boolean,
+  isAlike: boolean,
+  { headerLine = 0 }: ReadingAnswers,
+): NonNullable<ReadingAnswers['table']> {
+  const hasTitles = new Set(tables.slice(1).flatMap(({ titles }) => titles)).size > 0;
+  const restarts = tables.some(
+    ({ overlaps, firstRow }, place) => overlaps && (hasTitles || firstRow[0] === tables[place - 1]?.firstRow[0]),
+  );
+  // Tables with a column of sensors cannot be joined, and need not be.
+  const isLong = !canJoin && tables.every(({ firstRow }) => firstRow.some((cell) => classOf(cell) === 'text'));
+  if (isAlike && (!restarts || isLong)) return 'none';
+  const headed = tables.findLastIndex(({ top }) => top <= headerLine) + 1;
+  if (headed === 0 && canJoin && new Set(tables.map(({ header }) => header)).size < tables.length) return 'all';
+  const most = Math.max(...tables.map(({ rows }) => rows));
+  return headed || tables.findIndex(({ rows }) => rows === most) + 1;
+}
+
+/** Limits the source to the chosen range, if there is one. */
+export async function inRange(source: RowSource, { range: name = '' }: ReadingAnswers): Promise<RowSource> {
+  const range = rangeOf(name);
+  if (range === null) return source;
+  return { ...(await cut(source, range)), decisions: [...source.decisions, say`Only the range ${name} is read.`] };
+}
+
+async function cut(source: RowSource, { top, bottom, left, right }: Range): Promise<RowSource> {
+  const rows = (sink: RowSink) =>
+    source.rows((cells, line) => {
+      if (line >= top && line <= bottom) sink(cells.slice(left, right + 1), line);
+    });
+  const first: Row[] = [];
+  await rows((cells, line) => {
+    if (first.length < SAMPLE_ROWS) first.push({ line, cells: cells.map((cell) => cell.trim()) });
+  });
+  return { ...source, first, last: [], rows };
+}

@@ -1,0 +1,85 @@
+/** Reads settings from the title lines above the header: the start time, the time zone and the placeholders for missing values. */
+import type { ReadingAnswers } from '../answers.ts';
+import type { TimePlan } from '../time/columns.ts';
+import { type Moment, TimeScanner } from '../time/times.ts';
+import { Zone } from '../time/zones.ts';
+import type { Layout } from './layout.ts';
+
+type Titled = Pick<Layout, 'titles'>;
+
+/** The name of a column or of a title line that gives the time zone. */
+export const zoneName = /^(tz|tz_cd|utc.?offset|time.?zone|zeitzone)$/i;
+const startName = /start|begin|trigger/i;
+const FILE_TIME_1970 = 116_444_736_000_000_000n;
+
+/** The start of a measurement, in local time. */
+interface Start extends Moment {
+  /** Minutes east of UTC, if the text specifies a zone. */
+  readonly offset: number | null;
+  /** Set if the start date is ambiguous: swapping its day and month gives a different valid date. */
+  readonly ambiguity: Pick<TimePlan, 'order' | 'otherOrder' | 'example'> | null;
+}
+
+/** Finds title lines of the form `name: value`. Returns the value of each line whose name matches `label`. */
+function entries({ titles }: Titled, label: RegExp): readonly string[] {
+  return titles.flatMap(({ cells }) => {
+    const [, name = '', value = ''] = /^[#\s_]{0,9}(\p{L}[\p{L} _/]{0,40})[:=\t]+(.*)$/u.exec(cells.join('\t')) ?? [];
+    return label.test(name.trim()) ? [value.replaceAll('\t', ' ').trim()] : [];
+  });
+}
+
+/** Returns the start time of the measurement, or null if unknown. If the user entered a start, it overrides the title lines. */
+export function startOf(layout: Titled, { start, dateOrder }: ReadingAnswers, isEuropean: boolean): Start | null {
+  const named = entries(layout, startName);
+  const plain = [/^(date|datum|date.?time)$/i, /^(time|zeit|uhrzeit)$/i].map((label) => entries(layout, label)[0] ?? '');
+  // TwinCAT gives the start as a Windows file time, which counts steps of 100 ns in UTC.
+  const fileTime = start === undefined ? /^1[23]\d{16}\b/.exec(named[0] ?? '')?.[0] : undefined;
+  if (fileTime !== undefined) {
+    const steps = BigInt(fileTime) - FILE_TIME_1970;
+    return { seconds: Number(steps / 10_000_000n), nanos: Number(steps % 10_000_000n) * 100, offset: 0, ambiguity: null };
+  }
+  const scanner = new TimeScanner();
+  for (const text of start === undefined ? [...named, named.join(' '), `${plain[0]} ${named[0]}`, plain.join(' ')] : [start]) {
+    const example = text.trim();
+    const hasPoints = /^\d+\./.test(example);
+    const likely = dateOrder ?? (isEuropean || hasPoints ? 'day-first' : 'month-first');
+    const order = ([likely, 'day-first', 'month-first'] as const).find((each) => scanner.date(example, each));
+    const { days, clock, nanos, hasClock } = scanner;
+    // `zoneHintOf` handles an abbreviation that has several meanings.
+    const offset = scanner.ambiguousZone === null ? scanner.offset : null;
+    if (order === undefined || (!hasClock && start === undefined)) continue;
+    const otherOrder = order === 'day-first' ? 'month-first' : 'day-first';
+    const isAmbiguous = !hasPoints && scanner.date(example, otherOrder) && scanner.days !== days;
+    return {
+      seconds: days * 86_400 + clock,
+      // Truncate to microseconds. LabVIEW writes the rows' times with six decimal places, but the start time with many more.
+      nanos: Math.floor(nanos / 1000) * 1000,
+      offset,
+      ambiguity: isAmbiguous ? { order, otherOrder, example } : null,
+    };
+  }
+  return null;
+}
+
+/**
+ * Returns the time zone from the title lines, if the zone has a form such as `UTC+01:00` or `Europe/Berlin`.
+ * Ignores a form such as `(UTC+01:00) Berlin`, because that form does not say whether summer time applies.
+ */
+export function zoneInTitles(layout: Titled): Zone | null {
+  const [text = ''] = entries(layout, zoneName);
+  const name = text.replace(/^(UTC|GMT) ?(?=[+-])/, '').replace(/^GMT$/, 'UTC');
+  return /^(UTC|[+-][\d:]+|\w+\/[\w/-]+)$/.test(name) ? Zone.named(name) : null;
+}
+
+/** Returns the texts that may name a zone: the values of lines such as `Time zone: CST`, and `others` such as `All times are in CST`. */
+export function zoneTexts(layout: Titled): { readonly labelled: readonly string[]; readonly others: readonly string[] } {
+  const phrase =
+    /(?:time(?:stamp)?s?|zone|zeit(?:en|angaben|stempel)?)\W+(?:(?:are|is|sind|given|shown|reported|in)\W+){0,3}([a-z]{3,4}(?:\/[a-z]{3,4})?(?: ?[+-][\d:]+)?)\b/gi;
+  const phrases = layout.titles.flatMap(({ cells }) => [...cells.join(' ').matchAll(phrase)].map(([, zone = '']) => zone));
+  const starts = entries(layout, startName).flatMap((text) => /\d ([A-Z]{3,4})$/.exec(text)?.[1] ?? []);
+  return { labelled: entries(layout, zoneName), others: [...phrases, ...starts] };
+}
+
+export function missingInTitles(layout: Titled): readonly string[] {
+  return entries(layout, /^((missing|fill|no.?data).?value|no.?data|fehlwert|fehlkennung)$/i);
+}

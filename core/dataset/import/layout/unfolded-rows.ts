@@ -1,0 +1,130 @@
+/**
+ * Joins tables that have their own times, whether they stand side by side or below each other.
+ * Each value becomes a row with its time and the name of its column. The import then puts values of the same time into one row.
+ */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { describeTime, nameOf, type Question } from '../decisions.ts';
+import type { RowSink } from '../formats/records.ts';
+import { isHeader, type Plan, type RowSource } from '../rows/rows.ts';
+import { isElapsed, type TimePlan } from '../time/columns.ts';
+import { TimeReader } from '../time/reader.ts';
+import { isoTime } from '../time/times.ts';
+import { zonesIn } from '../time/zone-hints.ts';
+import { Zone } from '../time/zones.ts';
+import { isTotal, type Row } from './layout.ts';
+
+/** One of the tables. `top` and `bottom` are the first and the last line of its data. */
+export interface Piece {
+  readonly top: number;
+  readonly bottom: number;
+  readonly plan: Plan;
+  readonly time: TimePlan;
+  /** The name that each column of values gets, by column index. */
+  readonly names: ReadonlyMap<number, string>;
+}
+
+const SAMPLE_MAX = 5000;
+
+/** @param pieces in the order of their lines */
+export function unfoldedRows(source: RowSource, pieces: readonly Piece[], answers: ReadingAnswers): RowSource {
+  const [model] = pieces as [Piece];
+  const shapeOf = (piece: Piece) => {
+    const { parts, offset, decimals, start } = piece.time;
+    return JSON.stringify([parts.map(({ part }) => part), offset, decimals, start, zonesIn(timeNames(piece).join(' '))]);
+  };
+  // Times stay as written if all tables write them alike. The whole file then settles the order of day and month, and the zone.
+  const isAsWritten = answers.time === undefined && !isElapsed(model.time) && new Set(pieces.map(shapeOf)).size === 1;
+  const names = isAsWritten
+    ? timeNames(model).map((_, place) => sharedWords(pieces.map((piece) => timeNames(piece)[place] ?? '')))
+    : ['time'];
+  const units = isAsWritten ? model.time.parts.map(({ column }) => model.plan.layout.units[column] ?? null) : [null];
+  const decisions: Said[] = [...source.decisions];
+  const questions: Question[] = [...(source.questions ?? [])];
+  if (!isAsWritten) describeTime(model.plan, model.time, 0, [], questions);
+  if (isElapsed(model.time)) {
+    const isShared = pieces.every(({ time }) => time.start.seconds === model.time.start.seconds);
+    decisions.push(
+      isShared
+        ? say`The times are measured from ${isoTime(model.time.start, null)}.`
+        : say`The times of each table are measured from the start in its titles.`,
+    );
+  }
+  let skipped = 0;
+  const unfolder = (sink: RowSink): RowSink => {
+    const writers = pieces.map((piece) => writerOf(piece, isAsWritten, sink));
+    let next = 0;
+    skipped = 0;
+    return (cells, line) => {
+      while (line > (pieces[next]?.bottom ?? line)) next++;
+      if (next > 0 && line < (pieces[next]?.top ?? 0) && cells.some((cell) => cell.trim() !== '')) skipped++;
+      for (let place = next; line >= (pieces[place]?.top ?? line + 1); place++) if (!writers[place]?.(cells, line)) skipped++;
+    };
+  };
+  const first: Row[] = [];
+  const sample = unfolder((cells, line) => first.push({ cells, line }));
+  for (const { cells, line } of source.first) if (first.length < SAMPLE_MAX) sample(cells, line);
+  return {
+    ...source,
+    isUnfolded: true,
+    questions,
+    get decisions() {
+      return skipped === 0
+        ? decisions
+        : [...decisions, say`Number of headers, subtotals and remarks skipped between the rows: ${skipped}.`];
+    },
+    header: { names: [...names, 'sensor', 'value', 'unit'], units: [...units, null, null, null], titles: model.plan.layout.titles },
+    first,
+    last: [],
+    rows: (sink) => source.rows(unfolder(sink)),
+  };
+}
+
+function timeNames({ plan, time }: Piece): readonly string[] {
+  return time.parts.map(({ column }) => plan.layout.names[column] ?? '');
+}
+
+/** Returns `Time` for `Pump Time` and `Fan Time`. */
+function sharedWords([first = '', ...others]: readonly string[]): string {
+  const sets = [...new Set(others)].map((name) => name.split(/[\s_.]+/));
+  const shared = first.split(/[\s_.]+/).filter((word) => sets.every((words) => words.includes(word)));
+  return others.every((name) => name === first) ? first : shared.join(' ') || 'time';
+}
+
+/** Returns a function that passes on the values of a row. It returns false if it skips the row as a header, a total or a remark. */
+function writerOf(piece: Piece, isAsWritten: boolean, sink: RowSink): (cells: readonly string[], line: number) => boolean {
+  const { plan, time, names } = piece;
+  const { layout } = plan;
+  const reader = new TimeReader(time, plan.mark);
+  const [named] = zonesIn(timeNames(piece).join(' '));
+  const zone = named === undefined ? null : Zone.named(named);
+  const values = [...names].map(([column, name]) => {
+    const isUsed = layout.sample.some((cells) => cells[column]);
+    return { column, name, isUsed, unit: layout.units[column] ?? '' };
+  });
+  const [date, clock] = time.parts[1]?.part === 'clock' ? time.parts.map(({ column }) => column) : [];
+  let above = '';
+  return (row, line) => {
+    // A date may stand only in the first row of its day.
+    if (date !== undefined && row[date]?.trim()) above = row[date];
+    const cells = date !== undefined && row[clock as number]?.trim() ? row.with(date, above) : row;
+    const hasTime = reader.readOther(cells, zone) === 'time';
+    const written = time.parts.map(({ column }) => cells[column] ?? '');
+    if (!hasTime && values.every(({ column }) => !cells[column]?.trim())) return written.every((cell) => cell.trim() === '');
+    if (!hasTime && (isTotal(cells) || isHeader(cells, layout) || isHeader(cells, { names: layout.units }) || cells[0]?.startsWith('#')))
+      return false;
+    const when = isAsWritten ? written : [hasTime ? isoTime(reader, reader.offset) : written.join(' ')];
+    for (const { column, name, unit, isUsed } of values)
+      if (isUsed || cells[column]?.trim()) sink([...when, name, cells[column] ?? '', unit], line);
+    return true;
+  };
+}
+
+/** Names the columns of values. A name that occurs more than once gets the number of its column. */
+export function valueNames({ layout }: Plan, columns: readonly number[]): ReadonlyMap<number, string> {
+  const all = layout.names;
+  const isUnique = (name: string) => all.indexOf(name) === all.lastIndexOf(name);
+  return new Map(
+    columns.map((column) => [column, `${nameOf(layout, column)}${!all[column] || isUnique(all[column]) ? '' : ` (column ${column + 1})`}`]),
+  );
+}

@@ -1,0 +1,183 @@
+/** Fills a table with the cells of a file, in blocks of rows. A block is in memory only while it is being filled. */
+
+import { BLOCK_ROWS, COLUMNS_MAX, ROWS_MAX } from '../../table/constants.ts';
+import type { Cells } from '../../table/exported.ts';
+import { type Column, EMPTY, type Table } from '../../table/table.ts';
+import { ColumnCells, TimeCells } from '../columns/cells.ts';
+import { sensorOf } from '../columns/series.ts';
+import type { Reading, Recipe } from '../reading.ts';
+import { tooManyColumns, tooManyRows } from '../refusals.ts';
+import type { Moment } from '../time/times.ts';
+import { RowSorter } from './row-sorter.ts';
+import { eachRow } from './rows.ts';
+import { memoryScratch, type Scratch } from './scratch.ts';
+
+export interface TableChoices {
+  /**
+   * The indexes of the columns to include in the table. By default, all columns are included.
+   * If the file has one row per sensor and time, these are indexes of sensors instead.
+   */
+  readonly columns?: ReadonlySet<number>;
+}
+
+/** The destination of a table. */
+export interface TableRoom {
+  /** Receives the next block of rows, one array per column. The caller reuses the arrays afterwards, so `put` must copy what it keeps. */
+  put(block: readonly Cells[]): void;
+  readonly scratch: Scratch;
+}
+
+export interface TableFacts {
+  readonly columns: readonly Column[];
+  readonly rows: number;
+}
+
+/**
+ * Converts the rows and passes them to `room` in time order.
+ * @throws AppError `DATASET_TOO_LARGE`, or any error from reading the file
+ */
+export async function fillTable({ recipe, rows }: Reading, choices: TableChoices, room: TableRoom): Promise<TableFacts> {
+  const { plan } = recipe;
+  if (rows > ROWS_MAX) throw tooManyRows(rows, ROWS_MAX);
+  const isLong = recipe.series.size > 0 && plan.series !== null;
+  const time = timeOf(recipe);
+  const isTimePart = (position: number) => plan.time?.parts.some(({ column }) => column === position) === true;
+  const chosen = (isLong ? [...recipe.series.values()] : recipe.columns).filter((_, place) => choices.columns?.has(place) ?? true);
+  const recipes = isLong ? chosen : chosen.filter(({ position }) => !isTimePart(position));
+  const columnCount = recipes.length + (time === null ? 0 : 1);
+  if (columnCount > COLUMNS_MAX) throw tooManyColumns(columnCount, COLUMNS_MAX);
+  const columns = recipes.map((column) => new ColumnCells(column, plan));
+  const mainTime = plan.time?.parts[0]?.column ?? 0;
+  const timeIndex = isLong ? 0 : recipes.filter(({ position }) => position < mainTime).length;
+  const all: (ColumnCells | TimeCells)[] = [...columns];
+  if (time !== null) all.splice(timeIndex, 0, time);
+  const blocks = new OpenBlocks(
+    all.map(({ kind }) => kind),
+    room.put,
+  );
+  const places = columns.map((_, place) => (time !== null && place >= timeIndex ? place + 1 : place));
+  const write = (row: number, column: ColumnCells, place: number, cells: readonly string[]): void => {
+    if (column.kind === 'number') blocks.integers(row, place)[row % BLOCK_ROWS] = column.integer(cells);
+    else blocks.texts(row, place)[row % BLOCK_ROWS] = column.text(cells);
+  };
+  const sensors = new Map([...recipe.series].map(([sensor, column]) => [column, sensor]));
+  const bySensor = new Map(columns.map((column, index) => [sensors.get(column.recipe), [column, places[index] as number] as const]));
+  const shared = new SharedRows();
+  await eachRowInOrder(recipe, room.scratch, (cells, moment) => {
+    const sensor = plan.series !== null ? sensorOf(cells, plan.series) : '';
+    const row = isLong ? shared.place(moment, sensor, blocks.rows) : blocks.rows;
+    blocks.reach(row, isLong ? shared.first : row);
+    if (time?.kind === 'number' && moment !== null) blocks.integers(row, timeIndex)[row % BLOCK_ROWS] = time.integer(moment);
+    if (isLong) {
+      const found = bySensor.get(sensor);
+      if (found !== undefined) write(row, ...found, cells);
+    } else for (let index = 0; index < columns.length; index++) write(row, columns[index] as ColumnCells, places[index] as number, cells);
+  });
+  blocks.end();
+  return { columns: all.map((column) => column.describe()), rows: blocks.rows };
+}
+
+async function eachRowInOrder({ source, plan, times }: Recipe, scratch: Scratch, visit: RowSorter['add']): Promise<void> {
+  const sorter = times.isInOrder ? null : new RowSorter(scratch);
+  await eachRow(source, plan, (cells, _line, time) => (sorter === null ? visit(cells, time) : sorter.add(cells, time)));
+  await sorter?.drain(visit);
+}
+
+function timeOf({ plan, times, zone }: Recipe): TimeCells | null {
+  if (plan.time === null) return null;
+  const title = plan.time.parts.map(({ column }) => plan.layout.names[column] || `(column ${column + 1})`).join(' ');
+  return new TimeCells(title, times, zone);
+}
+
+/**
+ * Assigns output rows when the file has one row per sensor and time.
+ * If readings from different sensors have the same time, they go into the same output row.
+ */
+class SharedRows {
+  /** The index of the first output row for the time that is being processed. */
+  first = 0;
+  #last: Moment | null | undefined;
+  /** The number of readings seen so far for each sensor, at the time that is being processed. */
+  readonly #seen = new Map<string, number>();
+
+  /** Returns the output row for a reading. `next` is the first unused row. */
+  place(time: Moment | null, sensor: string, next: number): number {
+    if (this.#last === undefined || time?.seconds !== this.#last?.seconds || time?.nanos !== this.#last?.nanos) {
+      this.#last = time && { seconds: time.seconds, nanos: time.nanos };
+      this.first = next;
+      this.#seen.clear();
+    }
+    const again = this.#seen.get(sensor) ?? 0;
+    this.#seen.set(sensor, again + 1);
+    return this.first + again;
+  }
+}
+
+/** The blocks of rows that are being filled. A block's memory is reused after the block has been written. */
+class OpenBlocks {
+  rows = 0;
+  readonly #kinds: readonly ('number' | 'text')[];
+  readonly #put: TableRoom['put'];
+  readonly #open: (readonly (BigInt64Array | string[])[])[] = [];
+  #spare: readonly (BigInt64Array | string[])[] | undefined;
+  #rowsWritten = 0;
+
+  constructor(kinds: readonly ('number' | 'text')[], put: TableRoom['put']) {
+    this.#kinds = kinds;
+    this.#put = put;
+  }
+
+  /**
+   * Allocates blocks up to row `row`, and writes out the blocks that end before row `first`.
+   * After this call, rows before `first` must not change.
+   */
+  reach(row: number, first: number): void {
+    if (row >= this.rows) this.rows = row + 1;
+    while (this.#rowsWritten + BLOCK_ROWS <= first && this.#open.length > 0) this.#pass(BLOCK_ROWS);
+    while (this.#rowsWritten + this.#open.length * BLOCK_ROWS <= row) this.#open.push(this.#emptyBlock());
+  }
+
+  integers(row: number, column: number): BigInt64Array {
+    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as BigInt64Array;
+  }
+
+  texts(row: number, column: number): string[] {
+    return this.#open[Math.floor((row - this.#rowsWritten) / BLOCK_ROWS)]?.[column] as string[];
+  }
+
+  /** Writes the remaining blocks. */
+  end(): void {
+    while (this.#open.length > 0) this.#pass(Math.min(BLOCK_ROWS, this.rows - this.#rowsWritten));
+  }
+
+  #pass(rows: number): void {
+    const block = this.#open.shift() as readonly (BigInt64Array | string[])[];
+    this.#put(
+      rows === BLOCK_ROWS ? block : block.map((cells) => (cells instanceof BigInt64Array ? cells.subarray(0, rows) : cells.slice(0, rows))),
+    );
+    this.#rowsWritten += BLOCK_ROWS;
+    this.#spare = block;
+  }
+
+  #emptyBlock(): readonly (BigInt64Array | string[])[] {
+    const block =
+      this.#spare ?? this.#kinds.map((kind) => (kind === 'number' ? new BigInt64Array(BLOCK_ROWS) : new Array<string>(BLOCK_ROWS)));
+    this.#spare = undefined;
+    for (const cells of block) {
+      if (cells instanceof BigInt64Array) cells.fill(EMPTY);
+      else cells.fill('');
+    }
+    return block;
+  }
+}
+
+/** Loads the whole table into memory, at 8 bytes per number. Errors: see {@link fillTable}. */
+export async function tableOf(reading: Reading, choices: TableChoices = {}): Promise<Table> {
+  const blocks: (readonly Cells[])[] = [];
+  const scratch = memoryScratch();
+  const facts = await fillTable(reading, choices, { put: (block) => blocks.push(block.map((cells) => cells.slice())), scratch });
+  const column = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {
+    for (const block of blocks) yield block[position] as Block;
+  };
+  return { ...facts, integers: column<BigInt64Array>, texts: column<readonly string[]> };
+}

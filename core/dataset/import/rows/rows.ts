@@ -1,0 +1,285 @@
+/** Iterates over the data rows of a file. Skips titles, repeated headers, remarks and totals. */
+
+import type { Said } from '../../../base/sentence.ts';
+import type { DecimalMark } from '../../decimal.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { looksLikeTime } from '../columns/cell-class.ts';
+import { columnMarksOf, decimalMarkOf } from '../columns/decimal-marks.ts';
+import { type SeriesColumns, sensorOf, seriesOf, unfoldedSeries } from '../columns/series.ts';
+import type { Question } from '../decisions.ts';
+import { ALIGNED, type RowSink } from '../formats/records.ts';
+import { isTotal, type Layout, layoutOf, namedLayout, type Row } from '../layout/layout.ts';
+import { sumTest } from '../layout/sum-row.ts';
+import type { TableLines } from '../layout/table-finder.ts';
+import { zoneInTitles } from '../layout/titles.ts';
+import { noRows, otherWidth, secondTable } from '../refusals.ts';
+import { datesBeside, inZone, rivalsOf, type TimePlan, timePlanOf } from '../time/columns.ts';
+import { TimeReader } from '../time/reader.ts';
+import type { DateOrder } from '../time/times.ts';
+import { type RepeatedHour, ZoneClock } from '../time/zone-clock.ts';
+import { meaningsIn, type ZoneHint, zoneHintOf } from '../time/zone-hints.ts';
+import { Zone } from '../time/zones.ts';
+
+/** The rows of a file, which can be read more than once. */
+export interface RowSource {
+  readonly delimiter: string;
+  /** The decisions made while opening the file, such as the encoding. */
+  readonly decisions: readonly Said[];
+  readonly questions?: readonly Question[];
+  /** Set only for workbooks. */
+  readonly sheets?: readonly string[];
+  /** Set only if the file has several tables. */
+  readonly tables?: readonly TableLines[];
+  /** Set if the rows come from `unfoldedRows`. */
+  readonly isUnfolded?: true;
+  /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
+  readonly decimals?: ReturnType<typeof decimalMarkOf>;
+  /** Set if the format stores names and units separately from the rows. */
+  readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
+  /** The first lines of a text whose columns are aligned with spaces. */
+  readonly alignedLines?: readonly string[];
+  /** Samples from the start and the end of the file. */
+  readonly first: readonly Row[];
+  readonly last: readonly Row[];
+  rows(sink: RowSink): Promise<void>;
+}
+
+/**
+ * The settings for reading cells. `planOf` detects them from a sample of rows.
+ * `readTable` corrects them if the rest of the file needs other settings.
+ */
+export interface Plan {
+  readonly layout: Layout;
+  readonly mark: DecimalMark;
+  /** The decimal mark of each column that does not use `mark`, by column index. */
+  readonly columnMarks: ReadonlyMap<number, DecimalMark>;
+  /**
+   * An example cell for the question that asks the user for the decimal mark. For instance, `1,234` can mean 1234 or 1.234.
+   * Null if the decimal mark is known.
+   */
+  readonly openNumber: string | null;
+  readonly time: TimePlan | null;
+  /** The date columns other than the main time column. */
+  readonly dates: readonly TimePlan[];
+  /** The other columns from which the time of a row could come. */
+  readonly rivals: readonly TimePlan[];
+  readonly series: SeriesColumns | null;
+  readonly zoneHint: ZoneHint | null;
+  /** The time zone to use for times without a zone. Null if unknown. */
+  readonly zone: Zone | null;
+  /**
+   * When summer time ends, one hour of local time occurs twice: first in summer time, then in standard time.
+   * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
+   */
+  readonly singleHours: ReadonlyMap<string, RepeatedHour>;
+  /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
+  readonly realTimes?: readonly [from: number, to: number];
+}
+
+/** Notes about skipped and incomplete rows. */
+export interface RowNotes {
+  footers: readonly Row[];
+  shortRows: number;
+  /** The number of skipped records without any value. Empty lines of a text or a sheet are not counted. */
+  emptyRecords: number;
+  /** The number of rows that take their date from a row above. */
+  undated: number;
+  /** The number of rows skipped inside the table: repeated headers, subtotals, and remarks that start with `#`. */
+  between: number;
+  /** The number of rows with an invalid time. */
+  misdated: number;
+  /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
+  redated: number;
+  /**
+   * The first date in the file that proves the chosen date order, because the date is invalid in the other order.
+   * Set only if the sample allowed both orders.
+   */
+  settledBy: string | null;
+  firstMisdated: { readonly line: number; readonly text: string } | null;
+  /** The first few lines with an invalid time. */
+  misdatedLines: number[];
+  /** Converts local times to UTC, and notes the hours that clocks skip or repeat when summer time begins or ends. */
+  clock: ZoneClock | null;
+  readonly ambiguousZones: ReadonlySet<string>;
+  readonly hasSpans: boolean;
+}
+
+/** Receives each data row and its time. The time is null if the row has none. */
+export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;
+
+/** If a row does not look like data, it may belong to a footer, so it waits in a buffer. The buffer holds at most this many rows. */
+const HELD_ROWS_MAX = 20;
+const MISDATED_LINES_MAX = 10;
+const noNotes = {
+  footers: [],
+  shortRows: 0,
+  emptyRecords: 0,
+  undated: 0,
+  between: 0,
+  misdated: 0,
+  redated: 0,
+  settledBy: null,
+  firstMisdated: null,
+  hasSpans: false,
+};
+
+/** Derives the reading settings from the sample and the user's answers. @throws AppError `DATASET_EMPTY` */
+export function planOf(source: RowSource, given: ReadingAnswers): Plan {
+  // Unfolding has applied the answers about the time already.
+  const { time: _, start: __, ...others } = given;
+  const answers: ReadingAnswers = source.isUnfolded ? others : given;
+  const layout = source.header === undefined ? layoutOf(source, answers) : namedLayout(source.header, [...source.first, ...source.last]);
+  const found = source.decimals ?? decimalMarkOf(layout.sample, source.delimiter);
+  const { decimalMark: mark = found.mark, dateOrder } = answers;
+  const main = timePlanOf(layout, mark, source.delimiter, answers);
+  const zoneHint = answers.zone === undefined && zoneInTitles(layout) !== null ? null : zoneHintOf(layout, main);
+  const named = answers.zone === undefined ? zoneInTitles(layout) : Zone.named(answers.zone);
+  const assumed = zoneHint?.zones[0] ?? (answers.defaultsToUtc ? 'UTC' : null);
+  const meanings = meaningsIn(named);
+  const zone = named ?? (assumed === null ? null : Zone.named(assumed));
+  const ordered = (each: TimePlan) => inZone({ ...each, meanings, ...(dateOrder && { order: dateOrder, otherOrder: null }) }, zone);
+  const time = main && ordered(main);
+  const dates = answers.time?.length === 0 ? [] : datesBeside(layout, time, mark, source.delimiter).map(ordered);
+  return {
+    layout,
+    mark,
+    columnMarks: columnMarksOf(layout, mark),
+    openNumber: answers.decimalMark === undefined ? found.open : null,
+    time,
+    dates,
+    rivals: time === null || source.isUnfolded ? [] : rivalsOf(layout, [time, ...dates], mark, source.delimiter, answers).map(ordered),
+    series: source.isUnfolded ? unfoldedSeries(layout) : seriesOf(layout, time, answers),
+    zoneHint,
+    zone,
+    singleHours: new Map(),
+  };
+}
+
+export function markOf({ mark, columnMarks }: Plan, column: number): DecimalMark {
+  return columnMarks.get(column) ?? mark;
+}
+
+/** Returns the alternative date order. */
+export function otherOrderOf({ order, otherOrder }: TimePlan): DateOrder {
+  return otherOrder ?? (order === 'day-first' ? 'month-first' : 'day-first');
+}
+
+/** Visits each data row. @throws AppError `DATASET_EMPTY`, `DATASET_CSV_MALFORMED`, or any error from reading the file */
+export async function eachRow(source: RowSource, plan: Plan, visit: RowVisitor): Promise<RowNotes> {
+  const { layout, mark, time, zone, series, realTimes } = plan;
+  const clock = zone && new ZoneClock(zone, plan.singleHours);
+  const reader = time === null ? null : new TimeReader(time, mark);
+  const notes: RowNotes = { ...noNotes, misdatedLines: [], clock, ambiguousZones: reader?.ambiguousZones ?? new Set() };
+  const otherReader = time === null ? null : new TimeReader({ ...time, order: otherOrderOf(time) }, mark);
+  let rows = 0;
+  const held: Row[] = [];
+  let isOrderAmbiguous = time !== null && time.otherOrder !== null;
+  const emit = (cells: readonly string[], line: number, hasTime: boolean): void => {
+    rows++;
+    if (isOrderAmbiguous && hasTime && otherReader?.read(cells) === 'other') {
+      isOrderAmbiguous = false;
+      notes.settledBy = (cells[time?.parts[0]?.column ?? 0] ?? '').trim();
+    }
+    if (hasTime && reader !== null && reader.offset === null && clock !== null)
+      reader.settle(clock.offsetOf(reader.seconds, series === null ? '' : sensorOf(cells, series)));
+    const isReal = realTimes === undefined || (reader !== null && reader.seconds > realTimes[0] && reader.seconds < realTimes[1]);
+    visit(cells, line, hasTime && isReal ? reader : null);
+  };
+  const release = (): void => {
+    const released = held.splice(0);
+    // A repeated header may have its own title and unit rows.
+    // So if one of the buffered rows is a header, skip all buffered rows that have no time.
+    const hasHeader = reader !== null && released.some(({ cells }) => isHeader(cells, layout));
+    for (const { cells, line } of released) {
+      if (
+        isHeader(cells, layout) ||
+        isComment(cells) ||
+        (reader !== null && (hasHeader || isTotal(cells)) && reader.read(cells) !== 'time')
+      ) {
+        notes.between++;
+        continue;
+      }
+      const timeColumn = time?.parts[0]?.column ?? 0;
+      if (time !== null && layout.names[timeColumn] !== '' && (cells[timeColumn] ?? '').trim() === layout.names[timeColumn])
+        throw secondTable(line);
+      requireWidth(cells, line, layout.width, source.delimiter);
+      if (cells.length < layout.width) notes.shortRows++;
+      const found = reader?.read(cells);
+      if (found === 'other') {
+        notes.misdated++;
+        if (otherReader?.read(cells) === 'time') notes.redated++;
+        notes.firstMisdated ??= { line, text: (cells[timeColumn] ?? '').trim() };
+        if (notes.misdatedLines.length < MISDATED_LINES_MAX) notes.misdatedLines.push(line);
+      }
+      emit(cells, line, found === 'time');
+    }
+  };
+  const isSum = sumTest(plan);
+  const isNoData = (cells: readonly string[]) => isTotal(cells) || isComment(cells) || isHeader(cells, layout) || isSum(cells);
+  await eachFilledRow(source, plan, notes, (cells, line) => {
+    const found = reader?.read(cells) ?? 'empty';
+    if (found === 'other' || cells.length !== layout.width || (found === 'empty' && isNoData(cells))) {
+      held.push({ cells, line });
+      if (held.length > HELD_ROWS_MAX) release();
+      return;
+    }
+    if (held.length > 0) {
+      release();
+      reader?.read(cells);
+    }
+    emit(cells, line, found === 'time');
+  });
+  const footers = held.splice(footersStart(held, plan, reader, notes.shortRows > 0 || plan.rivals.length > 0));
+  release();
+  if (rows === 0) throw noRows();
+  return { ...notes, footers, hasSpans: reader?.hasSpans ?? false };
+}
+
+function isBlank(cell: string): boolean {
+  return cell === '' || cell.trim() === '';
+}
+
+function isComment(cells: readonly string[]): boolean {
+  return (cells[0] ?? '').startsWith('#');
+}
+
+export function isHeader(cells: readonly string[], { names }: { readonly names: readonly (string | null)[] }): boolean {
+  return cells.every((cell, column) => isBlank(cell) || cell.trim().replace(/^#\s*/, '') === names[column]);
+}
+
+/**
+ * Returns the index in `held` at which the footer starts. Data rows with a few missing cells still belong to the table.
+ * So do rows with many missing cells if the table `isRagged`, and whole rows whose date does not exist.
+ */
+function footersStart(held: readonly Row[], { layout: { width }, time }: Plan, reader: TimeReader | null, isRagged: boolean): number {
+  const isData = ({ cells }: Row) => {
+    const isWide = cells.length * 2 > width;
+    if (reader === null) return isWide && !isTotal(cells) && !isComment(cells);
+    if (reader.read(cells) === 'time') return isWide || (isRagged && cells.length > 1);
+    return cells.length === width && looksLikeTime(cells[time?.parts[0]?.column ?? 0] ?? '');
+  };
+  return reader === null && !held.every(isData) ? held.findIndex((row) => !isData(row)) : held.findLastIndex(isData) + 1;
+}
+
+/** Passes the non-empty rows below the header to `sink`. A row with a time of day but no date gets the last date from the rows above. */
+function eachFilledRow(source: RowSource, { layout, time }: Plan, notes: RowNotes, sink: RowSink): Promise<void> {
+  const [date, clock] = time?.parts[1]?.part === 'clock' ? time.parts : [];
+  let above = '';
+  return source.rows((cells, line) => {
+    if (line < layout.dataLine) return;
+    if (cells.length === 0 || (isBlank(cells[0] as string) && cells.every(isBlank))) {
+      if (source.header !== undefined) notes.emptyRecords++;
+      return;
+    }
+    const own = date && cells[date.column];
+    if (own === undefined || date === undefined || clock === undefined || isBlank(cells[clock.column] ?? '')) return sink(cells, line);
+    if (!isBlank(own)) above = own;
+    else if (above !== '') notes.undated++;
+    sink(own === above ? cells : cells.with(date.column, above), line);
+  });
+}
+
+function requireWidth(cells: readonly string[], line: number, width: number, delimiter: string): void {
+  const filled = cells.findLastIndex((cell) => !isBlank(cell)) + 1;
+  if (filled > width || (delimiter === ALIGNED && cells.length !== width)) throw otherWidth(line, filled, width);
+}

@@ -1,0 +1,80 @@
+/** Chooses the time of a row if several columns hold times, and asks the user about the choice. */
+import { say, verbatim } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { columnId, nameOf, type Question } from '../decisions.ts';
+import type { Plan } from '../rows/rows.ts';
+import type { TimePlan } from './columns.ts';
+import { TimeReader } from './reader.ts';
+
+/** These columns say when the file was made, when a value peaked, or which period was queried. */
+const ofFile = /export|download|print|generat|extract|abgerufen|выгруз|导出|出力|ダウンロード/i;
+const ofPeak = /(?<![a-z])(max|min|maximum|minimum|peak|sunrise|sunset)(?![a-z])|_TM[xn]|最[高低大小深]|最后|최[고저대소]|^_(start|stop)$/i;
+/** These columns say when a database handled the row. They are the time of the row only if no other column varies. */
+const ofRecord = /creat|updat|modif|import|insert|receiv|upload|process|ingest|sync|publish|calibrat|install|erstellt|geändert|更新/i;
+const plainTime = /^(date.?)?time.?(stamp)?$|^zeit(stempel|punkt)?$/i;
+
+/** Returns 0 for a name that may be the time of a measurement. A higher number makes that less likely. */
+export function asideRank(name: string): number {
+  if (ofFile.test(name) || ofPeak.test(name)) return 3;
+  return ofRecord.test(name) ? 1 : 0;
+}
+
+/** A column of dates in the sample. */
+interface Candidate {
+  readonly column: number;
+  readonly name: string;
+  /** Whether the column, or its neighbour, has times of day. */
+  readonly isTimed: boolean;
+  /** The number of filled cells, and the number of distinct times. */
+  readonly rows: number;
+  readonly distinct: number;
+}
+
+export function likeliestTime(candidates: readonly Candidate[]): number | undefined {
+  const most = Math.max(...candidates.map(({ rows }) => rows));
+  // A constant date describes the whole file, and a date in a few rows describes an event.
+  const rank = ({ name, rows, distinct }: Candidate) => asideRank(name) + (distinct > 1 ? 0 : 2) + (rows * 2 < most ? 1 : 0);
+  const least = Math.min(...candidates.map(rank));
+  const best = candidates.filter((candidate) => rank(candidate) === least);
+  const [first, timed] = [best[0], best.find(({ isTimed }) => isTimed)];
+  if (first === undefined || timed === undefined) return first?.column;
+  // A date is enough if it tells the rows apart as well as a later time does.
+  return first.distinct >= timed.distinct && !plainTime.test(timed.name) ? first.column : timed.column;
+}
+
+export function timeTitle({ layout }: Plan, { parts }: TimePlan): string {
+  return parts.map(({ column }) => nameOf(layout, column)).join(', ');
+}
+
+export function timeQuestions(plan: Plan, answers: ReadingAnswers): Question[] {
+  const { time, layout, rivals } = plan;
+  if (time === null || answers.time !== undefined) return [];
+  const open = rivals.filter((rival) => !ofPeak.test(timeTitle(plan, rival)) && !isSameTime(plan, time, rival));
+  if (open.length === 0 && !ofFile.test(timeTitle(plan, time))) return [];
+  const times = [time, ...open];
+  const choices = times.map((each) => {
+    const cells = (row: readonly string[]) => each.parts.map(({ column }) => row[column] ?? '').join(' ');
+    return verbatim(`${timeTitle(plan, each)} (${layout.sample.map(cells).find((text) => text.trim() !== '')})`);
+  });
+  return [
+    {
+      about: say`Which column says when the values of a row were measured?`,
+      choices: [...choices, say`no column`],
+      suggested: choices[0] ?? '',
+      answers: [...times.map(({ parts }) => ({ time: parts.map(({ column }) => columnId(column)) })), { time: [] }],
+    },
+  ];
+}
+
+/** Returns whether a column only repeats the time of the row: in another zone or notation, as its date, or as the end of its interval. */
+function isSameTime({ layout, mark }: Plan, time: TimePlan, rival: TimePlan): boolean {
+  const [own, other] = [new TimeReader(time, mark), new TimeReader(rival, mark)];
+  const pairs = layout.sample.flatMap((cells) =>
+    own.read(cells) === 'time' && other.read(cells) === 'time' ? [[own.seconds, other.seconds] as const] : [],
+  );
+  if (pairs.every(([mine, its]) => Math.floor(mine / 86_400) * 86_400 === its)) return pairs.length > 0;
+  if (pairs.length > 1 && pairs.slice(1).every(([mine], before) => mine === pairs[before]?.[1])) return true;
+  const shifts = [...new Set(pairs.map(([mine, its]) => its - mine))];
+  const hasClock = pairs.some(([mine]) => mine % 86_400 !== 0);
+  return hasClock && shifts.length <= 2 && shifts.every((shift) => shift % 900 === 0 && Math.abs(shift) <= 14 * 3600);
+}

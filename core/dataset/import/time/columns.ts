@@ -1,0 +1,455 @@
+/** Detects the columns that hold the time of a row. */
+
+import type { DecimalMark } from '../../decimal.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import { isMissingMark, timeName } from '../columns/cell-class.ts';
+import { parseNumber } from '../columns/numbers.ts';
+import { columnNamed, type Layout, legendOf } from '../layout/layout.ts';
+import { startOf, zoneName } from '../layout/titles.ts';
+import { noTimes, nothingCounts } from '../refusals.ts';
+import { asideRank, likeliestTime } from './candidates.ts';
+import { orderOf } from './date-order.ts';
+import { countIn, secondsIn } from './reader.ts';
+import { tightSpan } from './spellings.ts';
+import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
+import type { Zone } from './zones.ts';
+
+/** The part of a time that one column provides. */
+export type TimePart =
+  | 'date'
+  | 'clock'
+  | 'year'
+  | 'month'
+  | 'day'
+  | 'day of the year'
+  | 'hour'
+  | 'minute'
+  | 'second'
+  | 'millisecond'
+  | 'half of the day'
+  | 'fraction of the day'
+  | 'zone'
+  | 'hour and minute'
+  | 'hour, minute and second'
+  | 'seconds since the start'
+  | 'epoch'
+  | 'days since 1900';
+
+/** The settings for reading the time of a row. */
+export interface TimePlan {
+  readonly parts: readonly { readonly column: number; readonly part: TimePart }[];
+  readonly order: DateOrder;
+  /** Another possible order of day, month and year, if the dates are ambiguous. */
+  readonly otherOrder: DateOrder | null;
+  /** An example date from the file. The user sees this date when the import reports the date order or asks about it. */
+  readonly example: string;
+  /** Minutes east of UTC, or null if the header specifies no offset. */
+  readonly offset: number | null;
+  /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
+  readonly decimals: number;
+  /** The moment from which an epoch time or elapsed time is measured. If no column has a year, the year of this moment is used. */
+  readonly start: Moment;
+  /** Seconds per unit of elapsed time, such as 60 for minutes. */
+  readonly step: number;
+  /** Set if `offset` comes from the zone, and not from the file. */
+  readonly isFromZone?: true;
+  /** Set if the dates end in a span without spaces, such as `08:00-09:00`. */
+  readonly hasTightSpans?: boolean;
+  /** The offset of each zone abbreviation that has several meanings, if the chosen zone settles it. */
+  readonly meanings?: ReadonlyMap<string, number>;
+}
+
+const scanner = new TimeScanner();
+const noStart: Moment = { seconds: 0, nanos: 0 };
+const partNames: readonly (readonly [TimePart, RegExp, number, number])[] = [
+  ['year', /^(yy|yyyy|yr|year|jahr|jaar|année|annee|año|anno|rok|год|年|년|연도)$/i, 1900, 2200],
+  ['month', /^(mm|mo|mon|month|monat|maand|mois|mes|mese|месяц|月|월)$/i, 1, 12],
+  ['day', /^(dd|dy|day|tag|dag|jour|día|dia|giorno|день|日|일)$/i, 1, 31],
+  ['hour', /^(hh|hr|hour|hours|(hour|hr).?(end|ending|beginning)|stunde|uur|heure|hora|ora|час|時|时|小时|시)$/i, 0, 24],
+  ['minute', /^(mm|mn|mi|min|minute|minutes|分|분)$/i, 0, 59],
+  ['second', /^(ss|sc|sec|second|seconds|sekunde|秒|초)$/i, 0, 60],
+];
+const dayOfYearName = /^(doy|jday|jd|julian.*|yday|yearday|day.?of.?(the.?)?year|day)$/i;
+const hourMinuteName = /^(hhmm|time|hour.?minute|hrmn|zeit|[a-z]+_time|[ecmp]st|utc)$/i;
+const durationName = /(?<![a-z])(run|up|operating).?time|elapsed|(lauf|betriebs)zeit/i;
+/**
+ * The start year and the resolution (decimal places of a second) of each epoch format.
+ * The formats are .NET ticks, Windows file times, LabVIEW, and Unix time in s, ms, us and ns.
+ */
+const epochs = [[1, 7], [1601, 7], [1904, 0], ...[0, 3, 6, 9].map((decimals) => [1970, decimals] as const)] as const;
+const elapsedName = /^(elapsed|rel(ative)?\b|(run.?)?time|zeit|t ?[[(]|sec(ond)?s\b|x_value)/i;
+/**
+ * Lists of standard names for time columns. The user may choose time columns that have unusual names.
+ * `chosenPlan` then retries the detection once for each list, as if the chosen columns had the names in the list.
+ */
+const usualNames = [
+  'time',
+  'date time',
+  'date hour minute second',
+  'year month day hour minute second',
+  'day month year hour minute second',
+  'year doy hhmm',
+  'year doy hour',
+];
+
+export function isElapsed({ parts }: TimePlan): boolean {
+  return parts[0]?.part === 'seconds since the start';
+}
+
+/** Elapsed time does not jump when summer time begins or ends. So the offset at the start applies to all rows. */
+export function inZone(time: TimePlan, zone: Zone | null): TimePlan {
+  if (!isElapsed(time) || time.offset !== null || zone === null || zone.isFixed) return time;
+  return { ...time, offset: zone.offsetOf(time.start.seconds) / 60, isFromZone: true };
+}
+
+function filledCells({ sample, width }: Layout): readonly (readonly string[])[] {
+  return Array.from({ length: width }, (_, column) =>
+    sample.map((row) => row[column] ?? '').filter((cell) => cell !== '' && !isMissingMark(cell)),
+  );
+}
+
+/** Finds date columns other than the main time column, such as a column that says when each row was written. */
+export function datesBeside(layout: Layout, main: TimePlan | null, mark: DecimalMark, delimiter: string): readonly TimePlan[] {
+  const cells = filledCells(layout);
+  return cells.flatMap((column, position) => {
+    if (main?.parts.some((part) => part.column === position) || !isDates(column, layout.names[position] ?? '')) return [];
+    const plan = planOf([[position, 'date']]);
+    return [
+      { ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'), ...plan, offset: offsetInText(layout.names[position] ?? '') },
+    ];
+  });
+}
+
+/** Finds the other columns that could give the time of a row. `known` has the main time, followed by the other date columns. */
+export function rivalsOf(
+  layout: Layout,
+  known: readonly TimePlan[],
+  mark: DecimalMark,
+  delimiter: string,
+  answers: ReadingAnswers,
+): TimePlan[] {
+  const { time: _, ...others } = answers;
+  const [main] = known as [TimePlan];
+  const taken = new Set(main.parts.map(({ column }) => column));
+  return layout.names.flatMap((name, left) => {
+    const isNamed = timeName.test(name) || (isElapsed(main) && elapsedName.test(name));
+    if (taken.has(left) || !(isNamed || known.some(({ parts }) => parts[0]?.column === left))) return [];
+    const [date, clock] = main.parts;
+    // Several columns with the time of day may share one date.
+    if (
+      date !== undefined &&
+      clock?.part === 'clock' &&
+      isClock(
+        layout.sample.flatMap((cells) => cells[left] || []),
+        name,
+      )
+    )
+      return [{ ...main, parts: [date, { column: left, part: 'clock' }] }];
+    // The next column may hold the time of day. It is hidden if it is a date of its own.
+    const isPair = !taken.has(left + 1) && known.every(({ parts }) => parts[0]?.column !== left + 1);
+    const some = <Item>(items: readonly Item[]) => items.slice(left, left + (isPair ? 2 : 1));
+    const part = {
+      ...layout,
+      width: isPair ? 2 : 1,
+      names: some(layout.names),
+      units: some(layout.units),
+      sample: layout.sample.map(some),
+    };
+    const found = foundPlan(part, mark, delimiter, others);
+    if (found === null || found.parts[0]?.column !== 0 || isElapsed(found) !== isElapsed(main)) return [];
+    const parts = found.parts.map((each) => ({ ...each, column: each.column + left }));
+    for (const { column } of parts) taken.add(column);
+    return [{ ...found, parts }];
+  });
+}
+
+/**
+ * Detects how to read the time of each row. Returns null if the table has no times.
+ * @throws AppError `DATASET_NO_COLUMN`, `DATASET_ANSWER_UNFIT`
+ */
+export function timePlanOf(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
+  if (answers.time?.length === 0) return null;
+  const plan = foundPlan(layout, mark, delimiter, answers);
+  if (plan === null && answers.start !== undefined) throw nothingCounts();
+  return plan;
+}
+
+function foundPlan(layout: Layout, mark: DecimalMark, delimiter: string, answers: ReadingAnswers): TimePlan | null {
+  const cells = filledCells(layout);
+  const start = startOf(layout, answers, mark === ',' || delimiter === ';');
+  const find: Finder = (named, columns) => {
+    const isChosen = answers.start !== undefined || answers.time !== undefined;
+    let aside: PartialPlan | null = null;
+    for (const finder of answers.start === undefined ? [dated, inParts, belowYear, counted] : []) {
+      const found = finder(named, columns);
+      // A constant time, or a column such as `Exported at`, is the last resort.
+      if (found === null) continue;
+      const varies = found.parts.some(({ column }) => new Set(columns[column]).size > 1);
+      if (varies && asideRank(named.names[found.parts[0]?.column ?? 0] ?? '') < 2) return found;
+      aside ??= found;
+    }
+    return (start && sinceStart(named, columns, mark, start, isChosen)) ?? aside;
+  };
+  const plan = answers.time === undefined ? find(layout, cells) : chosenPlan(layout, cells, answers.time, find);
+  if (plan === null) return null;
+  const offset = plan.parts
+    .map(
+      ({ column }) => offsetInText(`${layout.names[column]} ${layout.units[column] ?? ''}`) ?? offsetInText(legendOf(layout, column) ?? ''),
+    )
+    .find((found) => found !== null);
+  return {
+    ...orderOf(plan.parts, cells, mark === ',' || delimiter === ';'),
+    ...(plan.start === start ? start.ambiguity : null),
+    ...plan,
+    hasTightSpans: hasTightSpans(cells[plan.parts[0]?.column ?? 0] ?? []),
+    offset: offset ?? (plan.start === start ? start.offset : null),
+  };
+}
+
+/** An offset stays the same from row to row, while the end of a span moves on with its start. */
+function hasTightSpans(dates: readonly string[]): boolean {
+  const spans = dates.map((cell) => tightSpan.exec(cell)).filter((span) => span !== null);
+  const [starts = 0, ends = 0] = [1, 2].map((end) => new Set(spans.map((span) => span[end])).size);
+  return ends > 2 || (ends === starts && (ends > 1 || spans.some(([, , end = '']) => !/^(0\d|1[01]):00$/.test(end))));
+}
+
+type PartialPlan = Pick<TimePlan, 'parts' | 'decimals' | 'start' | 'step'>;
+type Columns = readonly (readonly string[])[];
+type Parts = readonly (readonly [number, TimePart])[];
+type Finder = (layout: Layout, cells: Columns) => PartialPlan | null;
+
+/** Builds the plan for the time columns that the user chose. Tries the column names in the file first, then {@link usualNames}. */
+function chosenPlan(layout: Layout, cells: Columns, chosenNames: readonly string[], find: Finder): PartialPlan {
+  const chosen = chosenNames.map((name) => columnNamed(layout, name));
+  const only = cells.map((column, position) => (chosen.includes(position) ? column : []));
+  const renamed = usualNames.map((usual) => layout.names.map((_, position) => usual.split(' ')[chosen.indexOf(position)] ?? ''));
+  for (const names of [layout.names, ...renamed]) {
+    const plan = find({ ...layout, names, hasNames: true }, only);
+    if (plan?.parts.length === chosen.length) return plan;
+  }
+  throw noTimes(chosen.map((column) => layout.names[column] || String(column + 1)));
+}
+
+function planOf(parts: Parts, more: Partial<PartialPlan> = {}): PartialPlan {
+  return { decimals: 0, start: noStart, step: 1, ...more, parts: parts.map(([column, part]) => ({ column, part })) };
+}
+
+/** Finds a date column. The time of day may be in the same column or in others. */
+function dated(layout: Layout, cells: Columns): PartialPlan | null {
+  const clocks = cells.flatMap((column, position) => (isClock(column, layout.names[position] ?? '') ? [position] : []));
+  const candidates = cells.flatMap((dates, column) => {
+    const name = layout.names[column] ?? '';
+    if (!isDates(dates, name)) return [];
+    const clock = clocks.find((position) => Math.abs(position - column) === 1);
+    const isTimed = hasClock(dates);
+    const distinct = new Set(layout.sample.flatMap((row) => (row[column] ? [`${row[column]} ${isTimed ? '' : row[clock ?? -1]}`] : [])))
+      .size;
+    return [{ column, name, isTimed: isTimed || clock !== undefined, rows: dates.length, distinct }];
+  });
+  const date = likeliestTime(candidates);
+  if (date === undefined) return null;
+  const parts: Parts = [[date, 'date'], ...(hasClock(cells[date] ?? []) ? [] : clockParts(layout, cells, date))];
+  return planOf([...parts, ...additions(layout, cells, parts.at(-1)?.[0] ?? date)]);
+}
+
+/**
+ * Returns whether a column holds the rows' time of day. A value such as `12.30` is accepted only if the column has a name like "Time".
+ * Columns of sunrise times or durations are never accepted.
+ */
+function isClock(cells: readonly string[], name: string): boolean {
+  if (/sun|sonnen|duration|dauer|(?<![a-z])(max|min|peak)/i.test(name) || asideRank(name) > 2) return false;
+  const isNamed = /^(time|zeit|uhrzeit|tijd|ora|hora|heure|klo)$/i.test(name);
+  return mostly(cells, (cell) => scanner.time(cell) && (isNamed || !/^-?\d+\.\d+$/.test(cell)));
+}
+
+/** Finds the columns with the time of day. `date` is the index of the last column that holds a part of the date. */
+function clockParts({ names, hasNames }: Layout, cells: Columns, date: number): Parts {
+  const find = (test: (column: readonly string[], name: string) => boolean, among = [date + 1, ...cells.keys()]) =>
+    among.find((position) => test(cells[position] ?? [], names[position] ?? ''));
+  const clock = find(isClock);
+  if (clock !== undefined) return [[clock, 'clock']];
+  const hour = find((column, name) => isPart(column, name, 'hour'));
+  if (hour !== undefined) return following({ names, hasNames }, cells, hour, ['hour', 'minute', 'second']);
+  const long = find(
+    (column, name) => /^(time|hhmmss|zeit)$/i.test(name) && mostly(column, (cell) => /^[0-2]?\d[0-5]\d[0-5]\d$/.test(cell)),
+  );
+  if (long !== undefined) return [[long, 'hour, minute and second']];
+  const packed = find(
+    (column, name) => isHourMinute(column) && (hasNames ? hourMinuteName.test(name) : column.every(({ length }) => length === 4)),
+    [date + 1, date - 1],
+  );
+  return packed === undefined ? [] : [[packed, 'hour and minute']];
+}
+
+/** Checks whether the columns, starting at index `first`, contain `parts` in order. Returns the parts before the first mismatch. */
+function following(
+  { names, hasNames }: Pick<Layout, 'names' | 'hasNames'>,
+  cells: Columns,
+  first: number,
+  parts: readonly TimePart[],
+): Parts {
+  const end = parts.findIndex((part, step) => !isPart(cells[first + step] ?? [], names[first + step] ?? '', part, hasNames));
+  return parts.slice(0, end < 0 ? parts.length : end).map((part, step) => [first + step, part]);
+}
+
+/** Looks for AM/PM, milliseconds or a zone in the column that follows the last time column. */
+function additions({ names }: Layout, cells: Columns, last: number): Parts {
+  const [column = [], name = ''] = [cells[last + 1], names[last + 1]];
+  if (column.length < (cells[last]?.length ?? 0)) return [];
+  if (mostly(column, (cell) => /^[ap]m$/i.test(cell))) return [[last + 1, 'half of the day']];
+  const isMillisecond = /^(ms|msec|millitm|milli(second)?s?)$/i.test(name) && mostly(column, (cell) => /^\d{1,3}$/.test(cell));
+  // A column called `ms` after a full timestamp may contain readings.
+  // So treat the column as the timestamp's milliseconds only if several rows have the same timestamp.
+  const times = cells[last] ?? [];
+  if (isMillisecond && (mostly(times, (cell) => scanner.time(cell)) || new Set(times).size * 2 <= times.length))
+    return [[last + 1, 'millisecond']];
+  const isZone = zoneName.test(name) && mostly(column, (cell) => scanner.time(`0:00:00 ${cell}`) && scanner.offset !== null);
+  return isZone ? [[last + 1, 'zone']] : [];
+}
+
+/** Returns whether any date includes a time of day. A time of 00:00 is ignored, because spreadsheets append it to plain dates. */
+function hasClock(cells: readonly string[]): boolean {
+  return cells.some((cell) => (scanner.date(cell, 'day-first') || scanner.date(cell, 'month-first')) && scanner.clock + scanner.nanos > 0);
+}
+
+/**
+ * Returns whether nearly all cells are dates.
+ * If the cells contain only digits, the column must also have no name, or a name that suggests a date.
+ */
+function isDates(cells: readonly string[], name: string): boolean {
+  if (
+    cells.every((cell) => /^\d+$/.test(cell)) &&
+    !/^$|date|day|ymd|yyyy|datum|time|stamp|zeit|fecha|aaaa|дата|日|時|时|일|날짜/i.test(name)
+  )
+    return false;
+  return (['day-first', 'month-first', 'year-first'] as const).some((order) => mostly(cells, (cell) => scanner.date(cell, order)));
+}
+
+function mostly(cells: readonly string[], test: (cell: string) => boolean): boolean {
+  return cells.length > 0 && cells.filter(test).length >= 0.9 * cells.length;
+}
+
+function isPart(cells: readonly string[], name: string, part: TimePart, isNamed = true): boolean {
+  const [, pattern, least, greatest] = partNames.find(([candidate]) => candidate === part) as (typeof partNames)[number];
+  const shape = part === 'second' && isNamed ? /^\d\d?([.,]\d+)?$/ : /^\d{1,4}$/;
+  const fits = (value: number) => value >= least && value <= greatest;
+  return (!isNamed || pattern.test(name)) && mostly(cells, (cell) => shape.test(cell) && fits(Number.parseInt(cell, 10)));
+}
+
+function isHourMinute(cells: readonly string[]): boolean {
+  return (
+    mostly(cells, (cell) => /^\d{1,4}$/.test(cell) && Number(cell) <= 2400 && Number(cell) % 100 < 60) &&
+    cells.some((cell) => Number(cell) > 59)
+  );
+}
+
+/** Finds a time that is split over neighbouring columns, such as year, month and day. */
+function inParts(layout: Layout, cells: Columns): PartialPlan | null {
+  const isNamed = layout.hasNames;
+  const year = cells.findIndex((column, position) => isPart(column, layout.names[position] ?? '', 'year', isNamed));
+  if (year < 0) return null;
+  const at = (step: number) => [cells[year + step] ?? [], layout.names[year + step] ?? ''] as const;
+  const [next, nextName] = at(1);
+  const isDayOfYear = mostly(next, (cell) => /^\d{1,3}$/.test(cell) && Number(cell) >= 1 && Number(cell) <= 366);
+  if (isDayOfYear && !isNamed && next.some((cell) => Number(cell) > 12) && isHourMinute(at(2)[0]))
+    return planOf([
+      [year, 'year'],
+      [year + 1, 'day of the year'],
+      [year + 2, 'hour and minute'],
+    ]);
+  if (!isNamed) return unnamedParts(layout, cells, year);
+  const [month = -1, day = -1] = (['month', 'day'] as const).map((part) =>
+    cells.findIndex((column, position) => Math.abs(position - year) <= 3 && isPart(column, layout.names[position] ?? '', part)),
+  );
+  if (month >= 0 && day >= 0)
+    return planOf([[year, 'year'], [month, 'month'], [day, 'day'], ...clockParts(layout, cells, Math.max(year, month, day))]);
+  if (isDayOfYear && dayOfYearName.test(nextName))
+    return planOf([[year, 'year'], [year + 1, 'day of the year'], ...clockParts(layout, cells, year + 1)]);
+  return month === year + 1
+    ? planOf([
+        [year, 'year'],
+        [month, 'month'],
+      ])
+    : null;
+}
+
+/**
+ * For a file without a header, identifies the parts of a time by the order of their columns.
+ * An extra column with the day of the year may stand between the year and the month. That column is skipped.
+ */
+function unnamedParts(layout: Layout, cells: Columns, year: number): PartialPlan | null {
+  const hasDayOfYear = layout.sample.every((row) => {
+    const [full = 0, ofYear = 0, month = 0, day = 0] = row.slice(year).map(Number);
+    return daysSince1970(full, month, day) === daysSince1970(full, 1, ofYear);
+  });
+  const parts = following(layout, cells, year + (hasDayOfYear ? 2 : 1), ['month', 'day', 'hour', 'minute', 'second']);
+  // Later columns may be readings that only look like hours, minutes or seconds.
+  // So once the earlier columns give every row a unique time, treat the next column with varying values as a reading.
+  const different = (some: Parts) => new Set(layout.sample.map((row) => some.map(([column]) => row[column]).join())).size;
+  const end = parts.findIndex(
+    (part, place) => place > 1 && different([[year, 'year'], ...parts.slice(0, place)]) === layout.sample.length && different([part]) > 1,
+  );
+  return parts.length < 2 ? null : planOf([[year, 'year'], ...(end < 0 ? parts : parts.slice(0, end))]);
+}
+
+/**
+ * Detects the time in files of the University of Oregon's Solar Radiation Monitoring Laboratory (SRML).
+ * In these files, the first column has the day of the year, and its header cell is the station number.
+ * The second column has the time of day, and its header cell is the year.
+ */
+function belowYear({ names: [station, year] }: Layout, [days = [], clocks = []]: Columns): PartialPlan | null {
+  if (!/^\d{5} (19|20)\d\d$/.test(`${station} ${year}`) || !isHourMinute(clocks) || !mostly(days, (cell) => /^\d{1,3}$/.test(cell)))
+    return null;
+  return planOf(
+    [
+      [0, 'day of the year'],
+      [1, 'hour and minute'],
+    ],
+    { start: newYear(Number(year)) },
+  );
+}
+
+function newYear(year: number): Moment {
+  return { seconds: daysSince1970(year, 1, 1) * 86_400, nanos: 0 };
+}
+
+/** Finds epoch times or Excel dates in a column whose name suggests a time. */
+function counted(layout: Layout, cells: Columns): PartialPlan | null {
+  const within = (position: number, least: number, end: number) =>
+    mostly(cells[position] ?? [], (cell) => Number(cell.replace(',', '.')) >= least && Number(cell.replace(',', '.')) < end);
+  for (const [position, name] of [...layout.names.entries()].toSorted(([, left], [, right]) => asideRank(left) - asideRank(right))) {
+    const isUnnamedFirst = (name === '' && position === 0) || name === '(column 1)';
+    if ((!timeName.test(name) && !isUnnamedFirst) || durationName.test(name)) continue;
+    for (const [year, decimals] of epochs) {
+      const start = newYear(year);
+      const countAt = (later: number) => (newYear(later).seconds - start.seconds) * 10 ** decimals;
+      if (within(position, countAt(year === 1970 ? 1990 : 2000), countAt(2060))) return planOf([[position, 'epoch']], { decimals, start });
+    }
+    if (isUnnamedFirst || /[[(_/ ](s|sec|ms|us|min|h)\b/.test(`${name} ${layout.units[position]}`) || !within(position, 25_569, 73_051))
+      continue;
+    const date = [position, 'days since 1900'] as const;
+    if (!cells[position]?.every((cell) => /^\d+$/.test(cell))) return planOf([date]);
+    const hasFraction = /^(time|zeit|uhrzeit)$/i.test(layout.names[position + 1] ?? '') && within(position + 1, 0, 1);
+    return planOf([date, ...(hasFraction ? [[position + 1, 'fraction of the day'] as const] : clockParts(layout, cells, position))]);
+  }
+  return null;
+}
+
+/**
+ * Finds a column of elapsed time. If the column has no unit, it is read as seconds in two cases:
+ * - The column's name implies seconds.
+ * - The user chose the time column or entered a start time.
+ */
+function sinceStart({ names, units }: Layout, cells: Columns, mark: DecimalMark, start: Moment, isChosen: boolean): PartialPlan | null {
+  for (const [position, name] of names.entries()) {
+    if (!elapsedName.test(name) || (position > 1 && !isChosen)) continue;
+    if (/^(elapsed|rel|run)/i.test(name) && mostly(cells[position] ?? [], (cell) => secondsIn(cell, mark) !== ''))
+      return planOf([[position, 'seconds since the start']], { start });
+    const unit =
+      units[position] ?? /[(_/ ](s|sec|ms|us|min|h)\)?$/.exec(name)?.[1] ?? (isChosen || /^(x_value|sec)/i.test(name) ? 's' : '');
+    const count = countIn(unit);
+    if (count !== undefined && mostly(cells[position] ?? [], (cell) => parseNumber(cell, mark) !== null))
+      return planOf([[position, 'seconds since the start']], { start, ...count });
+  }
+  return null;
+}

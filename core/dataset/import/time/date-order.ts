@@ -1,0 +1,53 @@
+/** Detects whether dates start with the day, the month or the year. */
+import type { TimePlan } from './columns.ts';
+import { TimeScanner } from './times.ts';
+
+const scanner = new TimeScanner();
+
+/**
+ * Chooses the most likely order of day, month and year for the sample dates.
+ * If the dates are ambiguous, the result's `otherOrder` is the other possible order.
+ */
+export function orderOf(
+  parts: TimePlan['parts'],
+  cells: readonly (readonly string[])[],
+  isEuropean: boolean,
+): Pick<TimePlan, 'order' | 'otherOrder' | 'example'> {
+  const dates = cells[parts.find(({ part }) => part === 'date')?.column ?? -1] ?? [];
+  const orders = (['day-first', 'month-first', 'year-first'] as const).map((order) => {
+    let read = 0;
+    let moved = 0;
+    let last: number | null = null;
+    let isOrdered = false;
+    let settling = '';
+    for (const date of dates) {
+      if (!scanner.date(date, order)) continue;
+      read++;
+      isOrdered ||= scanner.isOrdered;
+      if (last !== null) moved += Math.abs(scanner.days - last);
+      last = scanner.days;
+      if (settling === '' && !scanner.date(date, order === 'day-first' ? 'month-first' : 'day-first')) settling = date;
+    }
+    return { order, read, moved, isOrdered, settling };
+  });
+  const most = Math.max(...orders.map(({ read }) => read));
+  const open = orders.filter(({ read }) => read === most).toSorted((left, right) => left.moved - right.moved);
+  const [best, second] = open as [(typeof orders)[number], ...typeof orders];
+  if (second === undefined || !best.isOrdered) return { order: best.order, otherOrder: null, example: best.settling };
+  const example = dates[0] as string;
+  // Dates with dots, such as 01.02.2024, never start with the month.
+  if (/^\D*\d+\./.test(example) && open.some(({ order }) => order === 'day-first'))
+    return { order: 'day-first', otherOrder: best.order === 'year-first' ? best.order : null, example };
+  // The dates 01/01, 01/02, 01/03 can mean the first day of three months, or the first three days of January.
+  const monthly = open.find(({ order }) =>
+    dates.every((date) => scanner.date(date, order) && scanner.clock === 0 && new Date(scanner.days * 86_400_000).getUTCDate() === 1),
+  );
+  if (monthly !== undefined && best.moved > 0) {
+    const { order } = new Set(dates).size >= 12 ? monthly : best;
+    return { order, otherOrder: order === best.order ? second.order : best.order, example };
+  }
+  if (best.moved > 0 && second.moved > 15 * best.moved) return { order: best.order, otherOrder: null, example };
+  const likely = isEuropean ? 'day-first' : 'month-first';
+  const order = open.some((candidate) => candidate.order === likely) ? likely : best.order;
+  return { order, otherOrder: open.find((candidate) => candidate.order !== order)?.order ?? null, example };
+}

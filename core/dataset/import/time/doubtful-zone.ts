@@ -1,0 +1,27 @@
+/** A preset or a dataset may have a zone such as `BST`, which has several meanings. It still applies, but not in silence. */
+import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
+import { readZone } from '../../typed/zones.ts';
+import type { Question } from '../decisions.ts';
+import { Zone } from './zones.ts';
+
+/** Returns the zones that the name could stand for. The first is the one that applies. Returns none if the name has one meaning. */
+function meaningsOf(name: string): string[] {
+  const [zone, read] = [Zone.named(name), readZone(name)];
+  return zone === null || read.ok || read.problem !== 'ambiguous' ? [] : [...new Set([zone.place, ...read.suggestions])];
+}
+
+/** Asks which zone an import should use. Until the owner answers, the zone keeps its meaning. */
+export function zoneQuestions({ name }: Zone): Question[] {
+  const zones = meaningsOf(name);
+  const choices = zones.map(verbatim);
+  if (choices[0] === undefined) return [];
+  const about = say`The time zone "${name}" has more than one meaning. In which zone are the times?`;
+  return [{ about, choices, suggested: choices[0], answers: zones.map((zone) => ({ zone })) }];
+}
+
+/** Says how the times of a dataset were read, if the name of its zone has several meanings. */
+export function zoneNote(name: string | undefined): Sentence | null {
+  const [place] = meaningsOf(name ?? 'UTC');
+  if (name === undefined || place === undefined) return null;
+  return say`The time zone "${name}" was read as ${place}. If the readings come from another zone, their times are wrong.`;
+}

@@ -1,0 +1,100 @@
+/** Handles zones that a file names in words with an open meaning, such as `CST` in its cells or `Time (CET)` in its header. */
+import { type Said, say } from '../../../base/sentence.ts';
+import type { ReadingAnswers } from '../answers.ts';
+import type { Question } from '../decisions.ts';
+import type { Layout } from '../layout/layout.ts';
+import { zoneName, zoneTexts } from '../layout/titles.ts';
+import type { Plan, RowNotes } from '../rows/rows.ts';
+import type { TimePlan } from './columns.ts';
+import { isoOffset, readOffset } from './times.ts';
+import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
+import { Zone } from './zones.ts';
+
+/** What the header, the titles or a column say about times that have no zone of their own. */
+export interface ZoneHint {
+  readonly text: string;
+  /** The zones that the text may mean, the most likely first. The list is empty if the text is not understood. */
+  readonly zones: readonly string[];
+}
+
+/** The middle of January and of July 2024, in Unix seconds. */
+const SEASONS = [1_705_320_000, 1_721_044_800];
+const spelledOut = /(pacific|mountain|central|eastern|standard|european) time|(sommer|winter|normal)zeit/i;
+
+export function zoneHintOf(layout: Layout, time: TimePlan | null): ZoneHint | null {
+  if (time === null || time.offset !== null) return null;
+  const words = time.parts.flatMap(({ column }) => [layout.names[column] ?? '', layout.units[column] ?? '']);
+  const header = words
+    .filter((word, place) => !words.slice(0, place).some((earlier) => earlier.includes(word)))
+    .join(' ')
+    .trim();
+  const column = layout.names.findIndex((name, place) => zoneName.test(name) && time.parts.every((part) => part.column !== place));
+  const cells = [...new Set(layout.sample.map((row) => row[column] ?? ''))].filter((cell) => cell !== '').join(', ');
+  const { labelled, others } = zoneTexts(layout);
+  const hints = [header, cells, ...labelled, ...others].map((text) => ({ text: text.slice(0, 100), zones: zonesIn(text) }));
+  return (
+    hints.find(({ zones }) => zones.length > 0) ??
+    hints.slice(spelledOut.test(header) ? 0 : 1, 2 + labelled.length).find(({ text }) => text !== '') ??
+    null
+  );
+}
+
+/** Returns the zones that a text such as `Time (CET)` or `Europe/Berlin` may mean. */
+export function zonesIn(text: string): readonly string[] {
+  const places = text.match(/\b(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|US)\/[\w/-]+/g) ?? [];
+  if (places.length > 0) return places.filter((place) => Zone.named(place) !== null);
+  // `(UTC+01:00) Berlin` does not say whether summer time applies.
+  const offset = /^(?:UTC|GMT) ?([+-][\d:]+)$/.exec(text)?.[1];
+  if (/(?:UTC|GMT) ?[+-]/.test(text)) return [readOffset(offset ?? '')].flatMap((minutes) => (minutes === null ? [] : fixedZone(minutes)));
+  const words = new Set(text.match(/(?<![A-Za-z])[A-Z]{3,4}(?![A-Za-z])/g));
+  const meanings = [...words].flatMap((word) => zoneMeanings.get(word.toLowerCase()) ?? []);
+  // `CET` may mean one offset all year, or the local time with its summer time. `CET/CEST` means the second.
+  const both = meanings.filter(({ place, offset }) => meanings.some((other) => other.place === place && other.offset !== offset));
+  const zonesOf = ({ offset, place }: ZoneMeaning) => {
+    const fixed = fixedZone(offset);
+    if (place === null) return [fixed];
+    return new Set(offsetsOf(Zone.named(place))).size > 1 ? [fixed, place] : [place];
+  };
+  return [...new Set([...both.flatMap(({ place }) => place ?? []), ...meanings.flatMap(zonesOf)])];
+}
+
+function fixedZone(minutes: number): string {
+  return minutes === 0 ? 'UTC' : isoOffset(minutes);
+}
+
+/** Returns the offsets of a zone in winter and in summer, in minutes. */
+function offsetsOf(zone: Zone | null): readonly number[] {
+  return zone === null ? [] : SEASONS.map((moment) => zone.offsetAt(moment) / 60);
+}
+
+/** Returns the abbreviations that have one meaning in a zone, with their offsets. For example, `CST` is +08:00 in Asia/Taipei. */
+export function meaningsIn(zone: Zone | null): ReadonlyMap<string, number> {
+  const offsets = offsetsOf(zone);
+  const fitting = [...zoneMeanings].map(([word, all]) => [word, all.find(({ offset }) => offsets.includes(offset))?.offset] as const);
+  return new Map(fitting.filter((entry): entry is [string, number] => entry[1] !== undefined));
+}
+
+export function describeZones(plan: Plan, notes: RowNotes, { zone }: ReadingAnswers, decisions: Said[], questions: Question[]): void {
+  const ask = (text: string, zones: readonly string[], choices: readonly Said[]) => {
+    const about = say`The file gives its time zone as "${text}". Which zone is meant?`;
+    questions.push({ about, choices, suggested: choices[0] ?? '', answers: zones.map((each) => ({ zone: each })) });
+  };
+  for (const word of notes.ambiguousZones) {
+    const all = zoneMeanings.get(word) ?? [];
+    const settled = plan.time?.meanings?.get(word);
+    decisions.push(say`"${word.toUpperCase()}" is read as UTC${isoOffset(settled ?? all[0]?.offset ?? 0)}.`);
+    if (settled !== undefined) continue;
+    const places = all.map(({ place }) => place ?? 'UTC');
+    const choices = all.map(({ offset }, index) => say`${places[index] as string} (${`UTC${isoOffset(offset)}`})`);
+    ask(word.toUpperCase(), places, choices);
+  }
+  const { zoneHint: hint } = plan;
+  if (hint === null || (notes.clock?.isUsed === false && !plan.time?.isFromZone)) return;
+  decisions.push(say`The file gives its time zone as "${hint.text}".`);
+  if (zone !== undefined || hint.zones.length === 1) return;
+  const choices = hint.zones.map((each) =>
+    each.includes('/') ? say`local time in ${each}` : say`${each.replace(/^(?!U)/, 'UTC')} all year`,
+  );
+  if (choices.length > 0) ask(hint.text, hint.zones, choices);
+  else if (plan.zone !== null) ask(hint.text, [], [plan.zone.name]);
+}

@@ -1,0 +1,112 @@
+/**
+ * Runs, in the data process, the file operations that vaults request. table-work.ts and file-work.ts list these operations.
+ * Each operation validates its arguments, reports its progress and can be cancelled.
+ * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
+ */
+
+import { settleFolders } from '../../../core/adapters/datasets/home-folders.ts';
+import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
+import type { ProofAnswer } from '../../../core/adapters/proving/proof-jobs.ts';
+import { crashed, type JobRunner } from '../../../core/adapters/proving/prover.ts';
+import { isAppError } from '../../../core/base/app-error.ts';
+import { say } from '../../../core/base/sentence.ts';
+import type { FieldHash } from '../../../core/dataset/field.ts';
+import { FirstDatasets } from '../../../core/version-1/dataset-files.ts';
+import type { CallContext, Handlers, Link } from '../../link.ts';
+import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
+import { ProgressPace } from './pace.ts';
+import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';
+
+/** Runs proof jobs in the prover process. If that process exits, only the jobs that it was running fail. */
+export function linkRunner(prover: () => Promise<Link>): JobRunner {
+  return {
+    async run(job, signal) {
+      try {
+        return await (await prover()).call<ProofAnswer>('perform', job, { signal });
+      } catch (error) {
+        throw isAppError(error, 'SERVICE_ENDED') ? crashed(say`the process exited`, error) : error;
+      }
+    },
+    async close() {},
+  };
+}
+
+interface FilePorts {
+  readonly hash: FieldHash;
+  /** Closes the open tables of one profile's home. The tables must be closed before a dataset is removed. */
+  readonly closeTables: (home: string) => Promise<void>;
+}
+
+interface Piece {
+  readonly name: string;
+  readonly checked: readonly unknown[];
+  readonly writes: unknown;
+}
+
+export class FileWorker {
+  readonly #ports: FilePorts;
+  readonly #first = new Map<string, FirstDatasets>();
+  readonly #tables = new Map<string, TableDatasets>();
+  readonly #turns = new Map<string, Promise<unknown>>();
+  readonly #stopping = new AbortController();
+
+  constructor(ports: FilePorts) {
+    this.#ports = ports;
+  }
+
+  /** Handlers for calls from vaults. */
+  readonly handlers = {
+    'files.settle': async (value: unknown) => {
+      const { home, datasetIds } = settleShape.parse(value);
+      // The vault may have restarted. Wait for the operations that it requested before the restart, because they may still be writing
+      // files.
+      await Promise.all(this.#turns.values());
+      await settleFolders(home, datasetIds);
+      return {};
+    },
+    'files.work': (value: unknown, context: CallContext) => {
+      const { home, name, given } = workShape.parse(value);
+      const files = this.#first.get(home) ?? new FirstDatasets(home, this.#ports.hash);
+      this.#first.set(home, files);
+      return this.#work(home, files, { name, checked: givenTo(name, given), writes: fileWork[name].writes }, context);
+    },
+    'tables.work': (value: unknown, context: CallContext) => {
+      const { home, name, given } = tableWorkShape.parse(value);
+      const tables = this.#tables.get(home) ?? new TableDatasets(home, async () => this.#ports.hash);
+      this.#tables.set(home, tables);
+      return this.#work(home, tables, { name, checked: givenToTable(name, given), writes: tableWork[name].writes }, context);
+    },
+  } satisfies Handlers;
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await Promise.all(this.#turns.values());
+  }
+
+  /** Runs one operation. If the operation writes data, it starts only after all earlier writes to that data have ended. */
+  async #work(home: string, workshop: object, { name, checked, writes }: Piece, context: CallContext): Promise<unknown> {
+    const pace = new ProgressPace((done, total) => context.onProgress({ done, total }));
+    const signal = AbortSignal.any([context.signal, this.#stopping.signal]);
+    const begin = async (): Promise<unknown> => {
+      signal.throwIfAborted();
+      if (name === 'remove') await this.#ports.closeTables(home);
+      return Reflect.apply(Reflect.get(workshop, name), workshop, [...checked, { signal, onProgress: pace.tell }]);
+    };
+    const place = (writes as ((...args: unknown[]) => string) | undefined)?.(...checked);
+    return place === undefined ? begin() : this.#inTurn(`${home} ${place}`, begin);
+  }
+
+  /** Runs `perform` after all earlier operations with the same `place` have ended. `place` identifies the data that is written. */
+  #inTurn<Result>(place: string, perform: () => Promise<Result>): Promise<Result> {
+    const result = (this.#turns.get(place) ?? Promise.resolve()).then(perform);
+    const ended = result.then(
+      () => undefined,
+      () => undefined, // the caller gets the error
+    );
+    this.#turns.set(place, ended);
+    void ended.then(() => {
+      if (this.#turns.get(place) === ended) this.#turns.delete(place);
+    });
+    return result;
+  }
+}

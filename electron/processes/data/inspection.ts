@@ -1,0 +1,117 @@
+/** Describes a file's content for the import screen. */
+
+import { stat } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { type Said, sentenceOf } from '../../../core/base/sentence.ts';
+import type { NumberSummary } from '../../../core/dataset/import/columns/numbers.ts';
+import { plainDecimal } from '../../../core/dataset/import/columns/numbers.ts';
+import type { Sketch } from '../../../core/dataset/import/columns/sketch.ts';
+import { fileUnitOf } from '../../../core/dataset/import/columns/units.ts';
+import { nameOf } from '../../../core/dataset/import/decisions.ts';
+import { topicsOf } from '../../../core/dataset/import/doubts.ts';
+import { type PreviewRow, previewOf } from '../../../core/dataset/import/preview.ts';
+import type { ColumnReading, ColumnRecipe, Reading } from '../../../core/dataset/import/reading.ts';
+import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
+import { type InspectionView, titleLengthMax, unitLengthMax } from '../../views.ts';
+import { clipped } from '../data-columns.ts';
+
+/** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
+const MEAN_DIGITS = 6;
+const FIGURE_LENGTH_MAX = 100;
+const ANSWER_LENGTH_MAX = 1000;
+
+/**
+ * An `InspectionView` without the file's token. The token is the id by which a window refers to the file.
+ * Only the main process knows the token, so the main process adds it later.
+ */
+type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
+
+/**
+ * Converts the result of `inspectTable` for the import screen.
+ * If a faulty row lies far from the start of the file, this function reads the file again to show that row in the preview.
+ */
+export async function inspectionOf(path: string, reading: Reading): Promise<Inspection> {
+  const { rows, header, columns, series, time, decisions, questions, losses, recipe } = reading;
+  const { columns: previewed, hidden, first, troubles } = await previewOf(reading);
+  const recipes = series.length > 0 ? [...recipe.series.values()] : recipe.columns;
+  const found = series.length > 0 ? series : columns;
+  return {
+    file: { name: basename(path), path, bytes: (await stat(path)).size },
+    header: header.map((name) => clipped(name, titleLengthMax)),
+    rows,
+    layout: layoutView(recipe),
+    columns: found.map(({ name, unit, kind, missing, min, max }, place) => {
+      const column = recipes[place] as ColumnRecipe;
+      const { numbers, sketch, position } = column;
+      const isTime = time !== null && kind === 'time' && time.columns.includes(name);
+      return {
+        name: clipped(name, titleLengthMax),
+        unit: clipped(unit ?? '', unitLengthMax),
+        fileUnit: clipped(fileUnitOf(column), ANSWER_LENGTH_MAX),
+        type: typeOf(kind),
+        id: column.id.length <= titleLengthMax || series.length > 0 ? clipped(column.id, titleLengthMax) : `(column ${position + 1})`,
+        missing,
+        least: figure(isTime ? time.first : min),
+        greatest: figure(isTime ? time.last : max),
+        mean: kind === 'number' ? meanOf(numbers) : null,
+        // A dataset has at most COLUMNS_MAX columns, so further columns get no chart.
+        sketch: kind === 'number' && place < COLUMNS_MAX ? rangesOf(sketch) : [],
+      };
+    }),
+    time: time === null ? null : { first: figure(time.first), last: figure(time.last) },
+    preview: {
+      columns: previewed.map(({ name, kind }) => ({ name: clipped(name, titleLengthMax), type: typeOf(kind) })),
+      hidden,
+      first: first.map(rowView),
+      troubles: troubles.map(rowView),
+    },
+    decisions: [...decisions],
+    topics: topicsOf(reading),
+    losses: losses.map((words) => ({ column: clipped(String(sentenceOf(words).values[0]), titleLengthMax), words })),
+    // Skip a question if its list `answers` is empty. Such a question is about the time zone, the sheet or the table.
+    // `layout` has a field for each of these three.
+    questions: questions.flatMap(({ about, suggested, choices, answers }) =>
+      answers.length === 0
+        ? []
+        : [{ about, suggested, choices: answers.map((answer, place) => ({ words: choices[place] as Said, answer })) }],
+    ),
+  };
+}
+
+function layoutView({ source, plan: { layout, time, series, zone } }: Reading['recipe']): InspectionView['layout'] {
+  return {
+    sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
+    tables: [...(source.tables ?? [])],
+    // JSON and Parquet files have no lines, and their `header` has no `titles` (lines above the data). If several files are imported
+    // as one table, `header` does have `titles`: the title lines of the first file apply to all files.
+    hasLines: source.header === undefined || source.header.titles !== undefined,
+    zone: zone?.name ?? null,
+    names: layout.names.slice(0, COLUMNS_MAX).map((_, column) => clipped(nameOf(layout, column), titleLengthMax)),
+    time: time?.parts.map(({ column }) => column) ?? [],
+    sensor: [...(series?.keys ?? [])],
+  };
+}
+
+function figure(text: string | null): string | null {
+  return text === null ? null : clipped(text, FIGURE_LENGTH_MAX);
+}
+
+function typeOf(kind: ColumnReading['kind']) {
+  return kind === 'category' ? 'text' : kind;
+}
+
+function meanOf({ count, sum }: NumberSummary): string | null {
+  const mean = Number(plainDecimal(sum)) / count;
+  return Number.isFinite(mean)
+    ? String(Math.abs(mean) >= 10 ** MEAN_DIGITS ? Math.round(mean) : Number(mean.toPrecision(MEAN_DIGITS)))
+    : null;
+}
+
+/** Replaces each range that has an infinite bound with null, because a chart cannot show such a range. */
+function rangesOf({ ranges }: Sketch): InspectionView['columns'][number]['sketch'] {
+  return ranges.map((range) => (range?.every(Number.isFinite) ? [...range] : null));
+}
+
+function rowView({ line, cells }: PreviewRow) {
+  return { line, cells: cells.map(({ text, kind }) => ({ text: clipped(text), kind })) };
+}

@@ -1,0 +1,73 @@
+/**
+ * Continues the proofs of datasets' readings while the app is locked (docs/desktop-app.md).
+ * A proof needs only the readings and the dataset's seed. It does not need the profile's keys, which are unavailable in a locked app.
+ */
+import { z } from 'zod';
+import { proveAhead } from '../../../core/adapters/datasets/readings-ahead.ts';
+import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
+import { createProver } from '../../../core/adapters/proving/prover.ts';
+import type { FieldHash } from '../../../core/dataset/field.ts';
+import { hexOfLength } from '../../../core/sharing/enrolment.ts';
+import type { Handlers, Link } from '../../link.ts';
+import { artifact } from './file-work.ts';
+import { linkRunner } from './files.ts';
+import { path } from './work-shapes.ts';
+
+const requestShape = z.strictObject({
+  home: path,
+  datasets: z.array(z.strictObject({ datasetId: hexOfLength(32), seed: hexOfLength(32) })).max(100_000),
+  files: z.strictObject({ witnessCalculator: artifact, provingKey: artifact }),
+});
+
+export class ReadingsLeft {
+  readonly #hash: FieldHash;
+  readonly #prover: () => Promise<Link>;
+  readonly #log: (line: string) => void;
+  #stopping = new AbortController();
+  #work: Promise<void> = Promise.resolve();
+
+  constructor(hash: FieldHash, prover: () => Promise<Link>, log: (line: string) => void) {
+    this.#hash = hash;
+    this.#prover = prover;
+    this.#log = log;
+  }
+
+  /** Handlers for calls from a vault that is about to stop. */
+  readonly peerHandlers = {
+    'readings.prove': (value: unknown) => {
+      const { home, datasets, files } = requestShape.parse(value);
+      const tools = {
+        tables: new TableDatasets(home, async () => this.#hash),
+        prover: createProver(async () => files, linkRunner(this.#prover)),
+        key: files.provingKey.sha256,
+      };
+      const { signal } = this.#stopping;
+      this.#work = this.#work.then(async () => {
+        for (const facts of datasets)
+          await proveAhead(tools, facts, this.#hash, signal).catch((error: unknown) => {
+            // After the user unlocks the app, the vault makes the missing proofs.
+            if (!signal.aborted) this.#log(`could not prove the readings, will retry after unlocking: ${String(error)}`);
+          });
+      });
+      return {};
+    },
+  } satisfies Handlers;
+
+  /** Handlers for calls from the main process. */
+  readonly handlers = {
+    'readings.ended': async () => {
+      await this.#work;
+      return {};
+    },
+    'readings.stop': async () => {
+      await this.stop();
+      return {};
+    },
+  } satisfies Handlers;
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    await this.#work;
+    this.#stopping = new AbortController();
+  }
+}

@@ -1,0 +1,101 @@
+/**
+ * Lists the asynchronous methods of `TableDatasets` that a vault calls in the data process. As in file-work.ts, both processes validate
+ * the arguments.
+ */
+
+import { z } from 'zod';
+import type { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
+import { readingAnswers } from '../../../core/dataset/import/answers.ts';
+import { exportFormats } from '../../../core/dataset/table/exported.ts';
+import { parseRequirement, type Requirement } from '../../../core/proofs/conditions/words.ts';
+import { type ProvedStatement, provedStatementSchema } from '../../../core/proofs/proof.ts';
+import { hexOfLength } from '../../../core/sharing/enrolment.ts';
+import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
+import { offerIdText } from '../../views.ts';
+import { bytes, label, path } from './work-shapes.ts';
+
+const id = hexOfLength(32);
+const facts = z.object({ datasetId: id, seed: id });
+const position = z.int().min(0).max(100_000);
+const segment = z.int().min(0).max(100_000);
+const requirement = z.custom<Requirement>((value) => 'requirement' in parseRequirement(value));
+const expected = z.object({
+  datasetId: id,
+  datasetRoot: z.bigint(),
+  ciphertextHash: id,
+  asked: z.object({ requirement, positions: z.array(position).max(8) }).nullable(),
+});
+const choices = z.object({
+  units: z.map(z.string().max(1000), z.string().max(1000)),
+  fileName: z.string().max(4096).exactOptional(),
+  picked: z.array(position).max(1024).exactOptional(),
+  columns: z.array(z.string().max(1000)).max(1024).exactOptional(),
+  answers: readingAnswers.exactOptional(),
+  accepted: z.array(z.string()).exactOptional(),
+});
+const keyed = z.object({ path, key: id.nullable(), name: z.string().min(1).max(4096) });
+const input = z.union([path, keyed]);
+const inputs = z.union([input, z.array(input).min(1).max(10_000)]);
+const proved = z.custom<ProvedStatement>((value) => provedStatementSchema.safeParse(value).success);
+
+type Methods = {
+  [Name in keyof TableDatasets as ReturnType<TableDatasets[Name]> extends Promise<unknown> ? Name : never]: TableDatasets[Name];
+};
+export type TableWorkName = keyof Methods;
+type GivenTo<Name extends TableWorkName> =
+  Parameters<Methods[Name]> extends [...infer Given, TransferOptions] ? Given : Parameters<Methods[Name]>;
+
+interface TableWork<Given extends readonly unknown[]> {
+  readonly takes: { readonly [Place in keyof Given]: z.ZodType };
+  /** Returns the id of the dataset or received data that the method writes. */
+  readonly writes?: (...given: Given) => string;
+}
+
+export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Name>> } = {
+  importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
+  finishImport: { takes: [id], writes: (datasetId) => datasetId },
+  remove: { takes: [id], writes: (datasetId) => datasetId },
+  misreadUnits: { takes: [id] },
+  confirmUnits: { takes: [id] },
+  header: { takes: [path] },
+  document: { takes: [id] },
+  received: { takes: [offerIdText] },
+  extent: { takes: [id] },
+  hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
+  receivedExtent: { takes: [offerIdText] },
+  recompute: { takes: [offerIdText, id] },
+  commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
+  commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
+  facts: { takes: [facts] },
+  cells: { takes: [id, position] },
+  encrypt: { takes: [facts, bytes(32, 32), label], writes: ({ datasetId }) => datasetId },
+  receive: { takes: [offerIdText, id, bytes(32, 32), label, expected], writes: (offerId) => offerId },
+  bringBack: { takes: [id, bytes(32, 32), label, z.bigint()], writes: (datasetId) => datasetId },
+  provedReadings: { takes: [id, id, position, segment] },
+  keepReadings: { takes: [id, id, position, segment, proved] },
+  save: { takes: [offerIdText, path] },
+  export: {
+    takes: [
+      offerIdText,
+      z.object({
+        path,
+        format: z.enum(exportFormats),
+        replaces: z.boolean(),
+        forPeople: z.boolean().exactOptional(),
+        asked: expected.shape.asked.unwrap().exactOptional(),
+      }),
+    ],
+  },
+};
+
+/** The schema of a vault's call to one method in `tableWork`. {@link givenToTable} validates the method's arguments. */
+export const tableWorkShape = z.strictObject({
+  home: path,
+  name: z.enum(Object.keys(tableWork) as [TableWorkName, ...TableWorkName[]]),
+  given: z.array(z.unknown()),
+});
+
+/** Validates a method's arguments. */
+export function givenToTable(name: TableWorkName, given: readonly unknown[]): unknown[] {
+  return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(given);
+}

@@ -1,0 +1,41 @@
+/** Creates a validator for an existing network, and reads that validator's status. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { ValidatorClient } from '../../../core/adapters/chain/validator-client.ts';
+import { freePorts } from '../../../core/adapters/system/free-ports.ts';
+import { createValidator, genesisOf } from '../../../core/services/validator/creation.ts';
+import { type NetworkAuthority, readNetworkFile } from '../../../core/sharing/network-file.ts';
+import type { JoinedValidatorView } from '../../views.ts';
+
+/** The timeout for a status request. It can be short, because the validator runs in this process. */
+const answerMs = 5_000;
+
+/** The text of the network file, and the host name or address at which other validators reach the new validator. */
+export const joiningSchema = z.strictObject({ networkFile: z.string(), host: z.string().max(255) });
+
+/** Creates the validator's home if it does not exist yet. @throws AppError `NETWORK_FILE_*`, `VALIDATOR_PLAN_INVALID`, `SERVICE_*` */
+export async function makeJoiningValidator(home: string, key: Uint8Array, joining: z.infer<typeof joiningSchema>): Promise<void> {
+  if (existsSync(join(home, 'service.json'))) return;
+  const { networkFile, host } = joining;
+  await createValidator({
+    home,
+    lock: { key },
+    genesis: await genesisOf(readNetworkFile(networkFile).network),
+    host,
+    port: 0,
+    // Choose a fixed RPC port, because the company's authority may read the chain from this validator. The authority would lose that
+    // connection if the port changed after a restart.
+    rpcPort: (await freePorts(1))[0] as number,
+  });
+}
+
+/** Returns the status of the validator at `url`. @throws AppError `SERVICE_*` */
+export async function standingOf(url: string, authority?: NetworkAuthority): Promise<JoinedValidatorView['standing']> {
+  const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs, authority).status();
+  const group = groups.findIndex((members) => members.includes(key));
+  const others = new Set(groups.flat().filter((member) => member !== key));
+  const connected = peers.filter(({ name, state }) => state === 'connected' && others.has(name));
+  return { height, group: group < 0 ? null : group, isMute, connected: connected.length, others: others.size };
+}

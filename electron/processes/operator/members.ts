@@ -1,0 +1,56 @@
+/** Handles the operator's calls about membership applications, the starting coins of new members, and the monthly settlement. */
+
+import type { Hex } from '../../../core/base/bytes.ts';
+import type { Member } from '../../../core/services/operator/operator.ts';
+import { entityRoles } from '../../../core/sharing/chain-reader.ts';
+import type { SettlementLine } from '../../../core/sharing/settlement.ts';
+import type { RequestOf, ResponseOf } from '../../ipc-contract.ts';
+import type { ApplicationView, SettlementLineView } from '../../views.ts';
+import { type Operating, retried } from './context.ts';
+
+/**
+ * Returns the handlers. The main process calls `sendStartingCoins` after the network starts and after the app is unlocked.
+ * It also calls `sendStartingCoins` when a member has enrolled.
+ */
+export function memberHandlers(operating: Operating) {
+  const { operator, changed, signal } = operating;
+  const sendStartingCoins = retried(operating, 'sending the starting coins', async () => {
+    if ((await operator.use(({ startingCoins }) => startingCoins.send(signal))) > 0) changed();
+  });
+  const applications = async () => (await operator.use((working) => working.members())).map(viewOfMember);
+  return {
+    sendStartingCoins,
+    'ownNetwork.applications': applications,
+    'ownNetwork.decide': async ({ applicationId, outcome, reason, startingCoins }: RequestOf<'ownNetwork.decide'>) => {
+      await operator.use(async (working) => {
+        if (outcome === 'approve' && startingCoins !== undefined)
+          await working.startingCoins.promise(applicationId as Hex, BigInt(startingCoins));
+        await working.decide(applicationId as Hex, outcome, reason).finally(changed);
+      });
+      return (await applications()).find((application) => application.applicationId === applicationId);
+    },
+    'ownNetwork.fund': async ({ address, amount }: RequestOf<'ownNetwork.fund'>) => {
+      await operator.use((working) => working.fund(address as Hex, BigInt(amount))).finally(changed);
+      return {};
+    },
+    'ownNetwork.settlement': async (): Promise<ResponseOf<'ownNetwork.settlement'>> =>
+      (await operator.use(({ settlement }) => settlement.statements())).map((statement) => ({
+        ...statement,
+        lines: statement.lines.map(viewOfLine),
+      })),
+    'ownNetwork.markPaid': async ({ month, applicationId, outside }: RequestOf<'ownNetwork.markPaid'>) => {
+      await operator.use(({ settlement }) => settlement.mark(month, applicationId as Hex, outside));
+      changed();
+      return {};
+    },
+  };
+}
+
+function viewOfMember({ applicationId, state, roles, name, contact, submittedAtMs, pseudonyms, addresses }: Member): ApplicationView {
+  const named = Object.entries(entityRoles).flatMap(([role, bit]) => ((roles & bit) === 0 ? [] : [role]));
+  return { applicationId, state, roles: named, name, contact, submittedAtMs, pseudonyms, address: addresses[0] ?? null };
+}
+
+function viewOfLine({ bought, sold, deposits, owed, paid, open, ...line }: SettlementLine): SettlementLineView {
+  return { ...line, bought: `${bought}`, sold: `${sold}`, deposits: `${deposits}`, owed: `${owed}`, paid: `${paid}`, open: `${open}` };
+}

@@ -1,0 +1,46 @@
+/** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
+
+import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
+import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
+import type { Network, NetworkProxy } from '../../../core/sharing/network-file.ts';
+import { everyProxy, firstProxies } from '../../../core/sharing/network-proxies.ts';
+import { type ProxyStorageView, secondsMax } from '../../views.ts';
+import type { Surroundings } from '../service-process.ts';
+
+/** A node counts as unreachable if it has not answered within this time. */
+const ANSWER_MS = 5000;
+const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadBytes: 0, headers: 0, freeBytes: 0, grants: [] };
+
+/**
+ * Lists the storage nodes of the newest market, then the retired nodes, which serve only earlier trades.
+ * `peer` is null if no storage node runs on this computer.
+ */
+export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
+  return Promise.all(
+    everyProxy(network).map(async (proxy) => {
+      // In each market, the nodes are numbered from 1, so a node can have different numbers in different markets.
+      // The name of a local node's process contains the node's number in the first market. Look up that number.
+      const index = peer && (firstProxies(network).proxies.find(({ signingKey }) => signingKey === proxy.signingKey)?.index ?? null);
+      const state =
+        peer === null || index === null ? { ...nothingKnown, reachable: await answers(network, proxy) } : await storageOf(peer, index);
+      return { index, url: proxy.url, retired: !network.proxies.includes(proxy), ...state };
+    }),
+  );
+}
+
+async function answers(network: Network, proxy: NetworkProxy): Promise<boolean> {
+  const [info] = await Promise.allSettled(proxyClients(network, [proxy]).map((client) => client.info(AbortSignal.timeout(ANSWER_MS))));
+  return info?.status === 'fulfilled' && info.value.signingKey === proxy.signingKey;
+}
+
+async function storageOf(peer: Surroundings['peer'], index: number) {
+  const asked = peer(`proxy-${index}`).then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', {}));
+  const late = new Promise<null>((resolve) => setTimeout(resolve, ANSWER_MS, null));
+  const answer = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
+  const { grants, ...counts } = answer?.storage ?? nothingKnown;
+  return { reachable: answer !== null, ...counts, grants: grants.map(grantView) };
+}
+
+function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]): ProxyStorageView['grants'][number] {
+  return { offerId, state, liveUntil: liveUntil === null ? null : Math.min(liveUntil, secondsMax) };
+}
