@@ -15,8 +15,8 @@ import {
 } from 'lucide-react';
 import { call, useCall } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
-import { useRequirementText } from '../features/open-requirements/requirement-words.tsx';
-import { useRequestTitle } from '../features/requirements/request-words.ts';
+import { useRequestTitle } from '../features/my-requests/request-words.ts';
+import { useRequirementText } from '../features/open-requests/request-words.tsx';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
 import { operatorPath, screensFor } from './routes.tsx';

@@ -4,7 +4,7 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, Figures, formatCoins, usePersonName } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
 import { coinMovement, spending } from './coin-movements.ts';
 
 export function Coins() {

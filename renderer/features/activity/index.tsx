@@ -27,7 +27,7 @@ import {
   Timeline,
   toast,
 } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './activity.module.css';
 import {
   type ActivityEntry,

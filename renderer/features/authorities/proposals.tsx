@@ -5,7 +5,7 @@ import type { ProposalView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { Badge, Button, Card, ConfirmDialog, ErrorPanel, formatTime, Row, Stack, Text } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './authorities.module.css';
 
 const tones = { waiting: 'warning', approved: 'accent', refused: 'danger', done: 'success' } as const;

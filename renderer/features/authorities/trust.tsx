@@ -8,7 +8,7 @@ import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { Button, formatTime, Notice, Stack, Text, toastError } from '../../ui/index.ts';
 import { CheckedKeys } from '../ceremony/contributors.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 
 export function Judges({ trust: { authorities, needed, days } }: { readonly trust: TrustView }) {
   const t = useTexts('authorities');

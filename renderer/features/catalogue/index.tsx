@@ -26,7 +26,7 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { listedKey } from '../requirements/draft-sources.ts';
+import { listedKey } from '../my-requests/draft-sources.ts';
 import { ListingFacts, Period } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
 

@@ -26,7 +26,7 @@ import {
   TitleCell,
 } from '../../ui/index.ts';
 import { useUnderWay } from '../home/under-way.ts';
-import { forDataset, matchingRequests } from '../open-requirements/matching.ts';
+import { forDataset, matchingRequests } from '../open-requests/matching.ts';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
 

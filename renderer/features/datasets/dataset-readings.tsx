@@ -20,8 +20,8 @@ import {
   Stack,
   Text,
 } from '../../ui/index.ts';
-import { rangesAsked } from '../open-requirements/matching.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
+import { rangesAsked } from '../open-requests/matching.ts';
 import styles from './dataset-data.module.css';
 import { brokenAt } from './series-gaps.ts';
 

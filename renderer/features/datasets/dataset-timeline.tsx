@@ -4,7 +4,7 @@ import type { DatasetView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Query } from '../../ui/index.ts';
-import { ActivityTimeline } from '../grants/activity-timeline.tsx';
+import { ActivityTimeline } from '../my-offers/activity-timeline.tsx';
 
 export function DatasetTimeline({ dataset: { datasetId } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');

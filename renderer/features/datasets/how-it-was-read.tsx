@@ -6,7 +6,7 @@
 import type { InspectionView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { formatCount, Notice, Section, Select, Stack } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './how-it-was-read.module.css';
 import { type Answering, Chosen, ImportOptions } from './import-options.tsx';
 

@@ -7,7 +7,7 @@ import type { DatasetView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Section, Stack, toast } from '../../ui/index.ts';
-import { RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { RequirementWords } from '../open-requests/request-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**

@@ -15,7 +15,7 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
 import { totalOf } from './money.ts';
 
 /** Returns a function that formats `2026-03` as "March 2026" and `2026` as "Year 2026". */

@@ -12,7 +12,7 @@ import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Copyable, DropZone, KeyValueList, Notice, Query, Row, Stack, Text } from '../../ui/index.ts';
 import { Judges } from '../authorities/trust.tsx';
 import { Keys } from '../ceremony/contributors.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 
 export interface NetworkFileProps {
   readonly onAccept: (token: string) => void;

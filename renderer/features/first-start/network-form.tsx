@@ -22,7 +22,7 @@ import {
   toastError,
 } from '../../ui/index.ts';
 import { AddressesField, addressesIn } from '../authorities/addresses-field.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './first-start.module.css';
 
 export interface NetworkDraft {

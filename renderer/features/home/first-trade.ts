@@ -3,8 +3,8 @@
  * The progress is derived from the profile's trades and is not stored.
  */
 import { type ProfileView, type RoleName, sampleNetworkName } from '../../../electron/views.ts';
-import { isOver, stagesOf } from '../grants/offer-turn.ts';
-import { matchingRequests } from '../open-requirements/matching.ts';
+import { isOver, stagesOf } from '../my-offers/offer-turn.ts';
+import { matchingRequests } from '../open-requests/matching.ts';
 import type { UnderWay } from './waiting.ts';
 
 /** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */

@@ -5,9 +5,9 @@ import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, type Figure, Figures } from '../../ui/index.ts';
 import { balanceOf, monthOf, paidIn, totalOf } from '../earnings/money.ts';
-import { isOver } from '../grants/offer-turn.ts';
-import { matchingRequests } from '../open-requirements/matching.ts';
-import { buyerTurn } from '../requirements/buyer-turn.ts';
+import { isOver } from '../my-offers/offer-turn.ts';
+import { buyerTurn } from '../my-requests/buyer-turn.ts';
+import { matchingRequests } from '../open-requests/matching.ts';
 import { useUnderWay } from './under-way.ts';
 
 /** Transaction fees can leave a balance with up to 18 decimals. Home rounds the balance down to four decimals. */

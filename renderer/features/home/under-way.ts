@@ -6,7 +6,7 @@
 import { useCall } from '../../api/client.ts';
 import { useApp } from '../../app/state.tsx';
 import { useTrader } from '../../app/trader.ts';
-import { useNowSeconds } from '../requirements/now.ts';
+import { useNowSeconds } from '../my-requests/now.ts';
 import type { UnderWay } from './waiting.ts';
 
 /** Returns the data that has loaded so far. In operator mode, this hook loads nothing. */

@@ -2,9 +2,9 @@
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView, DatasetView, IdentityView, OfferView, RequirementView, WatchedFolderView } from '../../../electron/views.ts';
 import { goesOnByItself } from '../datasets/dataset-progress.ts';
-import { isMyTurn, isOver, turnKey } from '../grants/offer-turn.ts';
-import { matchingRequests, rankedMatches } from '../open-requirements/matching.ts';
-import { buyerTurn } from '../requirements/buyer-turn.ts';
+import { isMyTurn, isOver, turnKey } from '../my-offers/offer-turn.ts';
+import { buyerTurn } from '../my-requests/buyer-turn.ts';
+import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';
 
 /** One item in a list on Home. */
 export interface WaitingItem {

@@ -23,7 +23,7 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { MemberState, Roles } from './roles.tsx';
 import { useTypedCoins } from './typed-coins.ts';
 

@@ -2,7 +2,7 @@
 import { readCoins } from '../../../core/dataset/typed/numbers.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins } from '../../ui/index.ts';
-import { decimalMarkOf } from '../requirements/decimal-input.ts';
+import { decimalMarkOf } from '../my-requests/decimal-input.ts';
 
 interface TypedCoins {
   /** Null if the text is not an amount. */

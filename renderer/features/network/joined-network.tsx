@@ -7,7 +7,7 @@ import { localDuration } from '../../model/figures.ts';
 import { Badge, Button, Copyable, Count, KeyValueList, Notice, Query, Row, Section, Stack, StateBadge, Time } from '../../ui/index.ts';
 import { FaultyAuthorities, Judges } from '../authorities/trust.tsx';
 import { MemberKeys } from '../ceremony/contribute.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { type NetworkProblem, networkProblems } from './network-health.ts';
 
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {

@@ -4,7 +4,7 @@ import { unitInSi } from '../../../core/dataset/table/units.ts';
 import { exactDecimal, figureOf, inUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { ColumnView, OfferView } from '../../../electron/views.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
-import { bound } from '../requirements/draft-sources.ts';
+import { bound } from '../my-requests/draft-sources.ts';
 
 /** The lower and upper bound. Null means unbounded. */
 export type AskedRange = readonly [number | null, number | null];

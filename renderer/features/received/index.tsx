@@ -19,7 +19,7 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
 

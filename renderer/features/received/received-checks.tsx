@@ -4,7 +4,7 @@ import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { useTask } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import { Button, Copyable, EmptyState, Notice, Stack, TaskProgress } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './received.module.css';
 
 /** The checks do not run automatically. The user starts them with a button. */

@@ -18,8 +18,8 @@ import {
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
-import { buyerTurn, isDone } from '../requirements/buyer-turn.ts';
-import { useNowSeconds } from '../requirements/now.ts';
+import { buyerTurn, isDone } from '../my-requests/buyer-turn.ts';
+import { useNowSeconds } from '../my-requests/now.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import styles from './received.module.css';
 import { ReceivedChart } from './received-chart.tsx';

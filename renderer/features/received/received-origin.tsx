@@ -5,9 +5,9 @@ import { useTexts } from '../../app/texts.ts';
 import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, Section, Stack, Text } from '../../ui/index.ts';
 import { Period } from '../catalogue/listing-facts.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
-import { Doubts, SaidLines } from '../requirements/offer-notes.tsx';
-import { useConditionsText, useRequestTitle } from '../requirements/request-words.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
+import { Doubts, SaidLines } from '../my-requests/offer-notes.tsx';
+import { useConditionsText, useRequestTitle } from '../my-requests/request-words.ts';
 
 /** A notice above the table has at most this many lines about columns. The tab of the origin and the saved note have all lines. */
 export const LINES_MAX = 5;

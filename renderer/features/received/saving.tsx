@@ -9,8 +9,8 @@ import type { ReceivedView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';
-import { SaidLines } from '../requirements/offer-notes.tsx';
-import { useConditionsText } from '../requirements/request-words.ts';
+import { SaidLines } from '../my-requests/offer-notes.tsx';
+import { useConditionsText } from '../my-requests/request-words.ts';
 import { LINES_MAX } from './received-origin.tsx';
 
 /**

@@ -24,9 +24,9 @@ import {
   StateBadge,
   Text,
 } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import { useOwnNetwork, WhileRunning } from '../network/network-choice.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
 import styles from './storage.module.css';
 import { isNearlyFull, storageShares } from './storage-shares.ts';
 

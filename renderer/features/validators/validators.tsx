@@ -26,10 +26,10 @@ import {
   TaskProgress,
   Text,
 } from '../../ui/index.ts';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 import { Health } from '../network/health.tsx';
 import styles from '../network/network.module.css';
 import { ShortTable } from '../network/short-table.tsx';
-import { Disclosure } from '../requirements/disclosure.tsx';
 import { ChangeValidators, type WantedChange } from './change-validators.tsx';
 import { Member } from './member.tsx';
 import { Misbehaviour } from './misbehaviour.tsx';

@@ -4,14 +4,14 @@ import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
 import type { RequirementWordsView } from '../../../../electron/views.ts';
 import { coinMovement, spending } from '../../../../renderer/features/activity/coin-movements.ts';
-import { askedRange } from '../../../../renderer/features/received/asked-range.ts';
-import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/requirements/draft-sources.ts';
+import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
 import {
   emptyDraft,
   emptyNumberColumn,
   type RequirementDraft,
   readDraft,
-} from '../../../../renderer/features/requirements/requirement-draft.ts';
+} from '../../../../renderer/features/my-requests/request-draft.ts';
+import { askedRange } from '../../../../renderer/features/received/asked-range.ts';
 import type { Claim } from '../../../../renderer/model/requirement-sentence.ts';
 import { timeLabels } from '../../../../renderer/ui/chart-times.ts';
 

@@ -12,9 +12,9 @@ import type {
 } from '../../../../electron/views.ts';
 import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
 import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
-import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/grants/offer-turn.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
+import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
 import {
   bestFit,
   closedBecause,
@@ -22,7 +22,7 @@ import {
   listed,
   matchingRequests,
   rankedMatches,
-} from '../../../../renderer/features/open-requirements/matching.ts';
+} from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
 const obstacle = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });

@@ -21,11 +21,11 @@ import {
   Text,
   TitleCell,
 } from '../../ui/index.ts';
-import { useRequirementText } from '../open-requirements/requirement-words.tsx';
+import { useRequirementText } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import { type Start, startFromFile, startFromRequest } from './draft-sources.ts';
+import styles from './request-builder.module.css';
 import { useRequestTitle } from './request-words.ts';
-import styles from './requirement-builder.module.css';
 
 export function StartFrom({
   start,

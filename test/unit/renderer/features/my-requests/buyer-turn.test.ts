@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type OfferView, offerView } from '../../../../../electron/views.ts';
-import { buyerTurn, isAskedFirst, isDone, isProved, leadingOffer } from '../../../../../renderer/features/requirements/buyer-turn.ts';
+import { buyerTurn, isAskedFirst, isDone, isProved, leadingOffer } from '../../../../../renderer/features/my-requests/buyer-turn.ts';
 
 const NOW = 1_800_000_000;
 const offer = (change: Partial<OfferView>): OfferView =>

@@ -1,6 +1,6 @@
 /** The screen on which an owner browses buyers' open requests and makes offers. */
 import { useRoute } from 'wouter';
-import { RequirementList } from './requirement-list.tsx';
+import { RequirementList } from './request-list.tsx';
 
 /** Routes: `/open-requirements/:requestId?`, and `/open-requirements/for/:datasetId/:requestId?` to match requests against one dataset. */
 export default function OpenRequirements() {

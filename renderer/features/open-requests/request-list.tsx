@@ -21,10 +21,10 @@ import {
   Text,
   TitleCell,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
 import { bestFit, forDataset, listed, type OpenRequirement, offeredRequests, type RequirementFilter } from './matching.ts';
-import { RequirementDetail } from './requirement-detail.tsx';
-import { useRequirementText } from './requirement-words.tsx';
+import { RequirementDetail } from './request-detail.tsx';
+import { useRequirementText } from './request-words.tsx';
 
 const filters = ['all', 'can-meet', 'offered'] as const satisfies readonly RequirementFilter[];
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;

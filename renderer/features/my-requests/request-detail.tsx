@@ -29,7 +29,7 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { MisreadRequest, RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { MisreadRequest, RequirementWords } from '../open-requests/request-words.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';

@@ -27,7 +27,7 @@ import {
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
-import { RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { RequirementWords } from '../open-requests/request-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { canContinue, isDangerous, isMyTurn, isOver, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 

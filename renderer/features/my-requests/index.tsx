@@ -4,8 +4,8 @@ import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
 import { NewRequest } from './new-request.tsx';
-import { RequirementDetail } from './requirement-detail.tsx';
-import { RequirementList } from './requirement-list.tsx';
+import { RequirementDetail } from './request-detail.tsx';
+import { RequirementList } from './request-list.tsx';
 
 /**
  * Routes: `/requirements`, `/requirements/new/:source?/:id?` and `/requirements/:requestId`.

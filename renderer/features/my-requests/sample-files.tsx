@@ -5,8 +5,8 @@ import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { boundText, foundText } from '../../model/requirement-sentence.ts';
 import { Button, Card, ErrorPanel, IconButton, Row, Stack, Text } from '../../ui/index.ts';
+import styles from './request-builder.module.css';
 import { useConditionsText } from './request-words.ts';
-import styles from './requirement-builder.module.css';
 
 interface SampleProps {
   readonly files: readonly FileView[];

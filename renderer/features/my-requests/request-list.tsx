@@ -20,7 +20,7 @@ import {
   Time,
   TitleCell,
 } from '../../ui/index.ts';
-import { useRequirementText } from '../open-requirements/requirement-words.tsx';
+import { useRequirementText } from '../open-requests/request-words.tsx';
 import { useRequestTitle } from './request-words.ts';
 
 const order: Record<RequirementView['state'], number> = { drafted: 0, proved: 0, open: 1, closed: 2 };

@@ -16,10 +16,10 @@ import {
   Time,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
+import { useRequestTitle } from '../my-requests/request-words.ts';
 import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
-import { MisreadRequest, RequirementWords } from './requirement-words.tsx';
+import { MisreadRequest, RequirementWords } from './request-words.tsx';
 
 /** The match result for each of the user's datasets. Undefined while loading, or if the request is not in the list of open requests. */
 type Matches = readonly MatchView[] | undefined;

@@ -2,7 +2,7 @@
 import type { ActivityView } from '../../../electron/views.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
-import { Disclosure } from '../requirements/disclosure.tsx';
+import { Disclosure } from '../my-requests/disclosure.tsx';
 
 const tones: Readonly<Record<string, 'success' | 'danger' | 'warning'>> = {
   OfferVerified: 'success',

@@ -1,6 +1,6 @@
 /** The screen of the owner's offers. */
 import { useRoute } from 'wouter';
-import { GrantList } from './grant-list.tsx';
+import { GrantList } from './offer-list.tsx';
 
 /** Routes: `/grants`, `/grants/:offerId`. */
 export default function Grants() {

@@ -1,7 +1,7 @@
 /** Formats the title and the conditions of a request from its description (`words`). */
 import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
-import { useRequirementText } from '../open-requirements/requirement-words.tsx';
+import { useRequirementText } from '../open-requests/request-words.tsx';
 
 /** Returns a function that gives a request's title. A request without a title is named after its columns. */
 export function useRequestTitle(): (words: RequirementWordsView | null) => string {

@@ -6,7 +6,7 @@ import { KEYWORDS_MAX, SLOTS_MAX } from '../../../core/proofs/conditions/words.t
 import { useCall } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
-import styles from './requirement-builder.module.css';
+import styles from './request-builder.module.css';
 import {
   type ColumnDraft,
   emptyNumberColumn,
@@ -14,7 +14,7 @@ import {
   type RequirementDraft,
   withColumn,
   withType,
-} from './requirement-draft.ts';
+} from './request-draft.ts';
 
 /** Returns the validation message for a field path such as `columns.0.low`, or null. */
 export type ProblemAt = (path: string) => string | null;

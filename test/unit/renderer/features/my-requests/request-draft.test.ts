@@ -3,14 +3,14 @@ import { describe, expect, test } from 'vitest';
 import { encodeSlots } from '../../../../../core/proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../../../core/proofs/conditions/words.ts';
 import { contract } from '../../../../../electron/ipc-contract.ts';
-import { decimalMarkOf } from '../../../../../renderer/features/requirements/decimal-input.ts';
+import { decimalMarkOf } from '../../../../../renderer/features/my-requests/decimal-input.ts';
 import {
   emptyDraft,
   emptyNumberColumn,
   type NumberColumnDraft,
   type RequirementDraft,
   readDraft,
-} from '../../../../../renderer/features/requirements/requirement-draft.ts';
+} from '../../../../../renderer/features/my-requests/request-draft.ts';
 
 const pressure: NumberColumnDraft = { ...emptyNumberColumn(0), name: 'Pressure', unit: 'bar', low: '0', high: '3.5' };
 const complete: RequirementDraft = { ...emptyDraft(), columns: [pressure], price: '5' };

@@ -7,7 +7,7 @@ import { useLanguage } from '../../app/texts.ts';
 import { Query } from '../../ui/index.ts';
 import { decimalMarkOf } from './decimal-input.ts';
 import { listedKey, startFromListing, startFromRequest } from './draft-sources.ts';
-import { RequirementBuilder } from './requirement-builder.tsx';
+import { RequirementBuilder } from './request-builder.tsx';
 
 export function NewRequest({ source, id }: { readonly source: string; readonly id: string }) {
   const mark = decimalMarkOf(useLanguage());

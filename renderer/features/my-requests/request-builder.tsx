@@ -24,12 +24,12 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { RequirementWords } from '../open-requirements/requirement-words.tsx';
+import { RequirementWords } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
+import styles from './request-builder.module.css';
+import { type DraftReading, emptyDraft, type PublishRequest, type RequirementDraft, readDraft } from './request-draft.ts';
 import { Columns, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
-import styles from './requirement-builder.module.css';
-import { type DraftReading, emptyDraft, type PublishRequest, type RequirementDraft, readDraft } from './requirement-draft.ts';
 import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';

@@ -14,7 +14,7 @@ import {
   type NumberColumnDraft,
   type RequirementDraft,
   readDraft,
-} from './requirement-draft.ts';
+} from './request-draft.ts';
 
 const DAY_SECONDS = 86_400;
 /** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */

@@ -22,8 +22,8 @@ import {
   TitleCell,
   usePersonName,
 } from '../../ui/index.ts';
-import { useRequestTitle } from '../requirements/request-words.ts';
-import { GrantDetail } from './grant-detail.tsx';
+import { useRequestTitle } from '../my-requests/request-words.ts';
+import { GrantDetail } from './offer-detail.tsx';
 import { isMyTurn, isOver, listedOffers, type OfferFilter } from './offer-turn.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const satisfies readonly OfferFilter[];
