@@ -6,82 +6,59 @@
  */
 
 import { z } from 'zod';
-import { TERMS_LENGTH_MAX } from '../core/base/licences.ts';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { readingAnswers } from '../core/dataset/import/answers.ts';
-import { COLUMNS_MAX } from '../core/dataset/table/constants.ts';
-import { exportFormats } from '../core/dataset/table/exported.ts';
-import { SLOTS_MAX } from '../core/proofs/conditions/words.ts';
-import { enrolmentBatchMax } from '../core/sharing/enrolment.ts';
-import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
+import { ceremonyView } from '../core/operations/network.ts';
+import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
 import {
   aboutView,
-  activityView,
   address,
   applicationIdText,
+  done,
+  final,
+  id32,
+  line,
+  localId,
+  nothing,
+  progressView,
+  proofEngine,
+  roleName,
+  said,
+  shortName,
+  taskView,
+  topicName,
+  wei,
+} from '../core/operations/shapes.ts';
+import { type OperationName, operations } from '../core/operations/table.ts';
+import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
+import {
   applicationView,
   appView,
   authoritiesView,
   blockDetailView,
   blockProofView,
   blockView,
-  ceremonyView,
-  checksView,
-  contributorView,
-  datasetView,
-  dryRunView,
   fileView,
-  id32,
-  identityView,
   inspectionView,
   invitationView,
   joinedValidatorView,
-  line,
   listedValidatorView,
-  listedView,
-  listingView,
-  localId,
   logLineView,
-  matchView,
   misbehaviourView,
   networkFileView,
-  networkStatusView,
-  noteWordsView,
-  offerIdText,
-  offerView,
-  originView,
-  outboxView,
   owedWei,
   paceView,
-  pastRequestView,
-  pastTradesView,
-  paymentView,
-  personView,
-  presetView,
-  progressView,
-  proofEngine,
   proposalView,
   proxyStorageView,
-  receivedView,
-  requirementView,
-  requirementWordsView,
-  roleName,
-  said,
   seriesView,
   serviceView,
   settingsView,
   settlementLineView,
-  statedView,
   statementView,
   statisticsView,
   tablePlace,
   tableView,
-  taskView,
-  termsOfUseView,
-  tradeStepName,
   validatorsView,
-  watchedFolderView,
-  wei,
 } from './views.ts';
 
 /**
@@ -112,24 +89,27 @@ const task = <Request extends z.ZodType, Response extends z.ZodType>(
   cancellable = true,
 ): Channel<Request, Response> => ({ answeredBy, request, response, task: { cancellable } });
 
-const nothing = z.strictObject({});
-const done = z.strictObject({});
-const name = line(80).trim().min(1);
+/** Lets windows call these operations of the member's program. A window can call no other operation. */
+function ofMember<const Name extends OperationName>(...names: Name[]) {
+  return Object.fromEntries(names.map((name) => [name, { answeredBy: 'vault', ...operations[name] }])) as unknown as {
+    readonly [Each in Name]: Channel<(typeof operations)[Each]['request'], (typeof operations)[Each]['response']>;
+  };
+}
+
+function withoutPath<Name extends OperationName, Request extends z.ZodType>(
+  name: Name,
+  request: Request,
+): Channel<Request, (typeof operations)[Name]['response']> {
+  return { answeredBy: 'vault', ...operations[name], request };
+}
+
+const name = shortName;
 const token = localId;
 /**
  * Further files to import. The import joins these files with the first file into one table.
  * The window refers to each file by a token, which is a random id (main/files.ts).
  */
 const moreFiles = z.array(token).max(499).exactOptional();
-const place = z
-  .int()
-  .min(0)
-  .max(COLUMNS_MAX - 1);
-const amount = wei;
-const final = z.strictObject({ blockNumber: z.int() });
-const datasetRef = z.strictObject({ datasetId: id32 });
-const requirementRef = z.strictObject({ requestId: id32 });
-const offerRef = z.strictObject({ offerId: offerIdText });
 const networkRef = z.strictObject({ networkId: localId });
 const validatorRef = z.strictObject({ validatorId: localId });
 const groupRef = z.strictObject({ networkId: localId, group: z.int().min(0).max(63) });
@@ -152,9 +132,6 @@ const authoritiesChange = z.strictObject({
 });
 const settledMonth = z.string().regex(monthPattern);
 const blockRef = z.strictObject({ networkId: localId, number: z.int().min(0) });
-
-/** The maximum duration of a request and of its exclusivity, in days. */
-export const publicationLimits = { days: 365, exclusiveDays: 3650 } as const;
 
 /** The channels of the main window. */
 export const contract = {
@@ -244,40 +221,79 @@ export const contract = {
   'file.readValidator': call('main', z.strictObject({ file: token }), listedValidatorView),
   'file.inspect': task('data', z.strictObject({ file: token, more: moreFiles, answers: readingAnswers.exactOptional() }), inspectionView),
 
-  // Data of a profile
-  'dataset.list': call('vault', nothing, z.array(datasetView)),
-  'dataset.get': call('vault', datasetRef, datasetView),
-  'dataset.import': task(
-    'vault',
-    z.strictObject({
-      file: token,
-      more: moreFiles,
-      name: line(200).trim().min(1),
-      /** The columns to import, or null for all. Each number is an index into the columns that `file.inspect` returned. */
-      columns: z.array(z.int().min(0)).min(1).max(COLUMNS_MAX).nullable(),
-      answers: readingAnswers.exactOptional(),
-      /** The import settings to save for later files, if this import succeeds. */
-      preset: presetView.exactOptional(),
-      pseudonymIndex: z.int().min(0),
-    }),
-    datasetView,
+  // The active profile
+  ...ofMember(
+    'dataset.list',
+    'dataset.get',
+    'dataset.copyWithUnits',
+    'preset.list',
+    'preset.remove',
+    'watch.get',
+    'watch.change',
+    'watch.end',
+    'dataset.publish',
+    'dataset.pause',
+    'dataset.confirm-units',
+    'dataset.remove',
+    'requirement.open',
+    'requirement.mine',
+    'requirement.get',
+    'requirement.check',
+    'requirement.publish',
+    'requirement.continue',
+    'requirement.discard',
+    'requirement.close',
+    'requirement.reclaim',
+    'requirement.offers',
+    'offer.dryRun',
+    'offer.make',
+    'offer.continue',
+    'offer.list',
+    'offer.payments',
+    'offer.get',
+    'offer.step',
+    'purchase.fetch',
+    'purchase.accept',
+    'purchase.receive',
+    'purchase.confirm',
+    'received.list',
+    'received.check',
+    'market.stated',
+    'market.origin',
+    'catalogue.list',
+    'catalogue.own',
+    'catalogue.proposal',
+    'catalogue.add',
+    'catalogue.remove',
+    'terms.attached',
+    'terms.attach',
+    'terms.text',
+    'market.requests',
+    'market.pastTrades',
+    'dataset.activity',
+    'activity.list',
+    'person.list',
+    'person.name',
+    'outbox.list',
+    'identity.get',
+    'identity.apply',
+    'identity.enrol',
+    'identity.withdraw',
+    'network.status',
+    'network.dismissWarning',
+    'network.checkKeys',
+    'ceremony.get',
+    'ceremony.contribute',
   ),
-  /** Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for. */
-  'dataset.copyWithUnits': task('vault', datasetRef.extend({ requestId: id32 }), datasetView, false),
-  'preset.list': call('vault', nothing, z.array(presetView)),
-  'preset.remove': call('vault', z.strictObject({ name: line(200) }), done),
-  'watch.get': call('vault', nothing, watchedFolderView),
-  /** Asks the user for a folder and starts watching it. */
-  'watch.begin': call('vault', nothing, watchedFolderView),
-  'watch.change': call('vault', z.strictObject({ quietSeconds: z.int().min(1).max(604_800) }), watchedFolderView),
-  'watch.end': call('vault', nothing, watchedFolderView),
-  /** Encrypts, uploads and records the dataset, then fetches its key. While the app is offline, the remaining steps wait in the outbox. */
-  'dataset.publish': task('vault', datasetRef, datasetView),
-  'dataset.pause': call('vault', datasetRef, datasetView),
-  /** Says that the recorded units are right, although the imported file disagrees. */
-  'dataset.confirm-units': call('vault', datasetRef, done),
-  'dataset.remove': call('vault', datasetRef, done),
-  'dataset.activity': call('vault', datasetRef, z.array(activityView)),
+  // The main process adds the path to these calls. The path comes from a dialog, or from the token of a file that the user chose.
+  'dataset.import': withoutPath(
+    'dataset.import',
+    operations['dataset.import'].request.omit({ path: true, morePaths: true }).extend({ file: token, more: moreFiles }),
+  ),
+  'watch.begin': withoutPath('watch.begin', operations['watch.begin'].request.omit({ path: true })),
+  'received.save': withoutPath('received.save', operations['received.save'].request.omit({ path: true })),
+  'received.export': withoutPath('received.export', operations['received.export'].request.omit({ path: true })),
+  'activity.export': withoutPath('activity.export', operations['activity.export'].request.omit({ path: true })),
   'table.rows': call('data', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
   'table.statistics': call('data', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
   'table.series': call(
@@ -291,123 +307,6 @@ export const contract = {
     }),
     seriesView,
   ),
-
-  // Requirements
-  'requirement.open': call('vault', nothing, z.array(z.strictObject({ requirement: requirementView, matches: z.array(matchView) }))),
-  'requirement.mine': call('vault', nothing, z.array(requirementView)),
-  'requirement.get': call('vault', requirementRef, requirementView),
-  'requirement.check': call('vault', z.strictObject({ words: requirementWordsView }), z.strictObject({ problem: said.nullable() })),
-  'requirement.publish': task(
-    'vault',
-    z.strictObject({
-      words: requirementWordsView,
-      price: amount,
-      days: z.int().min(1).max(publicationLimits.days),
-      /** The number of days after the request's deadline during which nobody else may buy the data. 0 means no exclusivity. */
-      exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
-      pseudonymIndex: z.int().min(0),
-    }),
-    requirementView,
-  ),
-  'requirement.continue': task('vault', requirementRef, requirementView),
-  'requirement.discard': call('vault', requirementRef, done),
-  'requirement.close': task('vault', requirementRef, done, false),
-  'requirement.reclaim': task('vault', requirementRef, final, false),
-  'requirement.offers': call('vault', requirementRef, z.array(offerView)),
-
-  // Trades
-  /**
-   * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
-   * If `columns` is null, the vault matches the columns by their titles.
-   */
-  'offer.dryRun': call(
-    'vault',
-    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
-    dryRunView,
-  ),
-  'offer.make': task(
-    'vault',
-    z.strictObject({
-      requestId: id32,
-      datasetId: id32,
-      columns: z.array(place).max(SLOTS_MAX).nullable(),
-      acceptUnits: z.boolean().exactOptional(),
-    }),
-    offerView,
-  ),
-  'offer.continue': task('vault', offerRef, offerView),
-  'offer.list': call('vault', nothing, z.array(offerView)),
-  'offer.payments': call('vault', nothing, z.array(paymentView)),
-  'offer.get': call('vault', offerRef, offerView),
-  'offer.step': task('vault', z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, false),
-  'purchase.fetch': task('vault', offerRef, offerView),
-  /** `terms` is the hash of the terms of use that the buyer agrees to. */
-  'purchase.accept': task('vault', offerRef.extend({ terms: id32.exactOptional(), described: id32.exactOptional() }), offerView),
-  'purchase.receive': task('vault', offerRef, offerView),
-  'purchase.confirm': task('vault', offerRef, offerView),
-  'received.list': call('vault', nothing, z.array(receivedView)),
-  'received.check': task('vault', offerRef, checksView),
-  /** Shows a save dialog and copies the received file. The path is null if the user cancels. */
-  'received.save': task(
-    'vault',
-    offerRef.extend({ note: noteWordsView.exactOptional() }),
-    z.strictObject({ path: z.string().max(4096).nullable() }),
-  ),
-  /** Like `received.save`, but converts the table to `format`. Also writes a description of the table's columns next to the saved file. */
-  'received.export': task(
-    'vault',
-    z.strictObject({
-      offerId: offerIdText,
-      format: z.enum(exportFormats),
-      asRequested: z.boolean().exactOptional(),
-      note: noteWordsView.exactOptional(),
-    }),
-    z.strictObject({ path: z.string().max(4096).nullable(), notes: z.array(said).exactOptional() }),
-  ),
-
-  // The catalogue, terms of use and past trades
-  'catalogue.list': call('vault', nothing, z.array(listedView)),
-  'catalogue.own': call('vault', datasetRef, listingView.nullable()),
-  /** Returns a preview of the dataset's catalogue entry. */
-  'catalogue.proposal': call('vault', datasetRef, listingView),
-  'catalogue.add': call('vault', datasetRef.extend({ title: line(1000), keywords: z.array(line(2000)).max(1000) }), done),
-  'catalogue.remove': call('vault', datasetRef, done),
-  'terms.attached': call('vault', datasetRef, termsOfUseView),
-  'terms.attach': call('vault', datasetRef.extend({ text: z.string().nullable() }), done),
-  'terms.text': call('vault', z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
-  'market.requests': call('vault', nothing, z.array(pastRequestView)),
-  'market.pastTrades': call('vault', z.strictObject({ owner: address }), pastTradesView),
-  'market.stated': call('vault', offerRef, statedView.extend({ described: id32.exactOptional() })),
-  'market.origin': call('vault', offerRef, originView),
-
-  // History, people and identity
-  'activity.list': call('vault', nothing, z.array(activityView)),
-  'activity.export': task('vault', nothing, z.strictObject({ path: z.string().max(4096).nullable() })),
-  'person.list': call('vault', nothing, z.array(personView)),
-  'person.name': call('vault', z.strictObject({ address, name: line(80).trim() }), done),
-  'outbox.list': call('vault', nothing, z.array(outboxView)),
-  'identity.get': call('vault', nothing, identityView),
-  'identity.apply': task(
-    'vault',
-    z.strictObject({
-      realName: line(200).trim().min(1),
-      contact: line(300).trim().min(1),
-      roles: z.array(roleName).min(1),
-    }),
-    identityView,
-  ),
-  'identity.enrol': task('vault', z.strictObject({ count: z.int().min(1).max(enrolmentBatchMax) }), identityView),
-  'identity.withdraw': task('vault', z.strictObject({ pseudonymIndex: z.int().min(0), to: address }), final, false),
-  'network.status': call('vault', nothing, networkStatusView),
-  'network.dismissWarning': call('vault', z.strictObject({ company: line(80) }), done),
-  /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
-  'network.checkKeys': call('vault', nothing, done),
-  /**
-   * `mine` has the codes (short hashes) of this profile's contributions.
-   * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
-   */
-  'ceremony.get': call('vault', nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
-  'ceremony.contribute': task('vault', z.strictObject({ name }), contributorView.extend({ isRehearsal: z.boolean() })),
 
   // Operating a network
   'ownNetwork.create': task(
@@ -462,12 +361,12 @@ export const contract = {
       outcome: z.enum(['approve', 'refuse', 'revoke']),
       reason: z.string().max(500),
       /** The coins that an approved member receives after enrolling. This field is ignored unless `outcome` is `approve`. */
-      startingCoins: amount.exactOptional(),
+      startingCoins: wei.exactOptional(),
     }),
     applicationView,
     false,
   ),
-  'ownNetwork.fund': task('operator', z.strictObject({ networkId: localId, address, amount }), done, false),
+  'ownNetwork.fund': task('operator', z.strictObject({ networkId: localId, address, amount: wei }), done, false),
   'ownNetwork.file': call('main', networkRef, networkFileView),
   'ownNetwork.settlement': call(
     'operator',
@@ -567,22 +466,7 @@ export const events = {
   'task.progress': z.strictObject({ id: localId, progress: progressView }),
   /** Data of the active profile or of a local network has changed. `topics` names the kinds of data that the window must reload. */
   'data.changed': z.strictObject({
-    topics: z.array(
-      z.enum([
-        'datasets',
-        'requirements',
-        'offers',
-        'received',
-        'catalogue',
-        'activity',
-        'people',
-        'identity',
-        'network',
-        'outbox',
-        'operator',
-        'ceremony',
-      ]),
-    ),
+    topics: z.array(topicName),
   }),
   /**
    * Asks the window to show an item. If the user clicked a notification, the window waits until `profile` is active.
@@ -631,7 +515,3 @@ export const secretContract = {
   /** Submits the typed text, or null to cancel. If the returned `problem` is null, the main process closes the window. */
   'secret.give': call('main', z.strictObject({ text: z.string().max(1024).nullable() }), z.strictObject({ problem: said.nullable() })),
 } as const satisfies Record<string, Channel>;
-
-/** The result of a call: a value or an error. */
-export type Answer<Value> =
-  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: import('./views.ts').ErrorView };

@@ -3,8 +3,8 @@
  * `texts/de.json` has the German text for every sentence template.
  */
 import { type Said, type Speech, spoken } from '../core/base/sentence.ts';
+import { type Language, languageName } from '../core/operations/shapes.ts';
 import german from './texts/de.json' with { type: 'json' };
-import { type Language, languageName } from './views.ts';
 
 /** Re-exported for the renderer. */
 export { english, type Said, say } from '../core/base/sentence.ts';

@@ -8,11 +8,11 @@ import { withFiles } from './input-files.ts';
 import { addResult, print, printFields } from './output.ts';
 import { findPreset, presetHint } from './preset-actions.ts';
 import { type AnswerOptions, answersIn, readingLines, readingView } from './reading-answers.ts';
-import type { TableOptions } from './selling-actions.ts';
+import type { TableOptions } from './table-actions.ts';
 import { trading } from './trade-words.ts';
 import { type HomeOptions, withDocuments, withParticipant } from './unlock.ts';
 
-const version2 = () => import('./selling-actions.ts');
+const version2 = () => import('./table-actions.ts');
 
 interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
   readonly home?: string;

@@ -11,7 +11,7 @@ import { byVersion, notNeeded, trading } from './trade-words.ts';
 import { command, turnOf } from './turns.ts';
 import type { HomeOptions } from './unlock.ts';
 
-const version2 = () => import('./buying-actions.ts');
+const version2 = () => import('./request-actions.ts');
 
 /** Options that describe a requirement for one column. */
 interface RequirementOptions {
@@ -93,10 +93,15 @@ export async function listOffers(requestId: string, options: HomeOptions): Promi
       print(`  ${turnOf(offer, String(offer.offerId), 'consumer', options.home)}`);
     }
   };
-  await byVersion(options, first, async (participant) => (await version2()).listOffers(participant, requestId, options.home), {
-    kind: 'requirement',
-    id: requestId,
-  });
+  await byVersion(
+    options,
+    first,
+    async (participant) => (await import('./buying-actions.ts')).listOffers(participant, requestId, options.home),
+    {
+      kind: 'requirement',
+      id: requestId,
+    },
+  );
 }
 
 /** Reports that a request needs no funding. The command exists so that older scripts keep working. */

@@ -5,6 +5,8 @@ import { isAppError } from '../base/app-error.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Participant, ParticipantConfig } from '../services/member/home/participant.ts';
+import type { MemberHost } from '../services/member/member.ts';
+import type { Call } from '../services/member/program.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
@@ -49,20 +51,30 @@ export async function withDocuments<Result>(options: HomeOptions, work: (documen
   }
 }
 
+/** Lets `work` call the operations of the home's program. */
+export function withMember<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
+  return withParticipant(options, (_, call) => work(call));
+}
+
 /** Opens the home, runs `work`, and always closes the home. */
-export async function withParticipant<Result>(options: HomeOptions, work: (participant: Participant) => Promise<Result>): Promise<Result> {
+export async function withParticipant<Result>(
+  options: HomeOptions,
+  work: (participant: Participant, call: Call) => Promise<Result>,
+): Promise<Result> {
   const { openParticipant } = await import('../services/member/home/participant-home.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
   const participant = await withCurrentNetwork(await openParticipant(config), config);
+  const host: MemberHost = { tell: () => undefined, log: warn, translate: english };
+  const program = await (await import('../services/member/program.ts')).openProgram(participant, host);
   try {
     const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
     if (await isDroppedFromKeys(participant))
       warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
     await participant.reportPseudonyms();
-    return await work(participant);
+    return await work(participant, program.call);
   } finally {
-    await participant.close();
+    await program.close();
   }
 }
 

@@ -6,8 +6,8 @@
 import { rm } from 'node:fs/promises';
 import { basename, extname, join } from 'node:path';
 import { clearInterruptedRestores } from '../../core/adapters/home/interrupted-restores.ts';
+import type { Handlers } from '../../core/services/hosting/link.ts';
 import type { ResponseOf, SecretPurpose } from '../ipc-contract.ts';
-import type { Handlers } from '../link.ts';
 import type { CallContext } from './call-routing.ts';
 import type { Installation } from './installation.ts';
 import { networkOf, readNetworkText } from './network-files.ts';

@@ -10,10 +10,11 @@ import { AppError } from '../../core/base/app-error.ts';
 import { type Sentence, say } from '../../core/base/sentence.ts';
 import { plainFileName } from '../../core/base/visible-text.ts';
 import { isNamedAsData } from '../../core/dataset/import/formats/file-names.ts';
+import type { AboutView, Answer } from '../../core/operations/shapes.ts';
+import { answerOf } from '../../core/services/hosting/link.ts';
 import { sideOfStep, type TradeStep } from '../../core/version-1/market.ts';
-import { type Answer, type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
-import { answerOf } from '../link.ts';
-import type { AboutView, FileView } from '../views.ts';
+import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../ipc-contract.ts';
+import type { FileView } from '../views.ts';
 import type { TaskRun, Tasks } from './tasks.ts';
 
 /** Lets a handler in the main process notice that its call was cancelled, and report progress. */

@@ -4,7 +4,8 @@
  */
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
-import { type AboutView, type InvitationView, id32, line, offerIdText, type RoleName } from '../views.ts';
+import { type AboutView, id32, line, offerIdText, type RoleName } from '../../core/operations/shapes.ts';
+import type { InvitationView } from '../views.ts';
 import { linkLengthMax, linkScheme } from './link-scheme.ts';
 
 const network = z.strictObject({

@@ -7,8 +7,9 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { z } from 'zod';
 import { assert } from '../../core/base/assert.ts';
+import { localId } from '../../core/operations/shapes.ts';
 import { contract } from '../ipc-contract.ts';
-import { joinedValidatorView, localId, ownNetworkView, profileView, settingsView } from '../views.ts';
+import { joinedValidatorView, ownNetworkView, profileView, settingsView } from '../views.ts';
 
 const sealedText = z.base64().max(16_384);
 const keychainRecord = z.discriminatedUnion('mode', [

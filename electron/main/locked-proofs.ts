@@ -4,7 +4,7 @@
  * The data process is stopped after the last proof.
  */
 import { english } from '../../core/base/sentence.ts';
-import { viewOfError } from '../link.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
 import type { Services } from './supervisor.ts';
 
 /** How long locking waits for the vaults to hand over their proofs. */

@@ -46,7 +46,7 @@ function leave(): void {
 }
 
 async function failToStart(error: unknown): Promise<void> {
-  const { viewOfError } = await import('../link.ts');
+  const { viewOfError } = await import('../../core/services/hosting/link.ts');
   const { chosenLanguage, inLanguage } = await import('../language.ts');
   const { say } = await import('../../core/base/sentence.ts');
   const { code, what, consequence, remedy } = viewOfError(error);

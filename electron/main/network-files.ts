@@ -59,7 +59,7 @@ export async function viewOfNetworkFile(text: string): Promise<ResponseOf<'file.
     proxies: network.proxies.length,
     threshold: network.threshold,
     templates: network.templates,
-    trust: (await import('../trust-view.ts')).trustOf(network),
+    trust: (await import('../../core/services/network/trust-view.ts')).trustOf(network),
     reach: reachOf(network),
   };
 }

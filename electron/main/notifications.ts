@@ -2,7 +2,7 @@
 import { Notification } from 'electron';
 import { z } from 'zod';
 import type { Said } from '../../core/base/sentence.ts';
-import { type AboutView, aboutView, said } from '../views.ts';
+import { type AboutView, aboutView, said } from '../../core/operations/shapes.ts';
 
 /** The schema of the notifications that a vault (the process with a profile's keys) sends to the main process. */
 const noticeShape = z.strictObject({

@@ -3,7 +3,7 @@
  * only while the frame shows the expected page.
  */
 import { type BrowserWindow, type IpcMainInvokeEvent, ipcMain } from 'electron';
-import type { Answer } from '../ipc-contract.ts';
+import type { Answer } from '../../core/operations/shapes.ts';
 import { isOwnPage } from './app-protocol.ts';
 
 /** Describes one kind of window: its page, the currently open window, and the handler for that window's calls. */
@@ -18,7 +18,7 @@ export function answerWindow(ipcChannel: 'call' | 'secret', calls: () => WindowC
   ipcMain.handle(ipcChannel, async (event, channel: unknown, value: unknown): Promise<Answer<unknown>> => {
     const { page, window, perform } = await calls();
     if (isFrom(event, page, window())) return perform(channel, value, String(event.sender.id));
-    const { viewOfError } = await import('../link.ts'); // loaded on demand to keep the start fast
+    const { viewOfError } = await import('../../core/services/hosting/link.ts'); // loaded on demand to keep the start fast
     return { ok: false, error: viewOfError(new TypeError('a call from an unknown sender')) };
   });
 }

@@ -6,8 +6,9 @@
 import { BrowserWindow, session } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import type { Said } from '../../core/base/sentence.ts';
-import { type Answer, type SecretPurpose, secretContract, secretPurpose } from '../ipc-contract.ts';
-import { answerOf } from '../link.ts';
+import type { Answer } from '../../core/operations/shapes.ts';
+import { answerOf } from '../../core/services/hosting/link.ts';
+import { type SecretPurpose, secretContract, secretPurpose } from '../ipc-contract.ts';
 import type { SettingsView } from '../views.ts';
 import { pageUrl, serveApp } from './app-protocol.ts';
 import { applySessionRules } from './content-rules.ts';

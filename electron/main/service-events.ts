@@ -1,7 +1,7 @@
 /** Handles events from services: task progress, notifications and data changes. */
 import { type Said, say } from '../../core/base/sentence.ts';
+import type { AboutView } from '../../core/operations/shapes.ts';
 import { events } from '../ipc-contract.ts';
-import type { AboutView } from '../views.ts';
 import type { Installation } from './installation.ts';
 import { showNotice } from './notifications.ts';
 import { vaultId } from './profiles.ts';

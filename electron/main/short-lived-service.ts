@@ -2,7 +2,7 @@
 import { utilityProcess } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import { type Handlers, Link, type Port } from '../link.ts';
+import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
 import { serviceWords } from '../service-words.ts';
 import { serviceProgram } from './places.ts';
 import { environment, utilityProcesses } from './service-forks.ts';

@@ -5,9 +5,10 @@
  */
 import { AppError, isAppError } from '../../core/base/app-error.ts';
 import { english, say, sentenceOf } from '../../core/base/sentence.ts';
-import { type Handlers, Link, type Port, viewOfError } from '../link.ts';
+import { type ErrorView, errorView } from '../../core/operations/shapes.ts';
+import { type Handlers, Link, type Port, viewOfError } from '../../core/services/hosting/link.ts';
 import { serviceWords } from '../service-words.ts';
-import { type ErrorView, errorView, type ServiceKind, type ServiceView } from '../views.ts';
+import type { ServiceKind, ServiceView } from '../views.ts';
 import type { ServiceLogs } from './service-logs.ts';
 
 export interface ServiceProcess extends Port {

@@ -4,9 +4,9 @@
  */
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
+import { type AboutView, type ProgressView, progressView, type TaskView, taskView } from '../../core/operations/shapes.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
 import { type ChannelName, contract } from '../ipc-contract.ts';
-import { viewOfError } from '../link.ts';
-import { type AboutView, type ProgressView, progressView, type TaskView, taskView } from '../views.ts';
 
 /** If there are more tasks than this, the oldest finished tasks are dropped. */
 const tasksMax = 200;

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { app } from 'electron';
 import { AppError } from '../../core/base/app-error.ts';
 import { english } from '../../core/base/sentence.ts';
-import { viewOfError } from '../link.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
 
 /** The delay of the first check, and the interval between checks. */
 const firstLookMs = 30_000;

@@ -7,8 +7,8 @@ import { kindOfBackup } from '../../core/adapters/home/backup-manifest.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
 import { openForBackup, readBackupManifest, rehearseBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
+import type { CallContext } from '../../core/services/hosting/link.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
-import type { CallContext } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { runService } from './service-process.ts';
 

@@ -2,9 +2,9 @@
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
+import { viewOfError } from '../../core/services/hosting/link.ts';
 import { type Running, readServiceDescription, type ServiceName, startService } from '../../core/services/hosting/service-home.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
-import { viewOfError } from '../link.ts';
 import { serviceWords } from '../service-words.ts';
 import { runService, type StartedService, type Surroundings } from './service-process.ts';
 

@@ -6,7 +6,7 @@ import { runProxyScriptsWith } from '../../core/adapters/http/connection/web-pro
 import { keepMemoryOutOfCoreFiles } from '../../core/adapters/system/core-files.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
-import { type Handlers, Link, type Port } from '../link.ts';
+import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
 import { serviceWords } from '../service-words.ts';
 
 /** A service's connections to the main process and to other services of the app. Those other services are called its peers. */

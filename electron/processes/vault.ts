@@ -1,5 +1,5 @@
 /** Entry point of a vault, the process that holds one unlocked profile's keys. */
 import { runService } from './service-process.ts';
-import { startVault } from './vault-service.ts';
+import { startVault } from './vault/service.ts';
 
 runService(startVault);

@@ -15,6 +15,7 @@ import {
 } from '@tanstack/react-query';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { z } from 'zod';
+import { type ErrorView, errorView, type ProgressView, type TaskView } from '../../core/operations/shapes.ts';
 import {
   type ChannelName,
   contract,
@@ -25,7 +26,7 @@ import {
   type ResponseOf,
 } from '../../electron/ipc-contract.ts';
 import { english, say } from '../../electron/language.ts';
-import { type ErrorView, errorView, type FileView, fileView, type ProgressView, type TaskView } from '../../electron/views.ts';
+import { type FileView, fileView } from '../../electron/views.ts';
 
 // By default, zod uses `eval` for speed. Turn that off, because the content security policy forbids `eval`.
 z.config({ jitless: true });

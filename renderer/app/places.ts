@@ -1,5 +1,5 @@
 /** Maps datasets, requests, offers and other items to routes. Code outside the renderer does not know the routes. */
-import type { AboutView } from '../../electron/views.ts';
+import type { AboutView } from '../../core/operations/shapes.ts';
 
 /** Returns the route of the screen that shows an item. Owners and buyers have different screens. */
 export function routeOf({ kind, id, side }: AboutView): string {

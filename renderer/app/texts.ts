@@ -3,9 +3,9 @@
 import i18next, { type TFunction } from 'i18next';
 import { createContext, useCallback, useContext } from 'react';
 import { initReactI18next, useTranslation } from 'react-i18next';
+import type { Language } from '../../core/operations/shapes.ts';
 import type { Said } from '../../electron/language.ts';
 import { inLanguage } from '../../electron/language.ts';
-import type { Language } from '../../electron/views.ts';
 import { isolated } from '../model/isolated.ts';
 
 const files = import.meta.glob<Record<string, string>>('../texts/*/*.json', { eager: true, import: 'default' });

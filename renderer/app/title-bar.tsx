@@ -2,7 +2,7 @@
 import { ChevronsUpDown, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
-import type { NetworkStatusView } from '../../electron/views.ts';
+import type { NetworkStatusView } from '../../core/operations/network.ts';
 import { useAction, useCall } from '../api/client.ts';
 import { classNames, IconButton, Identicon, Menu, Tooltip, toastError } from '../ui/index.ts';
 import { operatorPath } from './routes.tsx';

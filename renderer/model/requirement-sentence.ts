@@ -1,10 +1,10 @@
 /** Formats a request's conditions as a sentence: "Every Pressure (bar) between 0 and 3.5, at least 1,000 rows, ...". */
 
 import { unitForPeople } from '../../core/dataset/units/for-people.ts';
+import type { RequirementWordsView } from '../../core/operations/requests.ts';
 import { boundInUnit } from '../../core/proofs/conditions/in-unit.ts';
 import type { TriedClaim } from '../../core/proofs/conditions/trial.ts';
 import { boundOf } from '../../core/proofs/conditions/words.ts';
-import type { RequirementWordsView } from '../../electron/views.ts';
 import { columnName } from './column-name.ts';
 import { localDecimal, localDuration, localInteger, utcDay, utcTime } from './figures.ts';
 

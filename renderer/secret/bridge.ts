@@ -3,9 +3,9 @@
  * The user's input goes straight to the main process. This file never stores, logs or caches the input.
  */
 import { z } from 'zod';
+import { said } from '../../core/operations/shapes.ts';
 import { secretContract } from '../../electron/ipc-contract.ts';
 import { english, type Said } from '../../electron/language.ts';
-import { said } from '../../electron/views.ts';
 
 declare global {
   interface Window {

@@ -1,7 +1,7 @@
 /** Formats numbers, amounts, times and hashes for display. */
 import { formatCoins as coinsOf } from '../../core/base/coins.ts';
+import type { Language } from '../../core/operations/shapes.ts';
 import { localeOf } from '../../electron/language.ts';
-import type { Language } from '../../electron/views.ts';
 import { localDecimal } from '../model/figures.ts';
 
 /** Formats an amount in wei as coins, without trailing zeros. */

@@ -4,7 +4,7 @@ import { toSvg } from 'jdenticon';
 import { Check, Copy } from 'lucide-react';
 import { type ReactNode, useEffect, useMemo, useState } from 'react';
 import { Button as AriaButton, VisuallyHidden } from 'react-aria-components';
-import type { RoleName } from '../../electron/views.ts';
+import type { RoleName } from '../../core/operations/shapes.ts';
 import { call, useCall } from '../api/client.ts';
 import { useLanguage, useTexts } from '../app/texts.ts';
 import { formatBytes, formatCoins, formatCount, formatDistance, formatTime, shortHex } from './format.ts';

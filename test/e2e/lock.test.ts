@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { RequirementWordsView } from '../../core/operations/requests.ts';
 import type { ChannelName, RequestOf } from '../../electron/ipc-contract.ts';
-import type { RequirementWordsView, ServiceKind } from '../../electron/views.ts';
+import type { ServiceKind } from '../../electron/views.ts';
 import { launch, picture, type RunningApp } from './app.ts';
 import { killService, pidsOf } from './app-processes.ts';
 import { ask, until } from './bridge.ts';

@@ -8,14 +8,14 @@ import { join } from 'node:path';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
+import type { RequirementWordsView } from '../../core/operations/requests.ts';
+import { type Handlers, Link, type Port } from '../../core/services/hosting/link.ts';
+import type { Notice } from '../../core/services/member/member.ts';
 import { type ChannelName, contract, type RequestOf, type ResponseOf } from '../../electron/ipc-contract.ts';
-import { type Handlers, Link, type Port } from '../../electron/link.ts';
 import { startData } from '../../electron/processes/data/service.ts';
 import { startProver } from '../../electron/processes/prover-service.ts';
 import type { StartedService } from '../../electron/processes/service-process.ts';
-import type { Notice } from '../../electron/processes/vault-notices.ts';
-import { startVault } from '../../electron/processes/vault-service.ts';
-import type { RequirementWordsView } from '../../electron/views.ts';
+import { startVault } from '../../electron/processes/vault/service.ts';
 import { type Service, serve, vouchsafe } from '../kit/command-line.ts';
 import { createStoryNetwork, storyServices, writeSampleRows } from '../kit/story-network.ts';
 

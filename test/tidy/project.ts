@@ -16,8 +16,9 @@ export const layers = [
   { folder: 'sharing', layer: 4 },
   { folder: 'adapters', layer: 5 },
   { folder: 'version-1', layer: 6 },
-  { folder: 'services', layer: 7 },
-  { folder: 'cli', layer: 8 },
+  { folder: 'operations', layer: 7 },
+  { folder: 'services', layer: 8 },
+  { folder: 'cli', layer: 9 },
 ] as const;
 
 /** The top-level source folders. */

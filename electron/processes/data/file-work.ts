@@ -4,11 +4,11 @@
  * In the data process, parsing rejects malformed paths and ids before any file is touched.
  */
 import { z } from 'zod';
+import { offerIdText, path } from '../../../core/operations/shapes.ts';
 import { hexOfLength } from '../../../core/sharing/enrolment.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
 import type { FirstWorkshop } from '../../../core/version-1/dataset-work.ts';
-import { offerIdText } from '../../views.ts';
-import { bytes, label, path } from './work-shapes.ts';
+import { bytes, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);
 const address = hexOfLength(20);

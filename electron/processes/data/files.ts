@@ -11,8 +11,8 @@ import { crashed, type JobRunner } from '../../../core/adapters/proving/prover.t
 import { isAppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import type { FieldHash } from '../../../core/dataset/field.ts';
+import type { CallContext, Handlers, Link } from '../../../core/services/hosting/link.ts';
 import { FirstDatasets } from '../../../core/version-1/dataset-files.ts';
-import type { CallContext, Handlers, Link } from '../../link.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
 import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';

@@ -3,6 +3,8 @@
  * original file.
  */
 
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import { clipped, columnView } from '../../../core/services/member/answers/column-view.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
 import { readStored, storedValues, viewOf } from '../../../core/version-1/canonical-column.ts';
 import { formatStored } from '../../../core/version-1/cell.ts';
@@ -11,8 +13,6 @@ import { CsvRowIndex } from '../../../core/version-1/csv-row-index.ts';
 import { DatasetFolder } from '../../../core/version-1/dataset-folder.ts';
 import { type PromisedColumn, promisedColumns } from '../../../core/version-1/schema.ts';
 import { storedOffset } from '../../../core/version-1/stored-integer.ts';
-import type { ColumnView } from '../../views.ts';
-import { clipped, columnView } from '../data-columns.ts';
 import type { OpenCells } from './table.ts';
 
 /** The maximum length of a cell's text in the table view. */

@@ -12,8 +12,9 @@ import { topicsOf } from '../../../core/dataset/import/doubts.ts';
 import { type PreviewRow, previewOf } from '../../../core/dataset/import/preview.ts';
 import type { ColumnReading, ColumnRecipe, Reading } from '../../../core/dataset/import/reading.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import { type InspectionView, titleLengthMax, unitLengthMax } from '../../views.ts';
-import { clipped } from '../data-columns.ts';
+import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
+import { clipped } from '../../../core/services/member/answers/column-view.ts';
+import type { InspectionView } from '../../views.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

@@ -7,11 +7,11 @@ import { proveAhead } from '../../../core/adapters/datasets/readings-ahead.ts';
 import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
 import type { FieldHash } from '../../../core/dataset/field.ts';
+import { path } from '../../../core/operations/shapes.ts';
+import type { Handlers, Link } from '../../../core/services/hosting/link.ts';
 import { hexOfLength } from '../../../core/sharing/enrolment.ts';
-import type { Handlers, Link } from '../../link.ts';
 import { artifact } from './file-work.ts';
 import { linkRunner } from './files.ts';
-import { path } from './work-shapes.ts';
 
 const requestShape = z.strictObject({
   home: path,

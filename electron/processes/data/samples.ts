@@ -4,13 +4,13 @@ import { inspectTable } from '../../../core/adapters/import/inspect.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { say } from '../../../core/base/sentence.ts';
 import { tableOf } from '../../../core/dataset/import/rows/filled-table.ts';
+import type { DryRunView } from '../../../core/operations/requests.ts';
+import { path } from '../../../core/operations/shapes.ts';
 import { sampleColumns, trySample } from '../../../core/proofs/conditions/sample-trial.ts';
 import type { KnownColumn } from '../../../core/proofs/conditions/trial.ts';
+import { trialView } from '../../../core/services/member/answers/trial-view.ts';
 import { contract } from '../../ipc-contract.ts';
-import type { DryRunView } from '../../views.ts';
 import { SAMPLES_MAX } from '../../views.ts';
-import { trialView } from '../trial-view.ts';
-import { path } from './work-shapes.ts';
 
 /** The maximum number of cells in a sample file. The whole sample is held in memory during the check. */
 const CELLS_MAX = 5_000_000;

@@ -6,9 +6,11 @@ import { datasetPaths } from '../../../core/adapters/datasets/home-folders.ts';
 import { inspectTable } from '../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
+import type { ProgressView } from '../../../core/operations/shapes.ts';
+import { morePaths, path } from '../../../core/operations/shapes.ts';
+import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
 import { contract } from '../../ipc-contract.ts';
-import type { CallContext, Handlers } from '../../link.ts';
-import type { ProgressView, TablePlace } from '../../views.ts';
+import type { TablePlace } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { FileWorker } from './files.ts';
 import { inspectionOf } from './inspection.ts';
@@ -16,7 +18,6 @@ import { ProgressPace } from './pace.ts';
 import { ReadingsLeft } from './readings-left.ts';
 import { sampleTrials } from './samples.ts';
 import { DataTable } from './table.ts';
-import { morePaths, path } from './work-shapes.ts';
 
 /**
  * The schemas of the requests that come from a window through the main process.

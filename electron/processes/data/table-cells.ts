@@ -4,8 +4,8 @@ import { readTableDocument, tablePaths } from '../../../core/adapters/datasets/t
 import { BLOCK_ROWS } from '../../../core/dataset/table/constants.ts';
 import { cellText } from '../../../core/dataset/table/csv.ts';
 import { type Column, EMPTY } from '../../../core/dataset/table/table.ts';
-import type { ColumnView } from '../../views.ts';
-import { clipped, tableColumnView } from '../data-columns.ts';
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import { clipped, tableColumnView } from '../../../core/services/member/answers/column-view.ts';
 import { CELL_LENGTH_MAX } from './first-cells.ts';
 import type { OpenCells } from './table.ts';
 

@@ -2,9 +2,9 @@
 import { holdsTable } from '../../../core/adapters/datasets/table-folder.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { type Statistics, statisticsOf } from '../../../core/dataset/table/statistics.ts';
+import type { ColumnView } from '../../../core/operations/datasets.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
 import type { ResponseOf } from '../../ipc-contract.ts';
-import type { ColumnView } from '../../views.ts';
 import { FirstCells } from './first-cells.ts';
 import { TableCells } from './table-cells.ts';
 

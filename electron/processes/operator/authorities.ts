@@ -8,17 +8,17 @@ import { cardAt } from '../../../core/services/authority/cards.ts';
 import { addressOf, createAuthorityHome, hasJoined } from '../../../core/services/authority/home.ts';
 import { ownNodeOf, setOwnNode } from '../../../core/services/authority/own-node.ts';
 import { knownBackups } from '../../../core/services/authority/pkg/backups.ts';
+import { ceremonyWatch } from '../../../core/services/ceremony/call-watch.ts';
 import { findCeremony } from '../../../core/services/ceremony/hosts.ts';
 import type { CeremonyOperator } from '../../../core/services/ceremony/operator.ts';
+import type { CallContext } from '../../../core/services/hosting/link.ts';
 import { networkIn } from '../../../core/services/network/renewal.ts';
 import { changeAuthorities, completeChange } from '../../../core/services/operator/changes/authorities.ts';
 import { needsSplit, splitPkg } from '../../../core/services/operator/changes/pkg-split.ts';
 import { surveyAuthorities } from '../../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../../core/services/operator/operator.ts';
 import type { RequestOf } from '../../ipc-contract.ts';
-import type { CallContext } from '../../link.ts';
 import type { AuthoritiesView } from '../../views.ts';
-import { ceremonyWatch } from '../ceremony-watch.ts';
 import { type Operating, retried } from './context.ts';
 
 /** Returns the handlers for the company's own authority. They also work before the authority has joined a network. */

@@ -1,10 +1,11 @@
 /** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
 
+import { secondsMax } from '../../../core/operations/shapes.ts';
 import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
 import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
 import type { Network, NetworkProxy } from '../../../core/sharing/network-file.ts';
 import { everyProxy, firstProxies } from '../../../core/sharing/network-proxies.ts';
-import { type ProxyStorageView, secondsMax } from '../../views.ts';
+import type { ProxyStorageView } from '../../views.ts';
 import type { Surroundings } from '../service-process.ts';
 
 /** A node counts as unreachable if it has not answered within this time. */

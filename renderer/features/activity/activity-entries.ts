@@ -1,5 +1,5 @@
 /** Turns chain events into searchable timeline entries. Consecutive proof events of one offer become a single entry. */
-import type { ActivityView } from '../../../electron/views.ts';
+import type { ActivityView } from '../../../core/operations/history.ts';
 
 /** The categories of events. The user can filter the history by these categories. */
 export const activityKinds = ['requirement', 'offer', 'trade', 'data', 'money', 'identity'] as const;

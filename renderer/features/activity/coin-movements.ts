@@ -1,6 +1,8 @@
 /** Computes the coins that a profile pays, locks or receives in each step of a trade. The rules are in docs/trade.md, "States". */
+
+import type { ActivityView } from '../../../core/operations/history.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { saleStates } from '../../../core/sharing/trade/market.ts';
-import type { ActivityView, OfferView } from '../../../electron/views.ts';
 
 type Trade = Pick<OfferView, 'side' | 'price' | 'deposit' | 'chainState'>;
 type Step = Pick<ActivityView, 'event' | 'fields'>;

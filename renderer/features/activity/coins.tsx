@@ -1,5 +1,5 @@
 /** Shows a profile's balance, and describes how each event changed the balance. */
-import type { ActivityView } from '../../../electron/views.ts';
+import type { ActivityView } from '../../../core/operations/history.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Amount, Figures, formatCoins, usePersonName } from '../../ui/index.ts';

@@ -2,7 +2,7 @@
 
 import { Banknote, Database, FileDown, FileSearch, Handshake, History, IdCard, ListChecks } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import type { ActivityView } from '../../../electron/views.ts';
+import type { ActivityView } from '../../../core/operations/history.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {

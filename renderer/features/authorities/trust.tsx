@@ -3,7 +3,7 @@
  * Also warns about companies whose authorities have misbehaved.
  */
 
-import type { TrustView } from '../../../electron/views.ts';
+import type { TrustView } from '../../../core/operations/network.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { Button, formatTime, Notice, Stack, Text, toastError } from '../../ui/index.ts';

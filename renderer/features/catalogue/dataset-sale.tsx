@@ -1,5 +1,5 @@
 /** The tab in which an owner sets a dataset's terms of use and catalogue entry. */
-import type { DatasetView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { Stack } from '../../ui/index.ts';
 import { DatasetListing } from './dataset-listing.tsx';
 import { DatasetTerms } from './dataset-terms.tsx';

@@ -2,7 +2,7 @@
 import { BookOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import type { ListedView } from '../../../electron/views.ts';
+import type { ListedView } from '../../../core/operations/catalogue.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

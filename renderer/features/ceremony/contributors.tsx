@@ -1,7 +1,7 @@
 /** Shows who contributed to a network's proving keys. */
 
 import { useQuery } from '@tanstack/react-query';
-import type { ContributorView } from '../../../electron/views.ts';
+import type { ContributorView } from '../../../core/operations/network.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Badge, ErrorPanel, ProgressBar, Row, Text } from '../../ui/index.ts';

@@ -1,7 +1,8 @@
 /** The operator's controls for a ceremony: begin, finish and cancel. */
 
 import { useState } from 'react';
-import type { CeremonyView, FileView } from '../../../electron/views.ts';
+import type { CeremonyView } from '../../../core/operations/network.ts';
+import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, ConfirmDialog, DropZone, Query, RadioCards, Row, Section, Stack, TaskProgress, Text } from '../../ui/index.ts';

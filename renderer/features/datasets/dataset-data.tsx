@@ -1,7 +1,8 @@
 /** Shows the rows of a dataset. Rows are loaded as they scroll into view. */
 import { useCallback, useMemo } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import type { DatasetView, TablePlace } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { TablePlace } from '../../../electron/views.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { PagedTable } from '../../ui/index.ts';

@@ -2,7 +2,7 @@
 import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { DatasetView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {

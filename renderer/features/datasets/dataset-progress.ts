@@ -1,6 +1,7 @@
 /** Computes the progress of recording a dataset on the chain, and determines what the user can do next. */
+
+import { type DatasetView, datasetStateName } from '../../../core/operations/datasets.ts';
 import { passingErrors } from '../../../core/sharing/service-ports.ts';
-import { type DatasetView, datasetStateName } from '../../../electron/views.ts';
 
 /** The states that a dataset passes through, in order. */
 export const datasetStates = datasetStateName.options;

@@ -1,8 +1,8 @@
 /** The overview tab of a dataset: the chart of one column, its statistics, and the gaps between readings. */
 
 import { useMemo, useState } from 'react';
+import type { ColumnView, DatasetView } from '../../../core/operations/datasets.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { ColumnView, DatasetView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

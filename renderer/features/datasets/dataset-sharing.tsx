@@ -1,7 +1,8 @@
 /** Lists the offers that the owner has made for a dataset. */
 import { Handshake } from 'lucide-react';
 import { useLocation } from 'wouter';
-import type { DatasetView, OfferView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge } from '../../ui/index.ts';

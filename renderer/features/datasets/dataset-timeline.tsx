@@ -1,6 +1,6 @@
 /** Shows the chain events of a dataset. */
 import { History } from 'lucide-react';
-import type { DatasetView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Query } from '../../ui/index.ts';

@@ -3,7 +3,7 @@
 import type { TFunction } from 'i18next';
 import { Sparkles } from 'lucide-react';
 import { useLocation } from 'wouter';
-import type { DatasetView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Section, Stack, toast } from '../../ui/index.ts';

@@ -3,7 +3,8 @@
 import { startTransition, useEffect, useRef, useState } from 'react';
 import { placeAnswers, type ReadingAnswers, withAnswer, withExpectedUnits } from '../../../core/dataset/import/answers.ts';
 import { type Preset, presetFor } from '../../../core/dataset/import/preset.ts';
-import type { DatasetView, FileView, InspectionView } from '../../../electron/views.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
+import type { FileView, InspectionView } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ErrorPanel, Stack, TaskProgress } from '../../ui/index.ts';

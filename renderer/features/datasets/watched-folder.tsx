@@ -4,7 +4,8 @@
  */
 import { FolderSync } from 'lucide-react';
 import { Link } from 'wouter';
-import type { FileView, WatchedFolderView } from '../../../electron/views.ts';
+import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
+import type { FileView } from '../../../electron/views.ts';
 import { CallError, useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';

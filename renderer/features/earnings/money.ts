@@ -1,5 +1,6 @@
 /** Computes a profile's balance and groups the profile's payments by month. */
-import type { IdentityView, PaymentView } from '../../../electron/views.ts';
+import type { IdentityView } from '../../../core/operations/identity.ts';
+import type { PaymentView } from '../../../core/operations/offers.ts';
 
 /**
  * Returns the total balance of the pseudonyms in wei, or null while the network is offline.

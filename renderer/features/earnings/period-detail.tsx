@@ -1,6 +1,6 @@
 /** Lists the sales of one month or year. The user can save the list as an account statement. */
 import { useLocation } from 'wouter';
-import type { PaymentView } from '../../../electron/views.ts';
+import type { PaymentView } from '../../../core/operations/offers.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {

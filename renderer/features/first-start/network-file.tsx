@@ -4,8 +4,9 @@
  */
 
 import { useState } from 'react';
+import type { TrustView } from '../../../core/operations/network.ts';
 import { signerCode } from '../../../core/sharing/signer-code.ts';
-import type { FileView, InvitationView, TrustView } from '../../../electron/views.ts';
+import type { FileView, InvitationView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useInvitation } from '../../app/links.tsx';
 import { useTexts } from '../../app/texts.ts';

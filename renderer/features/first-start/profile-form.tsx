@@ -4,8 +4,8 @@
  */
 import { Database, FileSearch } from 'lucide-react';
 import { type SubmitEvent, useState } from 'react';
+import type { RoleName } from '../../../core/operations/shapes.ts';
 import type { RequestOf } from '../../../electron/ipc-contract.ts';
-import type { RoleName } from '../../../electron/views.ts';
 import { useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Button, Card, Checkbox, ErrorPanel, Notice, Row, Stack, Text, TextField } from '../../ui/index.ts';

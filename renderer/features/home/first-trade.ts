@@ -2,7 +2,9 @@
  * Computes a profile's progress through the five steps of a first trade.
  * The progress is derived from the profile's trades and is not stored.
  */
-import { type ProfileView, type RoleName, sampleNetworkName } from '../../../electron/views.ts';
+
+import type { RoleName } from '../../../core/operations/shapes.ts';
+import { type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
 import { isOver, stagesOf } from '../my-offers/offer-turn.ts';
 import { matchingRequests } from '../open-requests/matching.ts';
 import type { UnderWay } from './waiting.ts';

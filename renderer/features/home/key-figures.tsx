@@ -1,6 +1,6 @@
 /** The key figures at the top of Home: the balance, and three figures for each of the profile's roles. */
 
-import type { RoleName } from '../../../electron/views.ts';
+import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, type Figure, Figures } from '../../ui/index.ts';

@@ -1,5 +1,5 @@
 /** Shows the events of final blocks as a timeline, newest first. */
-import type { ActivityView } from '../../../electron/views.ts';
+import type { ActivityView } from '../../../core/operations/history.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';

@@ -2,7 +2,7 @@
 import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { OfferView } from '../../../electron/views.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {

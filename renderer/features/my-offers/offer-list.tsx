@@ -2,7 +2,7 @@
 import { KeyRound, SearchX } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
-import type { OfferView } from '../../../electron/views.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {

@@ -1,7 +1,8 @@
 /** Computes an offer's status for its owner: whose turn it is, the stage of the sale, and the texts for available actions. */
+
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { offerOutcomes } from '../../../core/sharing/chain-reader.ts';
 import { marketOutcomes } from '../../../core/sharing/trade/market.ts';
-import type { OfferView } from '../../../electron/views.ts';
 
 /** The stages of a successful sale, in order. */
 export const tradeStages = ['offered', 'sold', 'paid'] as const;

@@ -1,7 +1,7 @@
 /** The dialog that confirms a purchase. It shows what is proved, what is rounded, and the full terms of use. */
 
 import { useState } from 'react';
-import type { OfferView } from '../../../electron/views.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Checkbox, formatCoins, KeyValueList, Notice, Query, Text, usePersonName } from '../../ui/index.ts';

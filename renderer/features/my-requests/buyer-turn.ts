@@ -1,8 +1,8 @@
 /** Computes an offer's status for its buyer: whether the offer is proved, who acts next, and which actions are available. */
 
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
 import { turnOf } from '../../../core/sharing/trade/turn.ts';
-import type { OfferView } from '../../../electron/views.ts';
 
 /** Everything that a buyer can do with an offer. */
 export type BuyerAction = 'buy' | 'fetch' | 'accept' | 'receive' | 'confirm' | 'refund' | 'notDelivered' | 'acknowledge';

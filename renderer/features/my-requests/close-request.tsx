@@ -1,7 +1,7 @@
 /** The menu that closes an open request after the user confirms. */
 import { CircleOff } from 'lucide-react';
 import { useState } from 'react';
-import type { RequirementView } from '../../../electron/views.ts';
+import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useAction } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu, toast } from '../../ui/index.ts';

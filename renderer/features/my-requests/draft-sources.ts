@@ -3,9 +3,11 @@ import { formatCoins } from '../../../core/base/coins.ts';
 import type { DecimalMark } from '../../../core/dataset/decimal.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import { sureSpelling } from '../../../core/dataset/units/spelling.ts';
+import type { ListedView, ListingView } from '../../../core/operations/catalogue.ts';
+import type { RequirementWordsView, TermsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
-import type { InspectionView, ListedView, ListingView, RequirementWordsView, TermsView } from '../../../electron/views.ts';
+import type { InspectionView } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 import {
   type ColumnDraft,

@@ -1,7 +1,7 @@
 /** The card that shows an offer to its buyer: key details, who acts next, and the available actions. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
-import type { OfferView } from '../../../electron/views.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {

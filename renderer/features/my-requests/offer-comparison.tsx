@@ -1,8 +1,9 @@
 /** Shows the offers for a request side by side. All offers prove the same conditions, so the conditions appear only once. */
 import { BadgeCheck, Coins, PackageSearch } from 'lucide-react';
+import type { OfferView } from '../../../core/operations/offers.ts';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { coverageOf } from '../../../core/proofs/conditions/coverage.ts';
 import { unitDoubt } from '../../../core/proofs/conditions/unit-doubt.ts';
-import type { OfferView, RequirementWordsView } from '../../../electron/views.ts';
 import { useTexts } from '../../app/texts.ts';
 import { EmptyState, Notice, Stack } from '../../ui/index.ts';
 import { isProved, leadingOffer } from './buyer-turn.ts';

@@ -1,9 +1,9 @@
 /** Shows what an offer's proof is about, and where the data may differ from what was measured or requested. */
 import { decimalText } from '../../../core/dataset/table/facts.ts';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { boundInUnit } from '../../../core/proofs/conditions/in-unit.ts';
 import type { Said } from '../../../electron/language.ts';
-import type { OfferView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { localDecimal } from '../../model/figures.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';

@@ -1,9 +1,10 @@
 /** The form for writing and publishing a request. It previews the conditions as a sentence and shows the cost. */
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { Said } from '../../../electron/language.ts';
-import type { FileView, RequirementWordsView } from '../../../electron/views.ts';
+import type { FileView } from '../../../electron/views.ts';
 import { SAMPLES_MAX } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';

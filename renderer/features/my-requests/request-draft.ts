@@ -6,11 +6,13 @@ import { compareDecimals, type DecimalMark, parseDecimal } from '../../../core/d
 import { readCoins, readNumber, readWhole } from '../../../core/dataset/typed/numbers.ts';
 import { readTime } from '../../../core/dataset/typed/times.ts';
 import type { Typed } from '../../../core/dataset/typed/typed.ts';
+import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
+import { publicationLimits } from '../../../core/operations/requests.ts';
 import { askedUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { exactDecimal, figureOf } from '../../../core/proofs/conditions/in-unit.ts';
 import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX } from '../../../core/proofs/conditions/words.ts';
-import { publicationLimits, type RequestOf } from '../../../electron/ipc-contract.ts';
-import { type RequirementWordsView, titleLengthMax, unitLengthMax } from '../../../electron/views.ts';
+import type { RequestOf } from '../../../electron/ipc-contract.ts';
 import { keywordsOf } from '../../model/keywords.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
 

@@ -1,5 +1,5 @@
 /** Formats the title and the conditions of a request from its description (`words`). */
-import type { RequirementWordsView } from '../../../electron/views.ts';
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { useTexts } from '../../app/texts.ts';
 import { useRequirementText } from '../open-requests/request-words.tsx';
 

@@ -1,6 +1,7 @@
 /** While a buyer writes a request, this card shows whether the buyer's sample files would meet the conditions. */
 import { Plus, X } from 'lucide-react';
-import type { DryRunView, FileView, RequirementWordsView } from '../../../electron/views.ts';
+import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
+import type { FileView } from '../../../electron/views.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { boundText, foundText } from '../../model/requirement-sentence.ts';

@@ -1,6 +1,7 @@
 /** Shows one sentence that summarizes what buyers have paid for similar requests. */
+
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { similarPrices } from '../../../core/sharing/trade/similar-prices.ts';
-import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins, Text } from '../../ui/index.ts';

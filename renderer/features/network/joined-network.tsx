@@ -1,6 +1,6 @@
 /** Shows the status of the active profile's network, and explains any problems. */
 
-import type { NetworkStatusView } from '../../../electron/views.ts';
+import type { NetworkStatusView } from '../../../core/operations/network.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localDuration } from '../../model/figures.ts';

@@ -7,8 +7,8 @@ import { FileUp, Lock } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { Redirect } from 'wouter';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../core/operations/requests.ts';
 import { columnsAsked } from '../../../core/proofs/conditions/columns-asked.ts';
-import type { DryRunView, MatchView, RequirementView, RequirementWordsView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {

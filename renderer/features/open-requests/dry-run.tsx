@@ -1,8 +1,9 @@
 /** Shows the result of a dry run, which checks a request's conditions against the owner's data on this computer. */
 import { Check, CircleHelp, X } from 'lucide-react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
-import type { ColumnView, DryRunView, RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';
 import { boundText, type Claim, foundText, type Slot } from '../../model/requirement-sentence.ts';

@@ -2,7 +2,8 @@
 
 import { ShieldCheck } from 'lucide-react';
 import { useLocation } from 'wouter';
-import type { ColumnView, RequirementView } from '../../../electron/views.ts';
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

@@ -1,15 +1,10 @@
 /** Ranks and filters open requests by how well the user's datasets fit them. */
 
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
+import { type MatchView, matchingVerdicts, matchView, type RequirementView } from '../../../core/operations/requests.ts';
 import { isPast } from '../../../core/sharing/terms.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import {
-  type ColumnView,
-  type MatchView,
-  matchingVerdicts,
-  matchView,
-  type OfferView,
-  type RequirementView,
-} from '../../../electron/views.ts';
 import { type AskedRange, slotRange } from '../received/asked-range.ts';
 
 /** A buyer's request, with the match result for each of the user's datasets. */

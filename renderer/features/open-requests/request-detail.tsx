@@ -1,5 +1,5 @@
 /** The detail pane of a buyer's request as an owner sees it: conditions, price, deadline and the steps to make an offer. */
-import type { MatchView, RequirementView } from '../../../electron/views.ts';
+import type { MatchView, RequirementView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {

@@ -1,6 +1,7 @@
 /** Shows a request's conditions as a sentence. */
+
+import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
-import type { RequirementWordsView } from '../../../electron/views.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
 import { requirementSentence, sentencePieces, sentenceText } from '../../model/requirement-sentence.ts';
 import { Notice, Sentence, Slot } from '../../ui/index.ts';

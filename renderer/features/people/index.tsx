@@ -2,7 +2,7 @@
 import { Check, Pencil, Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { useRoute } from 'wouter';
-import type { PersonView } from '../../../electron/views.ts';
+import type { PersonView } from '../../../core/operations/history.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {

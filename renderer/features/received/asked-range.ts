@@ -1,8 +1,9 @@
 /** Converts a request's lower and upper bounds to the unit of a dataset column. */
 
 import { unitInSi } from '../../../core/dataset/table/units.ts';
+import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { OfferView } from '../../../core/operations/offers.ts';
 import { exactDecimal, figureOf, inUnit } from '../../../core/proofs/conditions/in-unit.ts';
-import type { ColumnView, OfferView } from '../../../electron/views.ts';
 import type { Slot } from '../../model/requirement-sentence.ts';
 import { bound } from '../my-requests/draft-sources.ts';
 

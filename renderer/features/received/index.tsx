@@ -2,7 +2,7 @@
 import { PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
-import type { ReceivedView } from '../../../electron/views.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {

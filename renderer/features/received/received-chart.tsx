@@ -5,8 +5,9 @@
 import { LineChart } from 'lucide-react';
 import { useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
-import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
+import type { TablePlace } from '../../../electron/views.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { columnName } from '../../model/column-name.ts';

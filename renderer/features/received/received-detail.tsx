@@ -1,7 +1,8 @@
 /** The detail pane of a received file: rows, chart, checks and origin. The buyer can save the file and release the payment. */
 import { useCallback, useMemo, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
-import type { ReceivedView, TablePlace } from '../../../electron/views.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
+import type { TablePlace } from '../../../electron/views.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';

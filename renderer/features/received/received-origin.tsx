@@ -1,5 +1,5 @@
 /** Shows where received data came from. Also shows the proved conditions and the terms of use. */
-import type { ReceivedView } from '../../../electron/views.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, Bytes, Copyable, ErrorPanel, KeyValueList, Notice, PersonName, Section, Stack, Text } from '../../ui/index.ts';

@@ -5,7 +5,7 @@
 import { FileDown, FolderOpen } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { exportFormats } from '../../../core/dataset/table/exported.ts';
-import type { ReceivedView } from '../../../electron/views.ts';
+import type { ReceivedView } from '../../../core/operations/purchases.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, Checkbox, ErrorPanel, Menu, Notice, TaskProgress } from '../../ui/index.ts';

@@ -1,8 +1,8 @@
 /** The identity settings: membership application, enrolment, pseudonyms and their balances. */
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
+import type { IdentityView } from '../../../core/operations/identity.ts';
 import { enrolmentBatchMax } from '../../../core/sharing/enrolment.ts';
-import type { IdentityView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';

@@ -1,8 +1,9 @@
 /** Builds a statement of what members bought and sold in one month. The operator can save this statement as a file. */
 import type { TFunction } from 'i18next';
+import type { Language } from '../../../core/operations/shapes.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import { localeOf } from '../../../electron/language.ts';
-import type { Language, SettlementLineView, StatementView } from '../../../electron/views.ts';
+import type { SettlementLineView, StatementView } from '../../../electron/views.ts';
 
 export type Month = ResponseOf<'ownNetwork.settlement'>[number];
 

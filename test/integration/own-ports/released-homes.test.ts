@@ -8,11 +8,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
+import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
 import { type ChannelName, contract } from '../../../electron/ipc-contract.ts';
-import { type Handlers, Link, type Port } from '../../../electron/link.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
-import { startVault } from '../../../electron/processes/vault-service.ts';
+import { startVault } from '../../../electron/processes/vault/service.ts';
 import { passphrase, type ReleasedHomes, startReleasedHomes } from '../../kit/released-homes.ts';
 
 interface Contents {

@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { TableWorkshop } from '../../../core/adapters/datasets/table-datasets.ts';
+import { Link, type Port } from '../../../core/services/hosting/link.ts';
 import type { ReadyDataset } from '../../../core/sharing/dataset-record.ts';
-import { Link, type Port } from '../../../electron/link.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
-import { remoteWorkplace } from '../../../electron/processes/vault-files.ts';
+import { remoteWorkplace } from '../../../electron/processes/vault/workplace.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-file-work-'));
 const datasetId = `0x00${'1'.repeat(62)}` as const;

@@ -1,9 +1,11 @@
 /** Tests how untrusted text and numbers are prepared for display. */
 import { describe, expect, test } from 'vitest';
 import { visibleText } from '../../../../core/base/visible-text.ts';
+import { personView } from '../../../../core/operations/history.ts';
+import { offerView } from '../../../../core/operations/offers.ts';
+import { seconds } from '../../../../core/operations/shapes.ts';
+import { secondsView } from '../../../../core/services/member/member.ts';
 import { contract } from '../../../../electron/ipc-contract.ts';
-import { secondsView } from '../../../../electron/processes/vault-context.ts';
-import { offerView, personView, seconds } from '../../../../electron/views.ts';
 
 describe('text', () => {
   test.each([

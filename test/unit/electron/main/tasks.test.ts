@@ -4,8 +4,8 @@
  */
 import { expect, test } from 'vitest';
 import { AppError } from '../../../../core/base/app-error.ts';
+import { taskView } from '../../../../core/operations/shapes.ts';
 import { Tasks } from '../../../../electron/main/tasks.ts';
-import { taskView } from '../../../../electron/views.ts';
 
 function registry() {
   const progress: unknown[] = [];

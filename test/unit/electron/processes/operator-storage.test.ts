@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import type { Link } from '../../../../electron/link.ts';
+import type { Link } from '../../../../core/services/hosting/link.ts';
 import { storageViews } from '../../../../electron/processes/operator/storage.ts';
 import { paperNetwork, repeated } from '../../../kit/network-file.ts';
 

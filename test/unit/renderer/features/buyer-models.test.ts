@@ -1,8 +1,8 @@
 /** Tests the calculations behind the buyer's screens: prefilled drafts, similar prices, chart ranges, axis labels and payments. */
 import { describe, expect, test } from 'vitest';
+import type { RequirementWordsView } from '../../../../core/operations/requests.ts';
 import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
-import type { RequirementWordsView } from '../../../../electron/views.ts';
 import { coinMovement, spending } from '../../../../renderer/features/activity/coin-movements.ts';
 import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
 import {

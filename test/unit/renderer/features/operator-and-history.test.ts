@@ -1,6 +1,8 @@
 /** Tests the calculations behind the screens for activity, networks, storage nodes and received data. */
 import { describe, expect, test } from 'vitest';
-import type { ActivityView, NetworkStatusView, ProxyStorageView } from '../../../../electron/views.ts';
+import type { ActivityView } from '../../../../core/operations/history.ts';
+import type { NetworkStatusView } from '../../../../core/operations/network.ts';
+import type { ProxyStorageView } from '../../../../electron/views.ts';
 import { accountIn, activityEntries, activityKind, activityText } from '../../../../renderer/features/activity/activity-entries.ts';
 import { networkProblems } from '../../../../renderer/features/network/network-health.ts';
 import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';

@@ -4,7 +4,7 @@ import { createInstance } from 'i18next';
 import { describe, expect, test } from 'vitest';
 import { KINDS } from '../../../../core/dataset/table/constants.ts';
 import { factNames } from '../../../../core/dataset/table/facts.ts';
-import { type RequirementWordsView, requirementWordsView } from '../../../../electron/views.ts';
+import { type RequirementWordsView, requirementWordsView } from '../../../../core/operations/requests.ts';
 import { localDecimal, localDuration, utcTime } from '../../../../renderer/model/figures.ts';
 import { isolated } from '../../../../renderer/model/isolated.ts';
 import { requirementSentence, sentencePieces, sentenceText, type Translate } from '../../../../renderer/model/requirement-sentence.ts';

@@ -1,0 +1,57 @@
+/** Repeats a step with pauses: until it has a result, until it stops failing, or in the background. */
+import { setTimeout as delay } from 'node:timers/promises';
+
+export interface Pace {
+  /** The first pause. */
+  readonly everyMs: number;
+  /** If set, each pause is twice as long as the last one, up to this length. */
+  readonly mostMs?: number;
+  /** No pause begins after this time. */
+  readonly forMs?: number;
+  /** Ends a pause, and the repetition with it, by throwing the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Calls `look` until it returns something other than undefined. Returns undefined if `forMs` passes first. */
+export function poll<Found>(look: () => Promise<Found | undefined>, pace: Pace & { readonly forMs?: never }): Promise<Found>;
+export function poll<Found>(look: () => Promise<Found | undefined>, pace: Pace): Promise<Found | undefined>;
+export async function poll<Found>(look: () => Promise<Found | undefined>, pace: Pace): Promise<Found | undefined> {
+  const { everyMs, mostMs = everyMs, forMs = Number.POSITIVE_INFINITY, signal } = pace;
+  const untilMs = performance.now() + forMs;
+  for (let pauseMs = everyMs; ; pauseMs = Math.min(2 * pauseMs, mostMs)) {
+    signal?.throwIfAborted();
+    const found = await look();
+    if (found !== undefined || performance.now() >= untilMs) return found;
+    await delay(pauseMs, undefined, { signal }).catch(() => undefined); // only an abort, whose reason the next round throws
+  }
+}
+
+/** Calls `step` until it succeeds. Throws its error if `isPassing` does not accept the error, or if `forMs` has passed. */
+export async function retry<Result>(step: () => Promise<Result>, isPassing: (error: unknown) => boolean, pace: Pace): Promise<Result> {
+  let failure: unknown;
+  const outcome = await poll(async () => {
+    try {
+      return { result: await step() };
+    } catch (error) {
+      if (!isPassing(error)) throw error;
+      failure = error;
+      return undefined;
+    }
+  }, pace);
+  if (outcome === undefined) throw failure;
+  return outcome.result;
+}
+
+/**
+ * Calls `step` now and after each pause, until `signal` aborts. A failed step goes to `onFailure`, and the repetition goes on.
+ * Resolves when the last step has ended.
+ */
+export async function keepDoing(
+  step: () => Promise<unknown>,
+  onFailure: (error: unknown) => void,
+  pace: Pace & { readonly signal: AbortSignal },
+): Promise<void> {
+  await poll(async () => void (await step().catch(onFailure)), pace).catch((error: unknown) => {
+    if (!pace.signal.aborted) throw error;
+  });
+}

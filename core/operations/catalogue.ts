@@ -1,0 +1,33 @@
+/** A member's operations on the catalogue, terms of use and past trades. */
+
+import { z } from 'zod';
+import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
+import { listingWords } from '../sharing/trade/listing.ts';
+import { action, query } from './operation.ts';
+import { requirementWordsView } from './requests.ts';
+import { address, datasetRef, done, id32, line, nothing, wei } from './shapes.ts';
+
+/** A dataset's terms of use, or null if it has none. `licence` is null if the owner wrote a custom text instead of choosing a licence. */
+export const termsOfUseView = z.strictObject({ hash: id32, licence: z.enum(licenceNames).nullable() }).nullable();
+export type TermsOfUseView = z.infer<typeof termsOfUseView>;
+
+export const listingView = listingWords(line).extend({ terms: termsOfUseView });
+export type ListingView = z.infer<typeof listingView>;
+export const listedView = listingView.extend({ datasetId: id32, owner: address });
+export type ListedView = z.infer<typeof listedView>;
+export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
+export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
+
+export const catalogueOperations = {
+  'catalogue.list': query(nothing, z.array(listedView)),
+  'catalogue.own': query(datasetRef, listingView.nullable()),
+  /** Returns a preview of the dataset's catalogue entry. */
+  'catalogue.proposal': query(datasetRef, listingView),
+  'catalogue.add': action(datasetRef.extend({ title: line(1000), keywords: z.array(line(2000)).max(1000) }), done),
+  'catalogue.remove': action(datasetRef, done),
+  'terms.attached': query(datasetRef, termsOfUseView),
+  'terms.attach': action(datasetRef.extend({ text: z.string().nullable() }), done),
+  'terms.text': query(z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
+  'market.requests': query(nothing, z.array(pastRequestView)),
+  'market.pastTrades': query(z.strictObject({ owner: address }), pastTradesView),
+} as const;

@@ -1,0 +1,69 @@
+/** A member's operations on the network's status and on the ceremony. */
+
+import { z } from 'zod';
+import { action, query, task } from './operation.ts';
+import { address, done, line, nothing, said, seconds, secondsMax, shortName } from './shapes.ts';
+
+/**
+ * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
+ * Only `code`, a short fingerprint of the contribution, identifies the contribution.
+ */
+export const contributorView = z.object({ name: line(255), code: line(80), phase: z.int().min(1).max(2) });
+export type ContributorView = z.infer<typeof contributorView>;
+/** The parties that the members of a network must trust, according to the network file. */
+export const trustView = z.strictObject({
+  authorities: z.array(line(80)),
+  /** The number of authorities that form a majority. */
+  needed: z.int(),
+  /** If a buyer does not confirm a purchase within this many days, the authorities check the data. */
+  days: z.number(),
+  /** The contributors to the proving keys. The list is empty if the network has development keys. */
+  contributors: z.array(contributorView),
+});
+export type TrustView = z.infer<typeof trustView>;
+export const networkStatusView = z.strictObject({
+  name: line(80),
+  development: z.boolean(),
+  chainId: z.int(),
+  online: z.boolean(),
+  blockNumber: z.int().nullable(),
+  blockSeconds: seconds.nullable(),
+  /** This machine's time minus the chain's time. Null while the chain is unreachable. */
+  clockAheadSeconds: z.int().nullable(),
+  /** Whether the chain can make new blocks, or null if that is unknown. It can if enough groups of validators are able to vote. */
+  makesBlocks: z.boolean().nullable(),
+  pkg: z.enum(['reachable', 'unreachable']),
+  proxies: z.array(z.strictObject({ index: z.int(), url: line(300), reachable: z.boolean() })),
+  threshold: z.int(),
+  contracts: z.record(z.string(), address),
+  trust: trustView,
+  /** Warnings about authorities that sent an invalid key part or no key part. Each unlock of the app starts with an empty list. */
+  warnings: z.array(z.strictObject({ company: line(80), warning: said, atMs: z.int() })),
+});
+export type NetworkStatusView = z.infer<typeof networkStatusView>;
+/** A ceremony that has begun and has not finished. */
+export const ceremonyView = z.object({
+  /** The company whose authority stores the ceremony's files. */
+  host: line(80),
+  phase: contributorView.shape.phase,
+  isRehearsal: z.boolean(),
+  /** Whether the ceremony has stopped taking contributions. */
+  isClosed: z.boolean(),
+  /** The end of the current contributor's turn, or null if nobody is contributing. */
+  busyUntilMs: z.int().min(0).max(secondsMax).nullable(),
+  contributors: z.array(contributorView),
+});
+export type CeremonyView = z.infer<typeof ceremonyView>;
+
+export const networkOperations = {
+  'network.status': query(nothing, networkStatusView),
+  'network.dismissWarning': action(z.strictObject({ company: line(80) }), done),
+  /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
+  'network.checkKeys': action(nothing, done),
+  /**
+   * `mine` has the codes (short hashes) of this profile's contributions.
+   * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
+   */
+  'ceremony.get': query(nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
+  'ceremony.contribute': task(z.strictObject({ name: shortName }), contributorView.extend({ isRehearsal: z.boolean() })),
+} as const;

@@ -1,0 +1,29 @@
+/**
+ * The table of all operations of a member's program. The window, the command line and the tests call these operations and nothing else.
+ * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
+ * Offer ids and Poseidon hashes are decimal strings. Other ids and hashes are lower-case hexadecimal.
+ */
+import type { z } from 'zod';
+import { catalogueOperations } from './catalogue.ts';
+import { datasetOperations } from './datasets.ts';
+import { historyOperations } from './history.ts';
+import { identityOperations } from './identity.ts';
+import { networkOperations } from './network.ts';
+import { offerOperations } from './offers.ts';
+import { purchaseOperations } from './purchases.ts';
+import { requestOperations } from './requests.ts';
+
+export const operations = {
+  ...datasetOperations,
+  ...requestOperations,
+  ...offerOperations,
+  ...purchaseOperations,
+  ...catalogueOperations,
+  ...historyOperations,
+  ...identityOperations,
+  ...networkOperations,
+} as const;
+
+export type OperationName = keyof typeof operations;
+export type RequestOf<Name extends OperationName> = z.infer<(typeof operations)[Name]['request']>;
+export type ResponseOf<Name extends OperationName> = z.infer<(typeof operations)[Name]['response']>;

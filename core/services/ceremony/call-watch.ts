@@ -1,0 +1,13 @@
+/**
+ * Connects a step of the ceremony to the IPC call that started the step.
+ * Cancelling the call cancels the step, and the step's progress appears in the window's list of tasks.
+ */
+import type { CeremonyWatch } from '../../sharing/ceremony.ts';
+import type { CallContext } from '../hosting/link.ts';
+
+export function ceremonyWatch({ signal, onProgress }: CallContext, stopping: AbortSignal): CeremonyWatch {
+  return {
+    signal: AbortSignal.any([signal, stopping]),
+    onProgress: (detail, fraction) => onProgress({ step: 'ceremony', fraction, detail }),
+  };
+}

@@ -1,0 +1,34 @@
+/** Handles a program's calls about the ceremony, and keeps the program's warnings about authorities. */
+
+import type { Sentence } from '../../../base/sentence.ts';
+import { ceremonyWatch } from '../../ceremony/call-watch.ts';
+import { ceremonyState, contribute } from '../../ceremony/member.ts';
+import type { Answers, Member, MemberHost } from '../member.ts';
+import { networkStatus } from './network-status.ts';
+
+/** Returns a callback that stores a warning about a company's authority and notifies the windows. */
+export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) {
+  return (company: string, warning: Sentence): void => {
+    warnings.set(company, { company, warning, atMs: Date.now() });
+    host.tell('changed', { topics: ['network'] });
+  };
+}
+
+export function networkAnswers(member: Member): Answers<'network.' | 'ceremony.'> {
+  const { participant, warnings, changed, closing } = member;
+  return {
+    'network.status': () => networkStatus(member),
+    'network.dismissWarning': ({ company }) => {
+      warnings.delete(company);
+      changed('network');
+      return {};
+    },
+    'network.checkKeys': async () => {
+      await participant.checkKeys({ signal: closing });
+      return {};
+    },
+    'ceremony.get': () => ceremonyState(participant),
+    'ceremony.contribute': ({ name }, context) =>
+      contribute(participant, name, ceremonyWatch(context, closing)).finally(() => changed('ceremony')),
+  };
+}

@@ -1,0 +1,105 @@
+/** The state that all parts of a member's program share, and the types of the functions that answer its operations. */
+
+import { isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { Said } from '../../base/sentence.ts';
+import type { NetworkStatusView } from '../../operations/network.ts';
+import { type AboutView, type ErrorView, type Language, secondsMax, type TaskView, type Topic } from '../../operations/shapes.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
+import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
+import type { DatasetPlace } from '../../version-1/dataset-work.ts';
+import { type CallContext, viewOfError } from '../hosting/link.ts';
+import type { Agenda, EntryName, EntryProgress } from './agenda/agenda.ts';
+import type { ChainMemory } from './chain-memory.ts';
+import type { Participant } from './home/participant.ts';
+import type { Matcher } from './trade/matcher.ts';
+
+/** Something that the user should know at once. The app shows it as a system notification. */
+export interface Notice {
+  readonly about: AboutView;
+  readonly title: Said;
+  readonly body: Said;
+}
+
+/** The events of a member's program. */
+export interface MemberEvents {
+  readonly changed: { readonly topics: readonly Topic[] };
+  readonly notice: Notice;
+  readonly work: Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
+  /** Whether the member watches a folder. */
+  readonly watching: boolean;
+  /** The network has a newer file. The host must close the program and open it again. */
+  readonly renewed: Record<string, never>;
+}
+
+/** The process in which a member's program runs: the app's vault, a command, or `vouchsafe run`. */
+export interface MemberHost {
+  tell<Name extends keyof MemberEvents>(event: Name, value: MemberEvents[Name]): void;
+  /** Writes one line to the log. The line must not contain a secret. */
+  log(line: string): void;
+  translate(said: Said, language: Language): string;
+}
+
+/** The functions that answer the operations whose names begin with `Subject`. */
+export type Answers<Subject extends string = string> = {
+  readonly [Name in Extract<OperationName, `${Subject}${string}`>]: (
+    request: RequestOf<Name>,
+    context: CallContext,
+  ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
+};
+
+/** An open home, with its agenda and its caches. */
+export interface Member {
+  readonly host: MemberHost;
+  readonly participant: Participant;
+  readonly agenda: Agenda;
+  readonly matcher: Matcher;
+  readonly chain: ChainMemory;
+  /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
+  readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
+  /** The latest warning about each company's authority. */
+  readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
+  /** Aborts when the program stops. */
+  readonly closing: AbortSignal;
+  /** Tells the windows which kinds of data (topics) have changed, so that they reload that data. */
+  readonly changed: (...topics: Topic[]) => void;
+}
+
+/** Whether an address is one of this profile's pseudonyms. */
+export function isOwn({ participant }: Member, address: Hex): boolean {
+  return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
+}
+
+/** Returns the error that blocks an entry of the agenda (the program's queue of background work), or null. */
+export function obstacleOf({ agenda }: Member, name: EntryName): ErrorView | null {
+  const error = agenda.view(name)?.error ?? null;
+  return error === null ? null : viewOfError(error);
+}
+
+/** Limits a time from the chain to the range that a `Date` can hold. Other members can publish any number as a time. */
+export function secondsView(seconds: bigint): number {
+  return Number(seconds < secondsMax ? seconds : secondsMax);
+}
+
+/** Returns the result of `ask`. If the chain is unreachable, returns the value `otherwise` instead. */
+export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, otherwise: Other): Promise<Answer | Other> {
+  try {
+    return await ask();
+  } catch (error) {
+    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    return otherwise;
+  }
+}
+
+/** Returns a call's abort signal and progress callback, in the form that the agenda expects. */
+export function watchOf({ signal, onProgress }: CallContext): {
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: EntryProgress) => void;
+} {
+  return { signal, onProgress };
+}
+
+/** Returns a callback that reports `done / total` as the progress of `step`. */
+export function progressOf(step: string, onProgress: (progress: EntryProgress) => void): (done: number, total: number) => void {
+  return (done, total) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
+}

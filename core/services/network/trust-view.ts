@@ -1,0 +1,11 @@
+/** Lists the parties that the members of a network must trust: the authorities, and the contributors to the proving keys. */
+
+import type { TrustView } from '../../operations/network.ts';
+import { judgesOf } from '../../sharing/authorities/judges.ts';
+import { contributorsOf } from '../../sharing/ceremony.ts';
+import type { Network } from '../../sharing/network-file.ts';
+
+export function trustOf(network: Network): TrustView {
+  const { names, needed, days } = judgesOf(network);
+  return { authorities: names, needed, days, contributors: contributorsOf(network.markets.at(-1)?.ceremony) };
+}
