@@ -4,6 +4,7 @@ import { type CSSProperties, type KeyboardEvent, type ReactNode, useEffect, useR
 import { classNames } from './class-names.ts';
 import styles from './data-table.module.css';
 import { rowOfKey } from './grid-keys.ts';
+import { Pager, type PagerProps } from './pager.tsx';
 
 export interface DataColumn<Row> {
   readonly id: string;
@@ -25,13 +26,26 @@ export interface DataTableProps<Row> {
   /** The content to show instead of the table if there are no rows. */
   readonly empty?: ReactNode;
   readonly density?: 'normal' | 'compact';
+  /** Set if `rows` is one page of a longer list. */
+  readonly pager?: PagerProps;
 }
 
 const rowHeights = { normal: 44, compact: 32 };
 const track = (width: string | undefined) => (width === undefined || width.endsWith('fr') ? `minmax(0, ${width ?? '1fr'})` : width);
 
 /** The table fills its parent. */
-export function DataTable<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empty, density = 'normal' }: DataTableProps<Row>) {
+export function DataTable<Row>({ pager, ...table }: DataTableProps<Row>) {
+  if (pager === undefined || pager.total === 0) return <Grid {...table} />;
+  return (
+    <div className={styles.withPager}>
+      {/* The key makes each page begin at its first row. */}
+      <Grid key={pager.offset} {...table} />
+      <Pager {...pager} />
+    </div>
+  );
+}
+
+function Grid<Row>({ label, columns, rows, rowKey, onOpen, selected = null, empty, density = 'normal' }: DataTableProps<Row>) {
   const scroller = useRef<HTMLDivElement>(null);
   const [active, setActive] = useState(0);
   const focusNext = useRef(false);

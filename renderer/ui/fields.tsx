@@ -339,12 +339,3 @@ export function SearchField({ label, value, onChange, placeholder, autoFocus = f
     </AriaSearchField>
   );
 }
-
-/** Returns whether every word of the query occurs in one of the texts, ignoring case. */
-export function matches(query: string, ...texts: readonly (string | null | undefined)[]): boolean {
-  const all = texts.join('\n').toLocaleLowerCase();
-  return query
-    .toLocaleLowerCase()
-    .split(/\s+/)
-    .every((word) => all.includes(word));
-}

@@ -1,5 +1,6 @@
 /** Exports the shared UI components. */
 export { VisuallyHidden } from 'react-aria-components';
+export { matches } from '../../core/operations/page.ts';
 export * from './badge.tsx';
 export * from './button.tsx';
 export * from './chart.tsx';
@@ -15,6 +16,7 @@ export * from './layout.tsx';
 export * from './list-header.tsx';
 export * from './overlays.tsx';
 export * from './paged-table.tsx';
+export * from './pager.tsx';
 export * from './save-statement.tsx';
 export * from './sparkline.tsx';
 export * from './tabs.tsx';
