@@ -3,6 +3,7 @@
  * The adapter uses plain Ethereum JSON-RPC and works with any EVM chain.
  */
 import type { Hex } from '../base/bytes.ts';
+import type { ContractFunctions } from './contract-types.ts';
 
 /** The names of the deployed contracts. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
 export type ContractName = 'authorities' | 'entityRegistry' | 'dataRecords' | 'groth16Verifier' | 'sharingMarket' | 'tradeMarket';
@@ -35,6 +36,18 @@ export function allRecords({ dataRecords, earlierRecords }: RecordAddresses): He
 export function addressOf(addresses: ContractAddresses, name: ContractName): Hex {
   return addresses[name] ?? noContract;
 }
+
+/** The names of a contract's functions. An overloaded function is named by its signature. */
+export type MethodOf<Name extends keyof ContractFunctions> = keyof ContractFunctions[Name] & string;
+export type ArgumentsOf<Name extends keyof ContractFunctions, Method extends MethodOf<Name>> = Part<Name, Method, 'arguments'>;
+export type ResultOf<Name extends keyof ContractFunctions, Method extends MethodOf<Name>> = Part<Name, Method, 'result'>;
+type Part<Name extends keyof ContractFunctions, Method extends MethodOf<Name>, Key extends string> =
+  ContractFunctions[Name][Method] extends Record<Key, infer Found> ? Found : never;
+
+/** A function of the contract `Name` with its arguments. `value` is the amount to send with the call, in wei. */
+export type MethodCall<Name extends ContractName> = {
+  [Method in MethodOf<Name>]: { readonly method: Method; readonly arguments: ArgumentsOf<Name, Method>; readonly value?: bigint };
+}[MethodOf<Name>];
 
 /** A call to a contract. `method` is the function's name in the ABI. */
 export interface ContractCall {

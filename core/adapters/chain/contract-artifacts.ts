@@ -14,7 +14,8 @@ interface ContractArtifact {
 /** Contracts that need no deployment, because a network's own blockchain has them in its genesis state. */
 export type GenesisContractName = 'misbehaviourRecords';
 
-const fileNames: Record<ContractName | GenesisContractName, string> = {
+/** The name of each contract in its Solidity source. */
+export const solidityNames: Readonly<Record<ContractName | GenesisContractName, string>> = {
   authorities: 'Authorities',
   entityRegistry: 'EntityRegistry',
   dataRecords: 'DataRecords',
@@ -24,9 +25,18 @@ const fileNames: Record<ContractName | GenesisContractName, string> = {
   misbehaviourRecords: 'MisbehaviourRecords',
 };
 
+const abis = new Map<string, Interface>();
+
+/** Returns a contract's ABI, which is loaded once. */
+export function abiOf(name: ContractName | GenesisContractName): Interface {
+  const abi = abis.get(name) ?? loadContractArtifact(name).abi;
+  abis.set(name, abi);
+  return abi;
+}
+
 /** @throws AppError `RESOURCES_MISSING` if the contract has not been built, `RESOURCES_CHANGED` if its file was modified */
 export function loadContractArtifact(name: ContractName | GenesisContractName): ContractArtifact {
-  const text = new TextDecoder().decode(builtArtifacts.read(`contracts/${fileNames[name]}.json`));
+  const text = new TextDecoder().decode(builtArtifacts.read(`contracts/${solidityNames[name]}.json`));
   const artifact = JSON.parse(text) as Omit<ContractArtifact, 'abi'> & { readonly abi: InterfaceAbi };
   return { ...artifact, abi: new Interface(artifact.abi) };
 }

@@ -1,0 +1,77 @@
+/** Encodes calls, reads state and decodes events with the types of the contracts' ABIs. All results are plain data. */
+import type { BlockTag, JsonRpcProvider, ParamType, Result } from 'ethers';
+import { assert } from '../../base/assert.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { ArgumentsOf, MethodOf, ResultOf } from '../../sharing/chain.ts';
+import type { ContractEvents, ContractFunctions } from '../../sharing/contract-types.ts';
+import { abiOf } from './contract-artifacts.ts';
+
+type Name = keyof ContractFunctions;
+
+/** One of a contract's events. */
+export type EventOf<Contract extends Name> = {
+  [Event in keyof ContractEvents[Contract]]: { readonly event: Event; readonly args: ContractEvents[Contract][Event] };
+}[keyof ContractEvents[Contract]];
+
+/** Calls a function without a transaction. `blockTag` defaults to the newest block. */
+export type ContractReader<Contract extends Name> = <Method extends MethodOf<Contract>>(
+  method: Method,
+  values: ArgumentsOf<Contract, Method>,
+  blockTag?: BlockTag,
+) => Promise<ResultOf<Contract, Method>>;
+
+export function encodeCall<Contract extends Name, Method extends MethodOf<Contract>>(
+  contract: Contract,
+  method: Method,
+  values: ArgumentsOf<Contract, Method>,
+): Hex {
+  return abiOf(contract).encodeFunctionData(method, values as readonly unknown[]) as Hex;
+}
+
+/** Creates a reader of the contract at `address`. The reader throws the errors of ethers, which `chainFailure` explains. */
+export function contractReader<Contract extends Name>(
+  provider: JsonRpcProvider,
+  contract: Contract,
+  address: Hex,
+): ContractReader<Contract> {
+  return async (method, values, blockTag = 'latest') => {
+    const abi = abiOf(contract);
+    const called = abi.getFunction(method);
+    assert(called !== null, 'the types list only functions of the ABI');
+    const result = abi.decodeFunctionResult(
+      called,
+      await provider.call({ to: address, data: encodeCall(contract, method, values), blockTag }),
+    );
+    const [only, second] = called.outputs;
+    return (only !== undefined && second === undefined ? plain(only, result, 0) : fields(called.outputs, result)) as never;
+  };
+}
+
+/** Decodes a log of the contract. Returns null if the contract has no such event. */
+export function decodeEvent<Contract extends Name>(
+  contract: Contract,
+  log: { readonly topics: readonly string[]; readonly data: string },
+): EventOf<Contract> | null {
+  const parsed = abiOf(contract).parseLog(log);
+  return parsed && ({ event: parsed.name, args: fields(parsed.fragment.inputs, parsed.args) } as EventOf<Contract>);
+}
+
+/** Returns an object, or a list if the fields have no names. */
+function fields(types: readonly ParamType[], values: Result): unknown {
+  const entries = types.map((type, index) => [type.name, plain(type, values, index)] as const);
+  return entries.some(([name]) => name === '') ? entries.map(([, value]) => value) : Object.fromEntries(entries);
+}
+
+function plain(type: ParamType, values: Result, index: number): unknown {
+  if (type.type === 'string') {
+    try {
+      return values[index];
+    } catch {
+      return ''; // anyone can send a string with invalid UTF-8, which ethers refuses to decode
+    }
+  }
+  const value = values[index];
+  if (type.isArray()) return Array.from({ length: value.length }, (_, position) => plain(type.arrayChildren, value, position));
+  if (type.isTuple()) return fields(type.components, value);
+  return type.type === 'address' ? value.toLowerCase() : value;
+}
