@@ -1,8 +1,8 @@
 /** Reads network settings from a home, from an external chain or from a command's options. */
 
 import { join, resolve } from 'node:path';
+import { chainFailure } from '../adapters/chain/chain-failure.ts';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
-import { chainFailure } from '../adapters/chain/ethers-transaction-sender.ts';
 import { textFile } from '../adapters/system/text-file.ts';
 import { say } from '../base/sentence.ts';
 import { readNetworkFile, type SignedNetwork } from '../sharing/network-file.ts';

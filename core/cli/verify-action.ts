@@ -1,6 +1,7 @@
 /** Implements `vouchsafe verify`. */
+
+import { chainFailure } from '../adapters/chain/chain-failure.ts';
 import { ChainProvider } from '../adapters/chain/ethers-provider.ts';
-import { chainFailure } from '../adapters/chain/ethers-transaction-sender.ts';
 import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../adapters/chain/validator-client.ts';
 import { readGenesisFile } from '../adapters/ledger/genesis-file.ts';
 import { textFile } from '../adapters/system/text-file.ts';

@@ -1,7 +1,7 @@
 /** Reads block timestamps over Ethereum JSON-RPC. */
 import type { JsonRpcProvider } from 'ethers';
 import { assert } from '../../base/assert.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
+import { chainFailure } from './chain-failure.ts';
 
 /** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */
 const ANSWER_BLOCK_TIME = '0x4260005260206000f3';

@@ -3,8 +3,8 @@
 import { type Contract, type Filter, type JsonRpcProvider, type Log, type LogDescription, Result } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { systemClock } from '../system/system-clock.ts';
+import { chainFailure } from './chain-failure.ts';
 import type { ChainProvider } from './ethers-provider.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
 
 /** The maximum number of blocks in one log query. {@link logsUpTo} uses fewer blocks if the node refuses this many. */
 const LOG_BLOCKS_MAX = 10_000;

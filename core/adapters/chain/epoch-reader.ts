@@ -7,8 +7,8 @@ import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { listedValidatorSchema } from '../../ledger/validators.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { chainFailure } from './chain-failure.ts';
 import type { ChainProvider } from './ethers-provider.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
 
 const epochSchema: z.ZodType<LedgerEpoch> = z.object({
   number: z.int().min(0),

@@ -12,9 +12,9 @@ import {
   type ChainReader,
   offerStates,
 } from '../../sharing/chain-reader.ts';
+import { chainFailure } from './chain-failure.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import { hex } from './contract-events.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
 
 /** Queries time out, so that a service does not keep its clients waiting when the chain hangs. */
 const answerTimeoutMs = 15_000;

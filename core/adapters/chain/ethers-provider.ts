@@ -3,8 +3,9 @@
 import type { Agent } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  Network as EthersNetwork,
+  type FetchGetUrlFunc,
   FetchRequest,
-  type FetchResponse,
   isError,
   type JsonRpcPayload,
   JsonRpcProvider,
@@ -13,10 +14,12 @@ import {
   type PerformActionRequest,
 } from 'ethers';
 import { assert } from '../../base/assert.ts';
+import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { newAgent } from '../http/connection/outgoing.ts';
 import { tellSlowService } from '../http/connection/slow-services.ts';
+import { askedPauseMs, isBusyAnswer, NodeBusyError } from './busy-answers.ts';
 
 /** The timeout if there is only one node. The default of ethers is five minutes. */
 const answerMsMax = 60_000;
@@ -29,6 +32,11 @@ const answerMsMaxOfLast = 15_000;
  */
 const catchUpPollsMax = 50;
 const catchUpPollMs = 200;
+/** A validator accepts 128 connections from one IP address, which all members in an office may share. */
+const inFlightMax = 4;
+/** The pauses after "busy" double from `firstMs` to `mostMs`. We give up on a node before their sum exceeds `totalMs`. */
+const busyPauses = { firstMs: 250, mostMs: 4_000, totalMs: 60_000 };
+const redirectsMax = 3;
 
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
@@ -39,20 +47,25 @@ function networkFailure(error: unknown): unknown {
   return Object.assign(makeError(error.message, 'NETWORK_ERROR', { event: String(error.code) }), { cause: error });
 }
 
-/**
- * Waits for the number of seconds in the `Retry-After` header. We do this ourselves, because ethers reads that number as milliseconds.
- * Returns false at once if the wait would be at least as long as the request's timeout.
- */
-async function waitAsTold(request: FetchRequest, response: FetchResponse): Promise<boolean> {
-  const waitMs = 1000 * Number(/^\d+$/.exec(response.headers['retry-after'] ?? '')?.[0] ?? 0);
-  if (waitMs >= request.timeout) return false;
-  await delay(waitMs);
-  return true;
+const closed = (): Error => makeError('the connection to the chain is closed', 'CANCELLED');
+
+/** Sends requests through `agent`. Follows a redirect only within the node's origin, because ethers would follow it to any host. */
+function stayingAtOrigin(agent: Agent): FetchGetUrlFunc {
+  const get = FetchRequest.createGetUrlFunc({ agent });
+  return async (request, signal) => {
+    for (let redirects = 0; ; redirects++) {
+      const response = await get(request, signal);
+      const { location, ...headers } = response.headers;
+      const target = location !== undefined && response.statusCode >= 300 ? URL.parse(location, request.url) : null;
+      if (target?.origin !== new URL(request.url).origin || redirects === redirectsMax) return { ...response, headers };
+      request.url = target.href;
+    }
+  };
 }
 
 /**
  * This provider sends all requests to the same node, so that a query always sees the effects of our earlier transactions.
- * If that node fails, the provider uses the next one.
+ * If that node is busy, the provider waits and asks again. If the node fails or stays busy, the provider uses the next one.
  * The response cache of ethers is off, because it would return outdated nonces on a fast chain.
  * The caller supplies the chain id, so ethers does not ask a node for it.
  */
@@ -71,6 +84,10 @@ export class ChainProvider extends JsonRpcProvider {
   #current = 0;
   /** Timeout of the next request. */
   #answerMs = answerMsMax;
+  readonly #inTurn = takeTurns(inFlightMax);
+  /** Set if the last request ended because the nodes were silent or busy. */
+  #gaveUp: { readonly error: unknown } | undefined;
+  readonly #destroyed = new AbortController();
 
   /** If `batches` is set, concurrent requests are sent as one batch. Set it only when reading data that does not change. */
   constructor(
@@ -78,7 +95,10 @@ export class ChainProvider extends JsonRpcProvider {
     chainId: number,
     { batches, authority, firstBlock = 0 }: { batches?: boolean; firstBlock?: number } & Pick<Network, 'authority'> = {},
   ) {
-    super(rpcUrls[0], chainId, { staticNetwork: true, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
+    // For a chain id that it knows, ethers would ask a third party for the fees. With CCIP, a contract could name any host.
+    const chain = new EthersNetwork('unknown', chainId);
+    super(rpcUrls[0], chain, { staticNetwork: chain, cacheTimeout: -1, ...(batches ? {} : { batchMaxCount: 1 }) });
+    this.disableCcipRead = true;
     this.firstBlock = firstBlock;
     this.#authority = authority;
     this.setNodes(rpcUrls);
@@ -98,8 +118,9 @@ export class ChainProvider extends JsonRpcProvider {
       const agent = this.#agents.get(url) ?? newAgent({ url, authority: this.#authority });
       this.#agents.set(url, agent);
       const node = new FetchRequest(url);
-      node.getUrlFunc = FetchRequest.createGetUrlFunc({ agent });
-      node.retryFunc = waitAsTold;
+      node.getUrlFunc = stayingAtOrigin(agent);
+      // We repeat requests ourselves, because ethers reads `Retry-After` as milliseconds.
+      node.retryFunc = async () => false;
       return node;
     });
   }
@@ -111,6 +132,7 @@ export class ChainProvider extends JsonRpcProvider {
 
   override destroy(): void {
     super.destroy();
+    this.#destroyed.abort();
     for (const agent of this.#agents.values()) agent.destroy();
   }
 
@@ -120,16 +142,47 @@ export class ChainProvider extends JsonRpcProvider {
     return node;
   }
 
-  override async _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
+  /** Returns the number of the newest block that the chain has finalized, or 0 if the node does not know the tag `finalized`. */
+  async finalizedNumber(): Promise<number> {
+    const [answer] = await this._send({ jsonrpc: '2.0', id: 0, method: 'eth_getBlockByNumber', params: ['finalized', false] }).catch(
+      (error: unknown) => {
+        // Some hosted nodes refuse an unknown tag with an HTTP status, and not with a JSON-RPC error.
+        if (isError(error, 'SERVER_ERROR') && error.response?.statusCode === 400) return [];
+        throw error;
+      },
+    );
+    return Number(answer?.result?.number) || 0;
+  }
+
+  override _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
+    const gaveUpBefore = this.#gaveUp;
+    return this.#inTurn(async () => {
+      if (this.destroyed) throw closed();
+      // Queued requests share the failure of the request ahead. Otherwise each of them would wait for its own timeout.
+      if (this.#gaveUp !== undefined && this.#gaveUp !== gaveUpBefore) throw this.#gaveUp.error;
+      try {
+        const answers = await this.#askAnyNode(payload);
+        this.#gaveUp = undefined;
+        return answers;
+      } catch (error) {
+        if (error instanceof NodeBusyError || isError(error, 'TIMEOUT')) this.#gaveUp = { error };
+        throw error;
+      }
+    });
+  }
+
+  async #askAnyNode(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {
     const count = this.#nodes.length;
     let triesMax = count;
+    let busy: NodeBusyError | undefined;
     for (let tried = 1; ; tried++) {
       const asked = this.#url;
-      this.#answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
+      const answerMs = count === 1 ? answerMsMax : tried <= count ? answerMsMaxOfSeveral : answerMsMaxOfLast;
       try {
-        if (this.#seen.node !== asked) await this.#waitUntilCaughtUp(asked);
-        return await super._send(payload);
+        if (this.#seen.node !== asked) await this.#waitUntilCaughtUp(asked, answerMs);
+        return await this.#askPatiently(payload, answerMs);
       } catch (error) {
+        if (error instanceof NodeBusyError) busy = error;
         if (isError(error, 'TIMEOUT')) {
           this.#agents.get(asked)?.destroy();
           if (count > 1) {
@@ -137,10 +190,36 @@ export class ChainProvider extends JsonRpcProvider {
             tellSlowService(say`The validator at ${asked} did not answer in time. Trying another validator.`);
           }
         }
-        if (tried >= triesMax || this.destroyed) throw networkFailure(error);
+        if (tried >= triesMax || this.destroyed) throw busy ?? networkFailure(error);
         // If several concurrent requests fail at the same node, only the first failure switches to the next node.
         if (this.#url === asked) this.askAnother();
       }
+    }
+  }
+
+  /** Asks the current node, and repeats the calls that the node refuses as busy. @throws NodeBusyError */
+  async #askPatiently(payload: JsonRpcPayload | JsonRpcPayload[], answerMs: number): Promise<JsonRpcResult[]> {
+    const answered: JsonRpcResult[] = [];
+    let open = payload;
+    for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
+      let askedMs: number | undefined = 0;
+      try {
+        this.#answerMs = answerMs;
+        const answers = await super._send(open);
+        if (!answers.some(isBusyAnswer)) return [...answered, ...answers];
+        answered.push(...answers.filter((answer) => !isBusyAnswer(answer)));
+        if (Array.isArray(open)) open = open.filter((call) => !answered.some((answer) => answer?.id === call.id));
+      } catch (error) {
+        askedMs = askedPauseMs(error);
+        if (askedMs === undefined) throw error;
+      }
+      // The random part keeps clients that were refused together from returning together.
+      const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
+      pausedMs += pauseMs;
+      if (pausedMs > busyPauses.totalMs) throw new NodeBusyError('the node stays busy');
+      await delay(pauseMs, undefined, { signal: this.#destroyed.signal }).catch(() => {
+        throw closed();
+      });
     }
   }
 
@@ -162,11 +241,11 @@ export class ChainProvider extends JsonRpcProvider {
    * After a failover, waits until the new node has all blocks that we have seen so far.
    * Otherwise the new node could report a final transaction as missing.
    */
-  async #waitUntilCaughtUp(node: string): Promise<void> {
+  async #waitUntilCaughtUp(node: string, answerMs: number): Promise<void> {
     let height = 0;
     for (let poll = 0; poll < catchUpPollsMax && height < this.#seen.height; poll++) {
       if (poll > 0) await delay(catchUpPollMs);
-      const [answer] = await super._send({ jsonrpc: '2.0', id: 0, method: 'eth_blockNumber', params: [] });
+      const [answer] = await this.#askPatiently({ jsonrpc: '2.0', id: 0, method: 'eth_blockNumber', params: [] }, answerMs);
       height = Number(answer?.result) || 0;
     }
     this.#seen = { height, node };

@@ -16,7 +16,7 @@ import {
   type TransactionFate,
   type TransactionSender,
 } from '../../sharing/chain.ts';
-import { connectionFault } from '../http/connection/connection-reason.ts';
+import { chainFailure } from './chain-failure.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
@@ -36,32 +36,6 @@ const LIMIT_EXCEEDED = -32_005;
 
 /** Matches a node's error message for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
-
-/**
- * Converts a connection failure, an RPC error or an invalid answer to an AppError. Returns all other errors unchanged.
- * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node.
- */
-export function chainFailure(error: unknown): unknown {
-  if (error instanceof AppError) return error;
-  // Only errors of ethers have `shortMessage`. They come from the node or the connection.
-  if (!(error instanceof Error && 'shortMessage' in error)) return error;
-  const silent = isError(error, 'NETWORK_ERROR') || isError(error, 'TIMEOUT') || isError(error, 'SERVER_ERROR');
-  const fault = connectionFault(error.cause);
-  return new AppError(
-    'CHAIN_UNREACHABLE',
-    {
-      what:
-        fault !== null
-          ? say`The chain does not answer: ${fault.reason}.`
-          : silent
-            ? 'The chain does not answer.'
-            : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
-      consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
-      remedy: fault === null ? 'Check that the validator is running and that its address is correct, then repeat the step.' : fault.remedy,
-    },
-    { cause: error },
-  );
-}
 
 /**
  * Returns the reason for a revert, or undefined if the error is not a revert.
@@ -119,7 +93,7 @@ export class EthersTransactionSender implements TransactionSender {
   #encoded({ contract, address, method, arguments: values, value = 0n }: ContractCall) {
     return {
       to: address ?? addressOf(this.#addresses, contract),
-      data: this.#abis[contract].encodeFunctionData(method, [...values]),
+      data: this.#abis[contract].encodeFunctionData(method, values),
       value,
     };
   }

@@ -2,9 +2,9 @@
 import { Contract } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
+import { chainFailure } from './chain-failure.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
 
 const pageSize = 100n;
 /** The maximum number of blocks that one log query searches. */

@@ -14,8 +14,8 @@ import { parseVerifyingKey } from '../../proofs/verifying-key.ts';
 import { isEarlierMarket } from '../../sharing/authorities/split.ts';
 import { type ContractName, noContract, type Registers } from '../../sharing/chain.ts';
 import type { Network } from '../../sharing/network-file.ts';
+import { chainFailure } from './chain-failure.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
-import { chainFailure } from './ethers-transaction-sender.ts';
 
 /** @throws AppError `NETWORK_CHAIN_MISMATCH` for the first difference found, `CHAIN_UNREACHABLE`, `PROOF_KEY_*` */
 export async function checkNetworkOnChain(provider: JsonRpcProvider, network: Network): Promise<void> {

@@ -8,10 +8,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ZeroAddress, ZeroHash } from 'ethers';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { loadContractArtifact } from '../../../../../core/adapters/chain/contract-artifacts.ts';
-import { logsUpTo } from '../../../../../core/adapters/chain/contract-events.ts';
+import { asking, logsUpTo } from '../../../../../core/adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../../../core/adapters/chain/ethers-authorities.ts';
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { finalBlock, finalStateTag } from '../../../../../core/adapters/chain/finality.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => undefined) }));
@@ -22,12 +23,19 @@ interface Call {
   readonly params: [{ fromBlock: string; toBlock: string }, blockTag?: string];
 }
 
-async function nodeThat(answer: (call: Call) => { status?: number; result?: unknown; refusal?: string }): Promise<ChainProvider> {
+interface Answer {
+  readonly status?: number;
+  readonly headers?: Record<string, string>;
+  readonly result?: unknown;
+  readonly refusal?: string;
+}
+
+async function nodeThat(answer: (call: Call, path?: string) => Answer | Promise<Answer>): Promise<ChainProvider> {
   const server = createServer(async (request, response) => {
     const call = (await json(request)) as Call;
-    const { status = 200, result, refusal } = answer(call);
+    const { status = 200, headers = { 'retry-after': '3' }, result, refusal } = await answer(call, request.url);
     const error = refusal && { code: -32010, message: refusal };
-    response.writeHead(status, { 'retry-after': '3' }).end(JSON.stringify({ jsonrpc: '2.0', id: call.id, result, error }));
+    response.writeHead(status, headers).end(JSON.stringify({ jsonrpc: '2.0', id: call.id, result, error }));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const provider = new ChainProvider([`http://127.0.0.1:${(server.address() as AddressInfo).port}`], 5, { firstBlock: 70_000 });
@@ -62,7 +70,78 @@ test('reads Retry-After as seconds', async () => {
   let calls = 0;
   const provider = await nodeThat(() => (calls++ === 0 ? { status: 429 } : { result: '0x7' }));
   expect(await provider.getBlockNumber()).toBe(7);
-  expect(delay).toHaveBeenCalledWith(3_000);
+  expect(delay).toHaveBeenCalledWith(3_000, undefined, expect.anything());
+});
+
+test.each<Answer>([
+  { status: 429, headers: {} },
+  { status: 503 },
+  { status: 403, refusal: 'daily request count exceeded, request rate limited' },
+  { refusal: 'Your app has exceeded its compute units per second capacity.' },
+  { refusal: '100/second request limit reached' },
+  { refusal: 'limit exceeded' },
+  { refusal: 'this node has too many queued calls: try again later' },
+])('answers all of 40 calls, at most 4 at a time, although the node often says %j', async (busy) => {
+  let [calls, inFlight, mostInFlight] = [0, 0, 0];
+  const provider = await nodeThat(async () => {
+    mostInFlight = Math.max(mostInFlight, ++inFlight);
+    await new Promise(setImmediate);
+    inFlight--;
+    return calls++ % 3 === 0 ? busy : { result: '0x07' };
+  });
+  expect(await Promise.all(Array.from({ length: 40 }, () => provider.call({ to: ZeroAddress })))).toEqual(Array(40).fill('0x07'));
+  expect(mostInFlight).toBeLessThanOrEqual(4);
+});
+
+test('reports a node that stays busy as busy, fails the queued calls with it, and recovers', async () => {
+  let [calls, isBusy] = [0, true];
+  const provider = await nodeThat(() => (++calls && isBusy ? { status: 429 } : { result: '0x7' }));
+  const height = asking(() => provider.getBlockNumber());
+  for (const outcome of await Promise.allSettled(Array.from({ length: 200 }, height)))
+    expect(outcome).toMatchObject({ reason: { code: 'CHAIN_UNREACHABLE', data: { busy: true }, message: expect.stringMatching(/busy/) } });
+  expect(calls).toBeLessThan(100);
+  isBusy = false;
+  expect(await height()).toBe(7);
+});
+
+test('asks another node at once if the first one asks for a long pause', async () => {
+  let calls = 0;
+  const first = await nodeThat(() => ({ status: 429, headers: { 'retry-after': String(3600 + calls++) } }));
+  const provider = await nodeThat(() => ({ result: 7 }));
+  const urls = [first, provider].map((node) => node._getConnection().url);
+  first.setNodes(urls);
+  expect([await first.getBlockNumber(), calls]).toEqual([7, 1]);
+});
+
+test('does not repeat a call that a contract reverts with the words of a rate limit', async () => {
+  let calls = 0;
+  const provider = await nodeThat(() => ({ refusal: `execution reverted: rate limit ${++calls}` }));
+  await expect(provider.call({ to: ZeroAddress })).rejects.toMatchObject({ code: 'CALL_EXCEPTION' });
+  expect(calls).toBe(1);
+});
+
+test('follows a redirect within the node, but not to another server', async () => {
+  let strayCalls = 0;
+  const other = (await nodeThat(() => ({ result: ++strayCalls })))._getConnection().url;
+  const provider = await nodeThat(({ method }, path) =>
+    path === '/rpc' ? { result: 7 } : { status: 307, headers: { location: method === 'eth_blockNumber' ? '/rpc' : other } },
+  );
+  expect(await provider.getBlockNumber()).toBe(7);
+  await expect(provider.getBalance(ZeroAddress)).rejects.toMatchObject({ code: 'SERVER_ERROR' });
+  expect(strayCalls).toBe(0);
+});
+
+test.each<[string, number, Answer, number, number | string]>([
+  ['no confirmations', 0, { result: { number: 936 } }, 1000, 'latest'],
+  ['few confirmations', 3, { result: { number: 936 } }, 997, 997],
+  ['a finalized block', 200, { result: { number: 936 } }, 936, 936],
+  ['instant finality', 200, { result: { number: 1000 } }, 1000, 'latest'],
+  ['no finalized block yet', 200, { result: null }, 800, 900],
+  ['a node that does not know the tag', 200, { refusal: 'invalid block tag' }, 800, 900],
+  ['a node that refuses the tag', 200, { status: 400 }, 800, 900],
+])('finds the final block and a block with state, given %s', async (_, confirmations, finalized, block, stateTag) => {
+  const provider = await nodeThat(({ method }) => (method === 'eth_blockNumber' ? { result: 1000 } : finalized));
+  expect([await finalBlock(provider, confirmations), await finalStateTag(provider, confirmations)]).toEqual([block, stateTag]);
 });
 
 test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction if the node answers "%s"', async (refusal) => {

@@ -1,0 +1,42 @@
+/** Explains why a request to a chain node failed. */
+import { isError } from 'ethers';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { connectionFault } from '../http/connection/connection-reason.ts';
+import { NodeBusyError } from './busy-answers.ts';
+
+/**
+ * Converts a connection failure, an RPC error or an invalid answer to an AppError. Returns all other errors unchanged.
+ * Typical causes are a lagging or overloaded node, or a login page that answers instead of the node.
+ */
+export function chainFailure(error: unknown): unknown {
+  if (error instanceof AppError) return error;
+  if (error instanceof NodeBusyError)
+    return new AppError(
+      'CHAIN_UNREACHABLE',
+      {
+        what: 'The chain node is busy and keeps refusing requests.',
+        consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+        remedy: 'Try again in a few minutes. If this happens often, ask the network operator to raise the limits of the node.',
+      },
+      { data: { busy: true }, cause: error },
+    );
+  // Only errors of ethers have `shortMessage`. They come from the node or the connection.
+  if (!(error instanceof Error && 'shortMessage' in error)) return error;
+  const silent = isError(error, 'NETWORK_ERROR') || isError(error, 'TIMEOUT') || isError(error, 'SERVER_ERROR');
+  const fault = connectionFault(error.cause);
+  return new AppError(
+    'CHAIN_UNREACHABLE',
+    {
+      what:
+        fault !== null
+          ? say`The chain does not answer: ${fault.reason}.`
+          : silent
+            ? 'The chain does not answer.'
+            : say`The chain node sent an invalid answer (${String((error as { code?: unknown }).code)}).`,
+      consequence: 'Any transactions in the outbox are kept, and are sent when the chain answers again.',
+      remedy: fault === null ? 'Check that the validator is running and that its address is correct, then repeat the step.' : fault.remedy,
+    },
+    { cause: error },
+  );
+}
