@@ -12,18 +12,10 @@ import { formatCoins } from '../base/coins.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { datasets } from '../services/member/datasets/datasets.ts';
+import { advanceTable, importTable, proveReadings } from '../services/member/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { advanceBuying, askFor, publishRequest, requests, saveBought } from '../services/member/trade/buying.ts';
-import {
-  advanceSale,
-  advanceTable,
-  draftSale,
-  importTable,
-  proveReadings,
-  sales,
-  type Trial,
-  tryRequest,
-} from '../services/member/trade/selling.ts';
+import { advanceSale, draftSale, sales, type Trial, tryRequest } from '../services/member/trade/selling.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
 import type { Watch } from '../sharing/watch.ts';
 import { argumentInvalid } from './arguments.ts';

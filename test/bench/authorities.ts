@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
 import { checkIdentityKey } from '../../core/crypto/identity-encryption.ts';
-import { advanceTable, importTable } from '../../core/services/member/trade/selling.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
 import { identityOfDataset } from '../../core/sharing/trade/header-check.ts';

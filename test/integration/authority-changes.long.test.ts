@@ -7,7 +7,7 @@ import { keySigner } from '../../core/adapters/http/request-signature.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { english } from '../../core/base/sentence.ts';
 import { requestKeyFrom } from '../../core/crypto/request-key.ts';
-import { advanceTable, importTable } from '../../core/services/member/trade/selling.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { type AuthoritiesChange, changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';

@@ -8,7 +8,7 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { advanceTable, importTable } from '../../core/services/member/trade/selling.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { type BucketChoice, moveStorage } from '../../core/services/proxy/storage.ts';
 import { startBucketServer } from '../kit/bucket-servers.ts';
 import { vouchsafe } from '../kit/command-line.ts';

@@ -23,7 +23,7 @@ import { openAuthorityKeys } from '../../core/services/authority/keys.ts';
 import { ownNodeOf, setOwnNode } from '../../core/services/authority/own-node.ts';
 import { Shares } from '../../core/services/authority/shares.ts';
 import { openForBackup, restoreBackup, saveBackup } from '../../core/services/backup/backup.ts';
-import { advanceTable, importTable } from '../../core/services/member/trade/selling.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { surveyAuthorities } from '../../core/services/operator/inspection/authorities.ts';

@@ -14,12 +14,13 @@ import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { listDataset, ownListing, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms, termsOfDataset } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasets } from '../../core/services/member/datasets/datasets.ts';
+import { advanceTable, importTable } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { type RestoreReport, restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
-import { advanceSale, advanceTable, draftSale, importTable, sales, takeBack } from '../../core/services/member/trade/selling.ts';
+import { advanceSale, draftSale, sales, takeBack } from '../../core/services/member/trade/selling.ts';
 import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 

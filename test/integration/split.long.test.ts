@@ -20,11 +20,12 @@ import { accountDocument, accountSchema } from '../../core/services/authority/ac
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { openForBackup, saveBackup } from '../../core/services/backup/backup.ts';
 import { listDataset, readCatalogue } from '../../core/services/member/catalogue/catalogue.ts';
+import { advanceTable, importTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, isMarketClosed, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
-import { advanceSale, advanceTable, draftSale, importTable, tableOfDataset } from '../../core/services/member/trade/selling.ts';
+import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
 import { needsSplit, splitPkg } from '../../core/services/operator/changes/pkg-split.ts';

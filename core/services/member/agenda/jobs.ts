@@ -11,10 +11,11 @@ import { advancePurchase } from '../../../version-1/buying.ts';
 import { advanceOffer } from '../../../version-1/offers.ts';
 import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import { viewOfError } from '../../hosting/link.ts';
+import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { progressOf } from '../member.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
-import { advanceSale, advanceTable, proveReadings, tableOfDataset } from '../trade/selling.ts';
+import { advanceSale } from '../trade/selling.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
 import type { AgendaEntry, EntryName, EntryProgress, EntryView } from './agenda.ts';
 

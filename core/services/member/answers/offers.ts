@@ -20,10 +20,12 @@ import type { Turn } from '../../../sharing/trade/turn.ts';
 import { turnOf } from '../../../sharing/trade/turn.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { datasets } from '../datasets/datasets.ts';
+import { tableOfDataset } from '../datasets/tables.ts';
 import type { Member } from '../member.ts';
 import { isOwn, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../member.ts';
 import { boughtNamed, boughtOffers, requests } from '../trade/buying.ts';
-import { draftSale, requestNamed, sales, tableOfDataset, takeBack } from '../trade/selling.ts';
+import { requestNamed } from '../trade/known-requests.ts';
+import { draftSale, sales, takeBack } from '../trade/selling.ts';
 import { knownRequest, offersOf, timeNow } from './requests.ts';
 import { trialView } from './trial-view.ts';
 

@@ -9,8 +9,8 @@ import { KEYWORD_LENGTH_MAX, KEYWORDS_MAX, TITLE_LENGTH_MAX } from '../../../pro
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { type Entry, entryName, type Listing, listingIn, signEntry, wordsOfListing } from '../../../sharing/trade/catalogue.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
+import { readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import { readyTable } from '../trade/selling.ts';
 import { readEntries } from './reading.ts';
 import { catalogueSources, leaveAtProxies } from './sources.ts';
 import { leaveTerms, requireTable, termsOfDataset } from './terms-of-use.ts';

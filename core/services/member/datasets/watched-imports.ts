@@ -15,10 +15,10 @@ import { DATASET_NAME_LENGTH_MAX } from '../../../sharing/dataset-record.ts';
 import type { TransferOptions } from '../../../sharing/service-ports.ts';
 import { inheritTerms } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
-import { importTable } from '../trade/selling.ts';
 import { removeDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
 import { type FileDataset, fileDatasets, noteSharedRows, sharedRowsFinder } from './shared-rows.ts';
+import { importTable } from './tables.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
 export const waitingCodes: readonly string[] = ['PRESET_MISSING', 'IMPORT_NEEDS_OWNER', 'IMPORT_REPEATS_ROWS'];

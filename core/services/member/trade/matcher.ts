@@ -7,8 +7,9 @@ import type { Hex } from '../../../base/bytes.ts';
 import { type Match, matchOf } from '../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import { renewedDocument } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import { type KnownRequest, renewedDocument } from './selling.ts';
+import type { KnownRequest } from './known-requests.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {

@@ -1,296 +1,37 @@
 /**
- * Implements an owner's actions in a version 2 network: import a table, record it on the chain, prove its readings, and offer it.
+ * Implements an owner's actions in a version 2 network: offer a dataset, and take the offer back.
  * Every action is safe to repeat.
  */
 
-import { basename, join } from 'node:path';
-import { z } from 'zod';
-import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
-import type { ImportChoices } from '../../../adapters/datasets/table-datasets.ts';
-import type { InputFile, Inputs } from '../../../adapters/import/input-file.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
-import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
-import { type Hex, toHex } from '../../../base/bytes.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
 import { answerOf } from '../../../proofs/conditions/answer.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import { encodeSlots, readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
+import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
 import { tradeBinding, tradeOfferId } from '../../../proofs/conditions/identifiers.ts';
-import { type ReadingsProofs, readingsProofs, requirementStatement } from '../../../proofs/conditions/statements.ts';
+import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { isMet, type TriedSlot, tryColumns } from '../../../proofs/conditions/trial.ts';
-import type { Requirement } from '../../../proofs/conditions/words.ts';
-import { datasetIdOf } from '../../../proofs/identifiers.ts';
 import type { ProvedStatement } from '../../../proofs/proof.ts';
 import { requireCurrentJudges } from '../../../sharing/authorities/split.ts';
-import {
-  DATASET_NAME_LENGTH_MAX,
-  type DatasetWork,
-  datasetDocument,
-  datasetWorkSchema,
-  type ReadyDataset,
-} from '../../../sharing/dataset-record.ts';
-import { datasetMachine } from '../../../sharing/dataset-workflow.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
-import type { TradeRequest } from '../../../sharing/trade/market.ts';
 import { jointUse } from '../../../sharing/trade/markets.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
-import { endOf, type TradeTools } from '../../../sharing/trade/tools.ts';
-import { supervision, transferOf, type Watch } from '../../../sharing/watch.ts';
+import { endOf } from '../../../sharing/trade/tools.ts';
+import { transferOf, type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { leaveTerms, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
 import { sharedRowsFinder } from '../datasets/shared-rows.ts';
+import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
+import { requestNamed } from './known-requests.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
-
-export interface TableChoice extends ImportChoices {
-  readonly name?: string;
-  readonly pseudonymIndex: number;
-}
-
-/** The maximum number of proofs of the `readings` circuit per transaction. Each proof costs about 250,000 gas. */
-const PROOFS_PER_TRANSACTION = 16;
-
-/** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
-export async function importTable(participant: Participant, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
-  const { documents, random, clock } = participant;
-  const [first] = [files].flat() as [string | InputFile];
-  const {
-    name = (typeof first === 'string' ? basename(first) : first.name).slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
-    pseudonymIndex,
-    ...choices
-  } = choice;
-  if (name.length > DATASET_NAME_LENGTH_MAX)
-    throw new AppError('DATASET_NAME_TOO_LONG', {
-      what: say`The name of the dataset has ${name.length} characters.`,
-      consequence: 'Nothing was imported.',
-      remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
-    });
-  const owner = participant.keysOf(pseudonymIndex).account.address;
-  const salt = toHex(random.bytes(32));
-  const datasetId = datasetIdOf(owner, salt);
-  await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
-  const work: DatasetWork = {
-    version: 2,
-    state: 'imported',
-    datasetId,
-    salt,
-    name,
-    pseudonymIndex,
-    owner,
-    seed: toHex(random.bytes(32)),
-    keywords: [],
-    createdAtMs: clock.nowMs(),
-  };
-  await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
-  await (await participant.tables).finishImport(datasetId);
-  return work;
-}
-
-/** Returns the name of the document that links a version 1 dataset to its version 2 copy. */
-export const renewedDocument = (datasetId: Hex): string => `renewed-${datasetId.slice(2)}`;
-const renewedSchema = z.strictObject({ version: z.literal(1), datasetId: hexOfLength(32) });
-
-/**
- * Returns a dataset in version 2 format.
- * For a version 1 dataset, the first call makes a version 2 copy by importing the stored original file again.
- * Earlier trades keep using the version 1 dataset.
- */
-export async function tableOfDataset(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
-  const work = await datasetNamed(participant, datasetId);
-  if (work.version === 2) return work;
-  const { documents } = participant;
-  const document = renewedDocument(datasetId);
-  const renewed = await documents.load(document, renewedSchema);
-  if (renewed !== undefined) return datasetNamed(participant, renewed.datasetId);
-  const files = await participant.firstFiles;
-  const description = await files.description({ kind: 'own', datasetId });
-  if (description === undefined) return work;
-  const units = new Map(description.schema.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
-  const { name, pseudonymIndex } = work;
-  const source = join((await participant.tables).ownFolder(datasetId), 'original');
-  const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: description.file.name }, watch);
-  await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
-  return made;
-}
-
-/** Advances a dataset through its steps: commit, encrypt, upload, record, and fetch the identity key. */
-export async function advanceTable(participant: Participant, datasetId: Hex, watch: Watch = {}): Promise<DatasetWork> {
-  const { clock, random, tools } = participant;
-  const files = await participant.tables;
-  const machine = datasetMachine({ ...tools, clock, random, files, transfer: transferOf(participant, watch) });
-  return advance(machine, await datasetNamed(participant, datasetId), supervision(watch));
-}
-
-/** Returns the dataset if it is ready to be offered. @throws AppError `DATASET_NOT_READY` */
-export async function readyTable(participant: Participant, datasetId: Hex): Promise<ReadyDataset> {
-  const work = await datasetNamed(participant, datasetId);
-  if (work.state === 'ready' && work.version === 2) return work;
-  throw new AppError('DATASET_NOT_READY', {
-    what: say`The dataset "${work.name}" is not fully recorded yet.`,
-    consequence: 'It cannot be offered yet.',
-    remedy: 'Publish the dataset first. Publishing resumes where it stopped.',
-  });
-}
-
-/**
- * Makes the missing proofs for the readings in the columns at `positions` (default: all columns), and submits the proofs to the market.
- * If the chain is unreachable, this function still makes and stores all proofs, and then throws. The next call submits the stored proofs.
- * @throws AppError `CHAIN_UNREACHABLE`
- */
-export async function proveReadings(
-  participant: Participant,
-  datasetId: Hex,
-  watch: Watch = {},
-  positions?: readonly number[],
-  market?: Hex,
-): Promise<void> {
-  const { keysOf, prover } = participant;
-  const tools = tradeTools(participant, watch, market);
-  const { trade } = tools;
-  const key = provingKeyOf(tools, 'readings');
-  const dataset = await readyTable(participant, datasetId);
-  const tables = await participant.tables;
-  const commitment = await tables.commitment(dataset, transferOf(participant, watch));
-  const { account } = keysOf(dataset.pseudonymIndex);
-  const hash = await loadPoseidon();
-  let offline: AppError | undefined;
-  const unlessOffline = async <T>(work: () => Promise<T>, otherwise: T): Promise<T> => {
-    if (offline !== undefined) return otherwise;
-    return work().catch((error: unknown) => {
-      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-      offline = error;
-      return otherwise;
-    });
-  };
-  const columns: { readonly position: number; readonly proofs: ReadingsProofs; readonly first: number }[] = [];
-  for (const [position, column] of commitment.columns.entries()) {
-    if (column.summary === null || positions?.includes(position) === false) continue;
-    if (await unlessOffline(() => trade.isProved(column.content), false)) continue;
-    const proofs = readingsProofs(column, await tables.cells(datasetId, position), hash);
-    const state = await unlessOffline(() => trade.readingsOf(account.address, column.content), 0n);
-    columns.push({ position, proofs, first: state === 0n ? 0 : proofs.states.indexOf(state) });
-  }
-  const total = columns.reduce((sum, { proofs, first }) => sum + proofs.states.length - 1 - first, 0);
-  let done = 0;
-  watch.onProgress?.({ step: 'prove', done, total });
-  for (const { position, proofs, first } of columns) {
-    for (let from = first; from < proofs.states.length - 1; from += PROOFS_PER_TRANSACTION) {
-      const until = Math.min(from + PROOFS_PER_TRANSACTION, proofs.states.length - 1);
-      const proved = await proveSegments({ tables, prover, key }, { datasetId, position, proofs, from, until }, watch.signal, () =>
-        watch.onProgress?.({ step: 'prove', done: ++done, total }),
-      );
-      await unlessOffline(() => sendReadings(tools, dataset, position, from, proved), undefined);
-    }
-  }
-  if (offline !== undefined) throw offline;
-}
-
-async function sendReadings(
-  { outbox, keysOf, transfer, place }: TradeTools,
-  dataset: ReadyDataset,
-  position: number,
-  from: number,
-  proved: readonly ProvedStatement[],
-): Promise<void> {
-  const shown = proved.map(({ publicSignals: [summary, before, next], proof }) => ({ summary, before, next, proof }));
-  await outbox.perform(
-    `readings-${place.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`,
-    keysOf(dataset.pseudonymIndex).account,
-    { contract: 'tradeMarket', method: 'proveReadings', arguments: [shown] },
-    transfer.signal,
-  );
-}
-
-/** A request on the chain, with its decoded conditions. */
-export interface KnownRequest {
-  readonly request: TradeRequest;
-  readonly requirement: Requirement;
-}
-
-const seenPrefix = 'seen-request-';
-const seenSchema = z.strictObject({
-  version: z.literal(1),
-  market: hexOfLength(20),
-  buyer: hexOfLength(20),
-  price: z.string(),
-  deadline: z.string(),
-  exclusiveUntil: z.string(),
-  everyReading: z.boolean(),
-  requirementHash: z.string(),
-  words: z.string(),
-});
-
-/**
- * Reads a request from the chain. If the chain is unreachable, returns the copy that is cached in the home.
- * The owner can then still check data against the request and make proofs.
- * @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`
- */
-export async function requestNamed(participant: Participant, requestId: Hex): Promise<KnownRequest> {
-  const { trade, documents } = participant;
-  try {
-    const request = await trade.request(requestId);
-    if (request === null) throw unknown('REQUIREMENT_UNKNOWN', say`request`, requestId);
-    const words = await trade.requestWords(requestId);
-    const known = await decodeRequest(request, words);
-    const { market, buyer, price, deadline, exclusiveUntil, everyReading, requirementHash } = request;
-    const seen = {
-      version: 1 as const,
-      market,
-      buyer,
-      price: String(price),
-      deadline: String(deadline),
-      exclusiveUntil: String(exclusiveUntil),
-      everyReading,
-      requirementHash: String(requirementHash),
-      words,
-    };
-    const document = `${seenPrefix}${requestId.slice(2)}`;
-    if ((await documents.list(document)).length === 0) await ifWritable(() => documents.save(document, seenSchema, seen));
-    return known;
-  } catch (error) {
-    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    const seen = await requestSeen(participant, requestId);
-    if (seen === undefined) throw error;
-    return seen;
-  }
-}
-
-async function requestSeen({ documents }: Participant, requestId: Hex): Promise<KnownRequest | undefined> {
-  const seen = await documents.load(`${seenPrefix}${requestId.slice(2)}`, seenSchema);
-  if (seen === undefined) return undefined;
-  const { market, buyer, everyReading } = seen;
-  const [price, deadline, exclusiveUntil] = [BigInt(seen.price), BigInt(seen.deadline), BigInt(seen.exclusiveUntil)];
-  const requirementHash = BigInt(seen.requirementHash);
-  return decodeRequest({ market, requestId, buyer, everyReading, price, deadline, exclusiveUntil, requirementHash }, seen.words);
-}
-
-/** Lists the requests that are cached in this home. */
-export async function requestsSeen(participant: Participant): Promise<KnownRequest[]> {
-  const names = await participant.documents.list(seenPrefix);
-  const seen = await Promise.all(names.map((name) => requestSeen(participant, `0x${name.slice(seenPrefix.length)}`)));
-  return seen.filter((known) => known !== undefined);
-}
-
-async function decodeRequest(request: TradeRequest, words: string): Promise<KnownRequest> {
-  const requirement = readPublishedRequirement(words, request.requirementHash, await loadPoseidon());
-  if (requirement !== null) return { request, requirement };
-  throw new AppError(
-    'REQUIREMENT_CONTRADICTS_CHAIN',
-    {
-      what: 'The text of this request does not match its recorded conditions.',
-      consequence: 'Nothing was proved, offered or sent for it.',
-      remedy: 'Ignore this request, or fetch it through another node.',
-    },
-    { data: { requestId: request.requestId } },
-  );
-}
 
 /** The result of checking a dataset against a requirement. */
 export interface Trial {
@@ -511,15 +252,11 @@ export async function takeBack(participant: Participant, offerId: string): Promi
   await advanceSale(participant, offerId);
 }
 
-function unknownHere(offerId: string): never {
-  throw unknown('OFFER_UNKNOWN', say`offer`, offerId);
-}
-
-function unknown(code: string, kind: Sentence, id: string): AppError {
-  return new AppError(
-    code,
+function unknownHere(id: string): never {
+  throw new AppError(
+    'OFFER_UNKNOWN',
     {
-      what: say`There is no ${kind} ${id}.`,
+      what: say`There is no ${say`offer`} ${id}.`,
       consequence: 'Nothing was changed.',
       remedy: 'Look up the id in the list, and try again.',
     },

@@ -16,9 +16,9 @@ import { attachTerms, termsOfDataset } from '../../../../../core/services/member
 import { datasetNamed, datasets, removeDataset } from '../../../../../core/services/member/datasets/datasets.ts';
 import { savePreset } from '../../../../../core/services/member/datasets/import-presets.ts';
 import { sharedRowsFinder } from '../../../../../core/services/member/datasets/shared-rows.ts';
+import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
-import { importTable } from '../../../../../core/services/member/trade/selling.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
