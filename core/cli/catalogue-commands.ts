@@ -1,7 +1,7 @@
 /** Defines `vouchsafe catalogue|terms ...`. */
 import { Command, Option } from 'commander';
 import { licenceNames } from '../base/licences.ts';
-import { homeCommand } from './owner-commands.ts';
+import { homeCommand } from './home-command.ts';
 
 const actions = () => import('./catalogue-actions.ts');
 

@@ -13,7 +13,7 @@ import { requirementStatement } from '../proofs/conditions/statements.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import { datasetNamed } from '../services/member/datasets/datasets.ts';
 import { openParticipant } from '../services/member/home/participant-home.ts';
-import { requestNamed } from '../services/member/trade/known-requests.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { sendSale } from '../services/member/trade/selling.ts';
 import type { DataNotFitting } from './sale-story.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';

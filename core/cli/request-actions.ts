@@ -5,7 +5,7 @@ import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { askFor, isMarketClosed, publishRequest, requests } from '../services/member/trade/buying.ts';
-import { requestNamed } from '../services/member/trade/known-requests.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { tradeTools } from '../services/member/trade/tools.ts';
 import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import { requirementOf } from '../sharing/trade/request-workflow.ts';

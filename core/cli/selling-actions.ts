@@ -4,7 +4,7 @@ import { AppError } from '../base/app-error.ts';
 import { formatCoins } from '../base/coins.ts';
 import { isMet } from '../proofs/conditions/trial.ts';
 import type { Participant } from '../services/member/home/participant.ts';
-import { requestNamed } from '../services/member/trade/known-requests.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { advanceSale, draftSale, sales, tryRequest } from '../services/member/trade/selling.ts';
 import { depositOf } from '../sharing/trade/market.ts';
 import { askingOthers } from './answers.ts';

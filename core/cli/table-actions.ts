@@ -13,7 +13,7 @@ import { sureSpelling } from '../dataset/units/spelling.ts';
 import { isPresetName, savePreset } from '../services/member/datasets/import-presets.ts';
 import { advanceTable, importTable, proveReadings, tableOfDataset } from '../services/member/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
-import { requestNamed } from '../services/member/trade/known-requests.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { argumentInvalid, id32, wholeNumber } from './arguments.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
 import { addResult, print, tell, warnIgnored } from './output.ts';

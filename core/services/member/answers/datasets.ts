@@ -16,7 +16,7 @@ import { importPresets, removePreset, savePreset } from '../datasets/import-pres
 import { importTable, tableOfDataset } from '../datasets/tables.ts';
 import type { Answers } from '../member.ts';
 import { type Member, obstacleOf, progressOf, watchOf } from '../member.ts';
-import { requestNamed } from '../trade/known-requests.ts';
+import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { columnView, tableColumnView } from './column-view.ts';

@@ -24,7 +24,7 @@ import { tableOfDataset } from '../datasets/tables.ts';
 import type { Member } from '../member.ts';
 import { isOwn, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../member.ts';
 import { boughtNamed, boughtOffers, requests } from '../trade/buying.ts';
-import { requestNamed } from '../trade/known-requests.ts';
+import { requestNamed } from '../trade/requests-seen.ts';
 import { draftSale, sales, takeBack } from '../trade/selling.ts';
 import { knownRequest, offersOf, timeNow } from './requests.ts';
 import { trialView } from './trial-view.ts';

@@ -13,8 +13,8 @@ import { datasets } from '../datasets/datasets.ts';
 import { answerFinder, conflictFinder } from '../datasets/uses.ts';
 import { isOwn, type Member, obstacleOf, secondsView, watchOf, whileOnline } from '../member.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
-import { type KnownRequest, requestNamed, requestsSeen } from '../trade/known-requests.ts';
 import { closeRequest } from '../trade/request-closing.ts';
+import { type KnownRequest, requestNamed, requestsSeen } from '../trade/requests-seen.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;

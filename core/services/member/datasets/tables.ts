@@ -25,7 +25,6 @@ import type { TradeTools } from '../../../sharing/trade/tools.ts';
 import { supervision, transferOf, type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import type { Participant } from '../home/participant.ts';
-import { unknown } from '../trade/known-requests.ts';
 import { provingKeyOf, tradeTools } from '../trade/tools.ts';
 import { datasetNamed } from './datasets.ts';
 

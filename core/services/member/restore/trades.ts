@@ -16,7 +16,7 @@ import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchas
 import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import { advanceBuying } from '../trade/buying.ts';
-import { requestNamed } from '../trade/known-requests.ts';
+import { requestNamed } from '../trade/requests-seen.ts';
 import { tradeTools } from '../trade/tools.ts';
 
 export async function restoreRequest(participant: Participant, history: ChainHistory, { keys, item }: Keyed<PublishedRequest>): Restored {

@@ -9,7 +9,7 @@ import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { renewedDocument } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import type { KnownRequest } from './known-requests.ts';
+import type { KnownRequest } from './requests-seen.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {

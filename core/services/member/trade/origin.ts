@@ -22,7 +22,7 @@ import { concealedIn } from '../../../sharing/trade/stated-rounding.ts';
 import { statedShape } from '../../../sharing/trade/terms-of-use.ts';
 import { termsText } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
-import { type KnownRequest, requestNamed } from './known-requests.ts';
+import { type KnownRequest, requestNamed } from './requests-seen.ts';
 
 const originDocument = (offerId: string) => `origin-${offerId}`;
 const originSchema = z.strictObject({

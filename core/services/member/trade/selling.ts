@@ -30,7 +30,7 @@ import { datasetNamed } from '../datasets/datasets.ts';
 import { sharedRowsFinder } from '../datasets/shared-rows.ts';
 import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
-import { requestNamed } from './known-requests.ts';
+import { requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
 /** The result of checking a dataset against a requirement. */
