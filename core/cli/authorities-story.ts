@@ -160,11 +160,11 @@ async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (membe
   });
   try {
     const { address } = participant.keysOf(0).account;
-    const { applicationId } = await participant.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
+    const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
     for (const { home } of companies.present)
       await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
     await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
-    await participant.enrol(1);
+    await participant.membership.enrol(1);
     listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => participant.chain.entity(address))) !== null);
     await work(participant);
   } finally {

@@ -77,7 +77,7 @@ export async function show(options: HomeOptions): Promise<void> {
 /** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
   await withParticipant(options, async (participant) => {
-    await participant.enrol(wholeNumber(options.count, '--count'));
+    await participant.membership.enrol(wholeNumber(options.count, '--count'));
     addResult({ pseudonyms: participant.pseudonyms.map(({ index, address }) => ({ index, address })) });
     for (const { index, address } of participant.pseudonyms) print(`pseudonym ${index}  ${address}`);
     print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
@@ -143,7 +143,8 @@ async function showIdentity(participant: Participant, ask: Ask, home: string): P
   const { applied, chain, market, pseudonyms } = participant;
   // If the user has not applied yet, `application()` throws an error that must end the command.
   // So in that case, call `application()` directly. `ask` would catch the error.
-  const status = applied.applicationId === null ? await participant.application() : await ask(() => participant.application());
+  const status =
+    applied.applicationId === null ? await participant.membership.application() : await ask(() => participant.membership.application());
   if (status instanceof AppError) {
     addResult({
       applicationId: applied.applicationId,
@@ -198,7 +199,7 @@ function applicantOf(options: ApplicantOptions): Applicant {
 }
 
 async function apply(participant: Participant, applicant: Applicant, home: string, restored = false): Promise<void> {
-  const admission = await participant.apply(applicant);
+  const admission = await participant.membership.apply(applicant);
   const { applicationId, state } = admission;
   addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);

@@ -60,13 +60,13 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
       await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
     }
     if (participant.pseudonyms.length === 0) {
-      const { applicationId, state } = await participant.apply({ name, contact: `${folder}@example.org`, roles });
+      const { applicationId, state } = await participant.membership.apply({ name, contact: `${folder}@example.org`, roles });
       if (state === 'pending') {
         await asOperator({ networkHome, lock: plan.lock }, async (operator) => {
           await operator.decide(applicationId, 'approve', '');
         });
       }
-      await participant.enrol(1);
+      await participant.membership.enrol(1);
     }
     const entity = await whenVisible(() => participant.chain.entity(address));
     // The message below omits the real name, because only the PKG may know which person is behind a pseudonym.

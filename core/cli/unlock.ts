@@ -71,7 +71,7 @@ export async function withParticipant<Result>(
     const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
     if (await isDroppedFromKeys(participant))
       warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
-    await participant.reportPseudonyms();
+    await participant.membership.reportPseudonyms();
     return await work(participant, program.call);
   } finally {
     await program.close();

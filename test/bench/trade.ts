@@ -166,12 +166,12 @@ async function member(name: string, roles: number): Promise<Participant> {
   const networkFile = readFileSync(join(networkHome, 'network.json'), 'utf8');
   const { participant } = await createParticipant({ home: join(folder, name), lock, networkFile });
   people.add(participant);
-  const { applicationId } = await participant.apply({ name, contact: name, roles });
+  const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
   await asOperator({ networkHome, lock }, async (operator) => {
     await operator.decide(applicationId, 'approve', '');
     await operator.fund(participant.keysOf(0).account.address, 20n * COIN);
   });
-  await participant.enrol(1);
+  await participant.membership.enrol(1);
   return participant;
 }
 

@@ -91,7 +91,7 @@ describe('an operator', () => {
       networkFile: readFileSync(join(running.userData, 'networks', networkId, 'network.json'), 'utf8'),
     });
     onTestFinished(() => participant.close());
-    await participant.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
+    await participant.membership.apply({ name: 'Bea Brandt', contact: 'bea@example.org', roles: entityRoles.owner });
     await hands.open('Overview');
     await hands.press('Review');
     await says(running.window, 'Your turn');
@@ -99,7 +99,7 @@ describe('an operator', () => {
     await hands.choose(/Bea Brandt/);
     await hands.press('Approve');
     await running.window.getByText('The member’s program finishes joining').waitFor();
-    await participant.enrol(1);
+    await participant.membership.enrol(1);
     const balance = () => participant.market.balance(participant.keysOf(0).account.address);
     await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
   });

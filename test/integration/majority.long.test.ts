@@ -208,13 +208,13 @@ describe('three authorities', { timeout: 300_000 }, () => {
     const idAt = async (operator: NetworkOperator) => (await operator.applications())[0]?.applicationId as Hex;
     const pseudonyms = [0, 1].map((index) => participant.keysOf(index).account.address);
     try {
-      await participant.apply({ name: 'Mia', contact: 'mia', roles: entityRoles.owner });
+      await participant.membership.apply({ name: 'Mia', contact: 'mia', roles: entityRoles.owner });
       for (const home of [alder, birch, cedar])
         await as(home, async (operator) => {
           await operator.startingCoins.promise(await idAt(operator), COIN);
           await operator.decide(await idAt(operator), 'approve', '');
         });
-      await participant.enrol(2);
+      await participant.membership.enrol(2);
     } finally {
       await participant.close();
     }

@@ -120,7 +120,7 @@ async function expectFirstSale(offerId: string): Promise<void> {
 async function expectEnrolment(member: Participant): Promise<void> {
   const { address } = member.keysOf(member.pseudonyms.length).account;
   await net.provider.send('anvil_setBalance', [address, toQuantity(PRICE)]);
-  await member.enrol(1);
+  await member.membership.enrol(1);
   expect(await member.chain.entity(address)).toMatchObject({ revoked: false });
 }
 
@@ -241,7 +241,7 @@ test('an owner with only the recovery phrase and the version 1 network file reco
 });
 
 test('an existing member enrols new pseudonyms after getting the approval of the new companies', async () => {
-  const { applicationId } = await buyer.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
+  const { applicationId } = await buyer.membership.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
   for (const name of companies) await withOperator(at(name), (operator) => operator.decide(applicationId, 'approve', ''));
   await expectEnrolment(buyer);
 });

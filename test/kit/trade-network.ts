@@ -97,9 +97,9 @@ export async function runNetwork(site: Site, network: Network, admit: (applicati
     const networkFile = await readFile(folders.networkFile, 'utf8');
     const { participant } = await createParticipant({ ...config, networkFile });
     people.push(participant);
-    const { applicationId } = await participant.apply({ name, contact: name, roles });
+    const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
     await admit(applicationId, participant.keysOf(0).account.address);
-    await participant.enrol(1);
+    await participant.membership.enrol(1);
     return participant;
   };
 

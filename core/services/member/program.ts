@@ -61,7 +61,7 @@ export async function renewed(participant: Participant, log: (line: string) => v
  */
 async function followNetwork(participant: Participant, host: MemberHost): Promise<void> {
   if (await renewed(participant, host.log)) host.tell('renewed', {});
-  else await participant.reportPseudonyms();
+  else await participant.membership.reportPseudonyms();
 }
 
 /** Builds the program on an open home. Closing the program closes the home. */

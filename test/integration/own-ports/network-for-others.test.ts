@@ -71,10 +71,10 @@ test('uses one host name for HTTPS clients and for connections between validator
   });
   const operator = await openNetworkOperator(home, network, lock);
   try {
-    await participant.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
+    await participant.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
     const [application] = await operator.applications();
     await operator.decide(application?.applicationId ?? '0x', 'approve', '');
-    await participant.enrol(1);
+    await participant.membership.enrol(1);
     expect(await participant.chain.entity(participant.keysOf(0).account.address)).toMatchObject({ revoked: false });
   } finally {
     await operator.close();

@@ -205,7 +205,7 @@ describe('a network hosted in the app', () => {
       artifactFolder: join(folder, 'artifacts'),
     });
     person = opened.participant;
-    await person.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
+    await person.membership.apply({ name: 'Ada Beispiel', contact: 'ada@example.org', roles: entityRoles.owner });
     await vi.waitFor(() => expect(pkg.told).toContainEqual({ event: 'data.changed', value: { topics: ['operator'] } }));
     const [application] = await operator.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'pending', roles: ['owner'], name: 'Ada Beispiel', pseudonyms: 0 });
@@ -217,7 +217,7 @@ describe('a network hosted in the app', () => {
     // The test requests two transfers at the same time. The treasury must send them one after the other.
     await Promise.all([1, 2].map(() => operator.ask('ownNetwork.fund', { networkId, address, amount: amount.toString() })));
     expect(await person.market.balance(address)).toBe(2n * amount);
-    await person.enrol(1);
+    await person.membership.enrol(1);
     expect(await person.chain.entity(address)).toMatchObject({ revoked: false });
   });
 

@@ -54,7 +54,7 @@ async function applicationStatus({ participant }: Member, isRevoked: boolean): P
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
   if (known !== undefined && isSettled) return known;
   try {
-    const { state, reason, companies } = await participant.application();
+    const { state, reason, companies } = await participant.membership.application();
     const undecided = companies.filter((company) => (company.state ?? 'pending') === 'pending').map(({ name }) => name);
     const status = { version: 1, state, reason, ...(companies.length > 1 && { undecided }) } as const;
     if (JSON.stringify(status) !== JSON.stringify(known)) await participant.documents.save(statusDocument, statusSchema, status);
@@ -70,14 +70,14 @@ export async function identityApply(
   member: Member,
   { realName, contact, roles }: { readonly realName: string; readonly contact: string; readonly roles: readonly RoleName[] },
 ): Promise<IdentityView> {
-  await member.participant.apply({ name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) });
+  await member.participant.membership.apply({ name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) });
   member.changed('identity');
   return identityGet(member);
 }
 
 export async function identityEnrol(member: Member, count: number, { onProgress }: CallContext): Promise<IdentityView> {
   onProgress({ step: 'enrol', fraction: null });
-  await member.participant.enrol(count);
+  await member.participant.membership.enrol(count);
   member.changed('identity', 'people');
   return identityGet(member);
 }

@@ -24,10 +24,9 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { createProver, type FilesOfCircuit, type ProvingFiles } from '../../../adapters/proving/prover.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
-import { say } from '../../../base/sentence.ts';
 import {
   applicantKey,
   type ChainAccount,
@@ -40,20 +39,16 @@ import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
-import type { Admission } from '../../../sharing/authorities/admission.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
 import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
-import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
+import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
-import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network-file.ts';
 import { Outbox } from '../../../sharing/outbox.ts';
-import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
-import { bring } from '../../../sharing/workflow.ts';
 import { FirstDatasets } from '../../../version-1/dataset-files.ts';
 import type { FirstWorkshop } from '../../../version-1/dataset-work.ts';
 import { createEthersMarket } from '../../../version-1/ethers-market.ts';
@@ -63,8 +58,9 @@ import { keySources } from '../../ceremony/hosts.ts';
 import { Workspace } from '../../ceremony/workspace.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
+import { Membership } from '../membership/membership.ts';
 import { MemberAuthorities } from './member-authorities.ts';
-import { type Identity, identityDocument, identitySchema, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
+import { type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 
 export interface ParticipantConfig {
   readonly home: string;
@@ -103,11 +99,7 @@ interface Parts {
   readonly seed: Awaited<ReturnType<typeof seedOfPhrase>>;
 }
 
-/** The default number of pseudonyms to enrol at once. */
-const ENROLMENT_BATCH = 4;
 const RENEWAL_MS = 3000;
-
-const roleWords = { owner: say`owner`, consumer: say`buyer` };
 
 /** An open home with everything that the workflows need. Close it when done. */
 export class Participant {
@@ -125,6 +117,7 @@ export class Participant {
   /** Creates a client for each proxy in `listed`. By default, `listed` is the proxies of the newest market. */
   readonly proxies: (keys: PseudonymKeys, listed?: readonly NetworkProxy[]) => readonly (ProxyPort & SaleProxy & CatalogueProxy)[];
   readonly pkg: MemberAuthorities;
+  readonly membership: Membership;
   readonly transfer: TransferOptions;
   readonly clock = systemClock;
   readonly random = systemRandom;
@@ -132,10 +125,7 @@ export class Participant {
   readonly #seed: Parts['seed'];
   readonly #sender: EthersTransactionSender;
   readonly #keys = new Map<number, PseudonymKeys>();
-  /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
-  readonly #enrolling = takeTurns();
   readonly #checkingKeys = takeTurns();
-  #identity: Identity;
   readonly #provider: ChainProvider;
   readonly #rpcUrl: string | undefined;
   readonly #workplace: Workplace;
@@ -162,7 +152,6 @@ export class Participant {
     this.#onUnreadable = config.onUnreadable ?? (() => undefined);
     this.#store = parts.store;
     this.#seed = parts.seed;
-    this.#identity = parts.identity;
     const { confirmations } = network.chain;
     const provider = providerOf(network, config.rpcUrl);
     this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
@@ -196,6 +185,7 @@ export class Participant {
       newerNetwork: async () => ((await this.renewNetwork(false)) ? (await readHome(this.#store)).network : undefined),
       onFaulty: config.onFaultyAuthority,
     });
+    this.membership = new Membership(this, parts.identity);
   }
 
   /**
@@ -203,7 +193,7 @@ export class Participant {
    * `networkFile` must have the same signer as the home's network file. `phrase`, if given, must be the home's recovery phrase.
    */
   isOf({ networkFile, phrase }: { readonly networkFile: string; readonly phrase?: string }): boolean {
-    const { applicationId, networkSigner } = this.#identity;
+    const { applicationId, networkSigner } = this.membership.identity;
     const isSamePerson = phrase === undefined || parsePhrase(phrase) === this.phrase;
     return applicationId === null && networkSigner === readNetworkFile(networkFile).signer && isSamePerson;
   }
@@ -294,7 +284,7 @@ export class Participant {
 
   /** The id and roles of the user's membership application, as stored in the home. */
   get applied(): { readonly applicationId: Hex | null; readonly roles: number } {
-    const { applicationId, roles } = this.#identity;
+    const { applicationId, roles } = this.membership.identity;
     return { applicationId, roles };
   }
 
@@ -331,104 +321,12 @@ export class Participant {
 
   /** The pseudonyms that are enrolled on the chain, sorted by key index. */
   get pseudonyms(): readonly { readonly index: number; readonly address: Hex }[] {
-    return this.#identity.pseudonyms;
+    return this.membership.identity.pseudonyms;
   }
 
   /** The recovery phrase. */
   get phrase(): string {
-    return this.#identity.phrase;
-  }
-
-  /** Applies for membership under a real name, which only the authorities' operators see. Safe to repeat. */
-  async apply(person: Applicant): Promise<Admission> {
-    const status = await this.pkg.apply(person);
-    await this.#saveIdentity({ ...this.#identity, applicationId: status.applicationId, roles: person.roles });
-    return status;
-  }
-
-  /**
-   * Asks the authorities for the status of the application.
-   * An enrolled member counts as approved even if the application is still pending at authorities that joined later.
-   */
-  async application(): Promise<Admission> {
-    const admission = await this.pkg.admission(this.#applicationId());
-    const isMember = this.pseudonyms.length > 0 && admission.companies.every(({ state }) => state !== 'revoked');
-    return admission.state === 'pending' && isMember ? { ...admission, state: 'approved' } : admission;
-  }
-
-  /** Enrols a batch of fresh pseudonyms at the PKG and records them on chain. Needs an approved application. */
-  enrol(count = ENROLMENT_BATCH): Promise<void> {
-    return this.#enrolling(() => this.#enrol(count));
-  }
-
-  /**
-   * Sends the user's pseudonyms to each authority that did not sign their enrolments.
-   * When an authority revokes a member, it can revoke only those of the member's pseudonyms that it knows.
-   */
-  async reportPseudonyms(): Promise<void> {
-    const { applicationId, pseudonyms } = this.#identity;
-    if (applicationId !== null && pseudonyms.length > 0)
-      await this.#enrolling(() => this.pkg.report(applicationId, pseudonyms.length, (index) => this.keysOf(index), this.clock.nowMs()));
-  }
-
-  /** Enrols the user's first pseudonyms. If the user already has pseudonyms, does nothing and returns false. */
-  enrolFirst(): Promise<boolean> {
-    return this.#enrolling(async () => {
-      if (this.pseudonyms.length > 0) return false;
-      await this.#enrol(ENROLMENT_BATCH);
-      return true;
-    });
-  }
-
-  async #enrol(count: number): Promise<void> {
-    if (count < 1 || count > enrolmentBatchMax)
-      throw new AppError(
-        'IDENTITY_BATCH_INVALID',
-        {
-          what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
-          consequence: 'No pseudonym was enrolled.',
-          remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
-        },
-        { data: { count } },
-      );
-    const first = this.#identity.pseudonyms.length;
-    const keys = Array.from({ length: count }, (_, offset) => this.keysOf(first + offset));
-    const enrolments = await this.pkg.enrol(this.#applicationId(), keys);
-    for (const [position, { enrolment, signature }] of enrolments.entries()) {
-      const { account, index } = keys[position] as PseudonymKeys;
-      // Skip the transaction if the pseudonym is already enrolled. This happens after a restore from the recovery phrase.
-      await bring(
-        async () => ((await this.chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
-        () =>
-          this.outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, {
-            contract: 'entityRegistry',
-            method: 'enrol',
-            arguments: [enrolment, signature],
-          }),
-      );
-      await this.#saveIdentity({ ...this.#identity, pseudonyms: [...this.#identity.pseudonyms, { index, address: account.address }] });
-    }
-  }
-
-  /**
-   * Checks that the pseudonym has a valid enrolment for `role`.
-   * Call this method before proving, to avoid making a proof that the contracts would refuse.
-   * @throws AppError `IDENTITY_NOT_LIVE`
-   */
-  async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
-    const { address } = this.keysOf(pseudonymIndex).account;
-    const entity = await this.chain.entity(address);
-    const live = entity !== null && !entity.revoked && entity.expiry >= (await this.market.timeSeconds());
-    if (live && (entity.roles & entityRoles[role]) !== 0) return;
-    throw new AppError(
-      'IDENTITY_NOT_LIVE',
-      {
-        what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
-        consequence: 'Nothing was proved and nothing was sent.',
-        remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
-      },
-      { data: { pseudonym: address, role } },
-    );
+    return this.membership.identity.phrase;
   }
 
   /** Returns an account's total balance on all markets, in wei. */
@@ -477,20 +375,5 @@ export class Participant {
     const prefix = datasetDocument('0x');
     const datasetIds = (await this.documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
     return this.#workplace.openTables(this.home, datasetIds);
-  }
-
-  #applicationId(): Hex {
-    const { applicationId } = this.#identity;
-    if (applicationId !== null) return applicationId;
-    throw new AppError('IDENTITY_NOT_APPLIED', {
-      what: 'This home has not applied at the PKG yet.',
-      consequence: 'Without an application, no pseudonym can be enrolled.',
-      remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
-    });
-  }
-
-  async #saveIdentity(identity: Identity): Promise<void> {
-    await this.documents.save(identityDocument, identitySchema, identity);
-    this.#identity = identity;
   }
 }

@@ -13,7 +13,7 @@ const LOOK_REFUSED_MS = 60_000;
 
 /** Enrols the first pseudonyms of an approved profile. Returns false if the profile already has pseudonyms. */
 export async function enrolFirst({ participant, changed }: Member): Promise<boolean> {
-  const isNew = await participant.enrolFirst();
+  const isNew = await participant.membership.enrolFirst();
   changed('identity', 'people');
   return isNew;
 }
@@ -37,7 +37,7 @@ export async function awaitAdmission(member: Member): Promise<void> {
     try {
       await delay(known === 'pending' || known === 'approved' ? LOOK_MS : LOOK_REFUSED_MS, undefined, { signal });
       if (participant.applied.applicationId === null) continue;
-      const { state, companies } = await participant.application();
+      const { state, companies } = await participant.membership.application();
       if (state !== known || companies.length > 1) member.changed('identity');
       known = state;
       if (state === 'approved' && (await enrolFirst(member))) host.tell('notice', approved);
@@ -59,7 +59,7 @@ async function applyToNewAuthorities({ participant }: Member, log: (line: string
   try {
     // Wait first, because a new authority needs a moment before it answers requests.
     await delay(LOOK_MS, undefined, { signal });
-    await participant.application();
+    await participant.membership.application();
   } catch (error) {
     if (signal.aborted) return;
     if (!isAppError(error)) throw error;

@@ -66,7 +66,7 @@ export async function askFor(
   const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
-  await participant.requireLive(pseudonymIndex, 'consumer');
+  await participant.membership.requireLive(pseudonymIndex, 'consumer');
   await participant.documents.save(requestDocument(work.requestId), requestWorkSchema, work);
   return work;
 }

@@ -89,7 +89,7 @@ export async function draftSale(
     check.catch((error: unknown) => {
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
     });
-  await unlessOffline(participant.requireLive(dataset.pseudonymIndex, 'owner'));
+  await unlessOffline(participant.membership.requireLive(dataset.pseudonymIndex, 'owner'));
   const { slots } = await tryRequest(participant, requestId, datasetId, chosen);
   if (!isMet(slots, acceptUnits))
     throw new AppError('OFFER_NOT_MET', {
