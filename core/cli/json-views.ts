@@ -7,8 +7,6 @@ import { english } from '../base/sentence.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { TradeOffer } from '../sharing/trade/market.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
-import type { MarketOffer } from '../version-1/market.ts';
-import type { PurchaseWork } from '../version-1/purchase-workflow.ts';
 
 /** The latest time that a Date can represent, in Unix seconds. */
 const secondsMax = 8_640_000_000_000;
@@ -33,14 +31,13 @@ export function errorView(error: unknown) {
 }
 
 /** Converts an offer to its JSON form. `offer` is null if the offer is not on the chain yet. */
-export function offerView(offerId: string | bigint, offer: TradeOffer | MarketOffer | null) {
+export function offerView(offerId: string | bigint, offer: TradeOffer | null) {
   if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
-  const { state, requestId, datasetId, owner, dueAt } = offer;
-  const buyer = 'buyer' in offer ? offer.buyer : offer.consumer;
+  const { state, requestId, datasetId, owner, buyer, dueAt } = offer;
   return { offerId: offer.offerId, state, requestId, datasetId, owner, buyer, dueAt: dueAt === 0n ? null : isoTime(dueAt) };
 }
 
-export function purchaseView(work: BoughtWork | PurchaseWork) {
+export function purchaseView(work: BoughtWork) {
   const { offerId, state, requestId, datasetId } = work;
   return {
     offerId,

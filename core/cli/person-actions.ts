@@ -9,15 +9,16 @@ import { createParticipant, openUnfinishedParticipant } from '../services/member
 import type { Admission } from '../sharing/authorities/admission.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { type Applicant, applicationRequestSchema, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
-import type { TimelineEntry } from '../sharing/timeline.ts';
 import { type Ask, askingOthers } from './answers.ts';
 import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from './arguments.ts';
 import { errorView, offerView } from './json-views.ts';
 import { addResult, print, printFields, tell } from './output.ts';
 import { namesOfRoles, rolesText } from './service-actions.ts';
-import { byVersion, stateWord, turnWords } from './trade-words.ts';
-import { command as commandLine, turnOf } from './turns.ts';
+import { printTimeline } from './timeline-words.ts';
+import { stateWord, turnWords } from './trade-words.ts';
+import { command as commandLine } from './turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withCurrentNetwork, withParticipant } from './unlock.ts';
+import * as version1 from './version-1/commands.ts';
 
 const roleNames = ['owner', 'consumer'] as const;
 
@@ -104,38 +105,17 @@ export async function withdraw(options: HomeOptions & { readonly to: string; rea
 
 /** Shows the recorded events of an offer. */
 export async function showActivity(offerId: string, options: HomeOptions): Promise<void> {
-  const first = async ({ market, pseudonyms }: Participant) => {
-    const offer = await market.marketOffer(offerIdArgument(offerId));
+  await withParticipant(options, async ({ network, trade, pseudonyms }, call) => {
+    if (await version1.showActivity(call, offerId, options.home)) return;
+    const offer = await trade.offer(offerIdArgument(offerId));
     if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
     addResult(offerView(offerId, offer));
-    printTimeline(await market.timeline(offer));
-    const side = pseudonyms.some(({ address }) => address === offer.owner) ? 'owner' : 'consumer';
-    print(`now: ${offer.state}`);
-    if ([offer.owner, offer.consumer].some((party) => pseudonyms.some(({ address }) => address === party)))
-      print(turnOf(offer, offerId, side, options.home));
-  };
-  await byVersion(
-    options,
-    first,
-    async ({ network, trade, pseudonyms }) => {
-      const offer = await trade.offer(offerIdArgument(offerId));
-      if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
-      addResult(offerView(offerId, offer));
-      printTimeline(await trade.timeline(offer));
-      const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
-      const side = isOwn(offer.owner) ? 'owner' : 'buyer';
-      print(`now: ${stateWord(offer.state, side)}`);
-      if (isOwn(offer.owner) || isOwn(offer.buyer))
-        print(turnWords(network, offer, offerId, side, await trade.timeSeconds(), options.home));
-    },
-    { kind: 'offer', id: offerId },
-  );
-}
-
-function printTimeline(timeline: readonly TimelineEntry[]): void {
-  addResult({ events: timeline.map(({ event, blockNumber, transactionHash }) => ({ event, block: blockNumber, transactionHash })) });
-  for (const { event, blockNumber, transactionHash } of timeline)
-    print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
+    printTimeline(await trade.timeline(offer));
+    const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
+    const side = isOwn(offer.owner) ? 'owner' : 'buyer';
+    print(`now: ${stateWord(offer.state, side)}`);
+    if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(network, offer, offerId, side, await trade.timeSeconds(), options.home));
+  });
 }
 
 /** Prints the person's identity, with its status from the PKG and the chain. */

@@ -1,4 +1,4 @@
-/** Decides whether a command uses version 1 or version 2 of the trade protocol, and formats version 2 trades for display. */
+/** Formats requests and trades for display. */
 
 import type { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
@@ -12,7 +12,8 @@ import { boundInUnit } from '../proofs/conditions/in-unit.ts';
 import { isMet, type TriedSlot } from '../proofs/conditions/trial.ts';
 import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../proofs/conditions/words.ts';
 import type { Participant } from '../services/member/home/participant.ts';
-import { requireUpgraded, tradesByVersion2 } from '../services/member/trade/tools.ts';
+import type { Call } from '../services/member/program.ts';
+import { requireUpgraded } from '../services/member/trade/tools.ts';
 import type { Network } from '../sharing/network-file.ts';
 import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
 import { type TradeSide, turnOf } from '../sharing/trade/turn.ts';
@@ -22,52 +23,12 @@ import { checkClause, judgesClause } from './trust-words.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withParticipant } from './unlock.ts';
 
-/** Tells {@link byVersion} which version 1 trades to look for in the home: the trade with a given id, or any trade ('all'). */
-export type OldTrades = { readonly kind: 'offer' | 'requirement'; readonly id: string } | 'all';
-
-const newDocuments = ['sale-', 'bought-', 'request-'];
-const oldDocuments = { offer: ['offer-', 'purchase-'], requirement: ['requirement-'] } as const;
-
 /** Runs a command that needs version 2. @throws AppError `NETWORK_NOT_UPGRADED` */
-export function trading(options: HomeOptions, work: (participant: Participant) => Promise<void>): Promise<void> {
-  return withParticipant(options, async (participant) => {
+export function trading(options: HomeOptions, work: (participant: Participant, call: Call) => Promise<void>): Promise<void> {
+  return withParticipant(options, async (participant, call) => {
     requireUpgraded(participant);
-    await work(participant);
+    await work(participant, call);
   });
-}
-
-/**
- * Runs the function `first` for version 1 trades, and the function `second` for version 2 trades.
- * A trade that began before the network was upgraded to version 2 stays on version 1.
- * If `old` is 'all' and the home has trades of both versions, both functions run.
- */
-export function byVersion(
-  options: HomeOptions,
-  first: (participant: Participant) => Promise<void>,
-  second: (participant: Participant) => Promise<void>,
-  old: OldTrades,
-): Promise<void> {
-  return withParticipant(options, async (participant) => {
-    if (!tradesByVersion2(participant)) return first(participant);
-    const isOld = await hasOldTrades(participant, old);
-    if (!isOld || (old === 'all' && (await hasAny(participant, newDocuments)))) await second(participant);
-    if (isOld) await first(participant);
-  });
-}
-
-async function hasOldTrades(participant: Participant, old: OldTrades): Promise<boolean> {
-  if (old === 'all') return hasAny(participant, Object.values(oldDocuments).flat());
-  const id = old.kind === 'requirement' ? old.id.slice(2).toLowerCase() : old.id.trim();
-  return hasAny(
-    participant,
-    oldDocuments[old.kind].map((prefix) => `${prefix}${id}`),
-  );
-}
-
-/** Returns whether the home has a document whose name starts with one of these prefixes. */
-async function hasAny({ documents }: Participant, prefixes: readonly string[]): Promise<boolean> {
-  for (const prefix of prefixes) if ((await documents.list(prefix)).length > 0) return true;
-  return false;
 }
 
 /** Reports that a command has nothing to do. This is not a failure. */

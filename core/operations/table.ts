@@ -12,6 +12,7 @@ import { networkOperations } from './network.ts';
 import { offerOperations } from './offers.ts';
 import { purchaseOperations } from './purchases.ts';
 import { requestOperations } from './requests.ts';
+import { version1Operations } from './version-1.ts';
 
 export const operations = {
   ...datasetOperations,
@@ -22,6 +23,7 @@ export const operations = {
   ...historyOperations,
   ...identityOperations,
   ...networkOperations,
+  ...version1Operations,
 } as const;
 
 export type OperationName = keyof typeof operations;

@@ -52,3 +52,15 @@ export function timeSlot(from: string | undefined, to: string | undefined, spanS
   if (spanSeconds > 0) claims.push({ fact: 'span', atLeast: String(spanSeconds) });
   return claims.length === 0 ? null : { asks: 'time', kind: 'time', claims };
 }
+
+/** Describes a version 1 requirement in one sentence. */
+export function requirementSentence(document: RequirementDocument): string {
+  const columns = document.columns.map((column) =>
+    column.type === 'number'
+      ? `every ${column.name}${column.unit ? ` (${column.unit})` : ''}, to ${column.scale} decimal places, between ${column.between[0]} and ${column.between[1]}${column.mean ? ` with a mean between ${column.mean[0]} and ${column.mean[1]}` : ''}`
+      : `every ${column.name} is ${column.equals}`,
+  );
+  const keywords = document.keywords.length > 0 ? `, about ${document.keywords.join(', ')}` : '';
+  const time = document.time ? `, from ${document.time.from} to ${document.time.to}` : '';
+  return `${columns.join(' and ')}, at least ${document.minRows} ${document.minRows === 1 ? 'row' : 'rows'}${time}${keywords}`;
+}

@@ -1,6 +1,5 @@
 /** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
 
-import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { RequirementView } from '../../../operations/requests.ts';
 import { requirements } from '../../../version-1/buying.ts';
@@ -9,7 +8,11 @@ import { requirementOfDocument } from '../../../version-1/requirement-words.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from '../../../version-1/requirement-workflow.ts';
 import { requirementSeen } from '../../../version-1/requirements-seen.ts';
 import { reclaimEscrow } from '../../../version-1/trade-steps.ts';
+import type { CallContext } from '../../hosting/link.ts';
+import { unknownRequirement } from '../answers/request-answers.ts';
+import { requestContinue, requestDiscard } from '../answers/requests.ts';
 import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
+import { askFor } from '../trade/buying.ts';
 
 const name = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
@@ -89,15 +92,18 @@ async function viewOfPublished(member: Member, requirement: MarketRequirement): 
   };
 }
 
-function unknownRequirement(requestId: Hex): AppError {
-  return new AppError(
-    'REQUIREMENT_UNKNOWN',
-    {
-      what: 'This request is not known here.',
-      consequence: 'Nothing was changed.',
-      remedy:
-        'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.',
-    },
-    { data: { requestId } },
+/** Converts a version 1 draft to an equivalent version 2 request, and publishes that request. */
+export async function publishFirstDraft(member: Member, requestId: Hex, context: CallContext): Promise<RequirementView> {
+  const draft = await ownWork(member, requestId);
+  const requirement = draft === undefined || draft.state === 'published' ? null : requirementOfDocument(draft.document);
+  if (draft === undefined || requirement === null) return requirementGet(member, requestId);
+  const { price, deadline } = draft.terms;
+  const made = await askFor(
+    member.participant,
+    requirement,
+    { price, deadline, exclusiveUntil: 0, everyReading: true },
+    draft.pseudonymIndex,
   );
+  await requestDiscard(member, requestId, requirementDocumentName(requestId));
+  return requestContinue(member, made.requestId, context);
 }

@@ -2,11 +2,12 @@
 
 import { replacing } from '../../../adapters/system/atomic-file.ts';
 import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../../../base/bytes.ts';
 import { decodeSourceContext } from '../../../crypto/context.ts';
 import { decodeHeader } from '../../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../../crypto/scheme-hashes.ts';
-import type { OfferView } from '../../../operations/offers.ts';
+import type { OfferView, PaymentView } from '../../../operations/offers.ts';
 import type { ReceivedView } from '../../../operations/purchases.ts';
 import type { ResponseOf } from '../../../operations/table.ts';
 import { outcomeOf as chainOutcomeOf } from '../../../sharing/chain-reader.ts';
@@ -21,6 +22,7 @@ import { requirementSeen } from '../../../version-1/requirements-seen.ts';
 import { possibleSteps, trade } from '../../../version-1/trade-steps.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { columnView } from '../answers/column-view.ts';
+import { unknownOffer } from '../answers/offer-answers.ts';
 import { timeNow } from '../answers/requests.ts';
 import { datasets } from '../datasets/datasets.ts';
 import { isOwn, type Member, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../member.ts';
@@ -64,16 +66,7 @@ export async function requirementOffers(member: Member, requestId: Hex): Promise
 export async function offerGet(member: Member, offerId: string): Promise<OfferView> {
   const [view] = await viewsOf(member, [offerId]);
   if (view !== undefined) return view;
-  throw new AppError(
-    'OFFER_UNKNOWN',
-    {
-      what: 'This offer is not known here.',
-      consequence: 'Nothing was changed.',
-      remedy:
-        'If you followed a link, check that this profile is in the network that the link belongs to, and that the network is reachable.',
-    },
-    { data: { offerId } },
-  );
+  throw unknownOffer(offerId);
 }
 
 /** Runs a step outside the normal course of a trade, such as a refund or a revocation. */
@@ -177,6 +170,22 @@ export async function receivedSave(
     saveReceivedFile(member.participant, offerId, copy, { signal, onTransfer: progressOf('copy', onProgress) }),
   );
   return { path };
+}
+
+/** Lists the paid trades. Asks the chain again about a trade whose view was built offline. @throws AppError `CHAIN_UNREACHABLE` */
+export async function paymentList(member: Member): Promise<PaymentView[]> {
+  const { participant, chain } = member;
+  const payments: PaymentView[] = [];
+  for (const offer of (await offerList(member)).filter(({ chainState }) => chainState === 'paid' || chainState === 'none')) {
+    const held = await chain.offer(offer.offerId);
+    if (held?.state !== 'paid') continue;
+    // The payment is the last event whose name starts with `Offer`. Events with other names can follow, because the buyer's access can be
+    // revoked later.
+    const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
+    assert(paid !== undefined, 'a paid offer must have events');
+    payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });
+  }
+  return payments;
 }
 
 function hasData(work: PurchaseWork | undefined): boolean {

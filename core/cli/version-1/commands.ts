@@ -1,0 +1,196 @@
+/**
+ * The commands for trades of version 1, with the output of the first release.
+ * A command about one trade returns false, and does nothing, if that trade is not of version 1.
+ * A list command takes the list of version 2 as `listNewer`, and prints its own entries after that list.
+ */
+import { resolve } from 'node:path';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import type { PurchaseView } from '../../operations/version-1.ts';
+import type { Call } from '../../services/member/program.ts';
+import { askingOthers } from '../answers.ts';
+import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
+import { errorView } from '../json-views.ts';
+import { addEntries, addResult, print, tell } from '../output.ts';
+import { printTimeline } from '../timeline-words.ts';
+import { reportFaultyProxy, unanswered } from '../trade-words.ts';
+import { command } from '../turns.ts';
+import { offerJson, purchaseJson, turnOf } from './words.ts';
+
+const watch = {
+  onProgress(progress: unknown): void {
+    const { step, fraction } = progress as { step: string; fraction: number | null };
+    if (fraction === null) tell(step);
+  },
+};
+
+/** Runs `offer continue`. */
+export function continueOffer(call: Call, offer: string, home: string): Promise<boolean> {
+  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+    await call('offer.continue', { offerId }, watch);
+    const held = await call('version1.offer', { offerId });
+    addResult(offerJson(offerId, held));
+    print(turnOf(held, offerId, 'owner', home));
+  });
+}
+
+/** Runs `offer revoke`, `claim`, `expire` or `post`, or `purchase acknowledge`, `not-delivered` or `refund`. */
+export function takeStep(call: Call, step: RequestOf<'offer.step'>['step'], offer: string): Promise<boolean> {
+  return ifOwned(call, offerNamed(offer), async ({ offerId }) => printFinal(step, await call('offer.step', { offerId, step })));
+}
+
+/** Runs `purchase fetch`, `accept`, `receive` or `confirm`. */
+export function continuePurchase(
+  call: Call,
+  offer: string,
+  { accept, confirm }: { readonly accept: boolean; readonly confirm: boolean },
+  home: string,
+): Promise<boolean> {
+  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+    await call(accept ? 'purchase.accept' : confirm ? 'purchase.confirm' : 'purchase.receive', { offerId }, watch);
+    const purchase = (await call('version1.purchases', {})).find((each) => each.offerId === offerId) as PurchaseView;
+    for (const index of purchase.faultyProxies) reportFaultyProxy(index);
+    addResult(purchaseJson(purchase));
+    print(await nextStep(call, purchase, home));
+  });
+}
+
+/** Runs `purchase save`. */
+export function savePurchase(call: Call, offer: string, file: string): Promise<boolean> {
+  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+    const { sha256, bytes, name } = await call('version1.save', { offerId, path: resolve(file) });
+    addResult({ file, name, bytes, sha256: sha256.slice(2) });
+    print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+  });
+}
+
+/** Runs `activity`. */
+export function showActivity(call: Call, offer: string, home: string): Promise<boolean> {
+  return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
+    const found = await call('version1.events', { offerId });
+    if (found === null) throw argumentInvalid(`there is no offer ${offer} on the chain`);
+    addResult(offerJson(offerId, found.offer));
+    printTimeline(found.events);
+    print(`now: ${found.offer.state}`);
+    if (found.side !== null) print(turnOf(found.offer, offerId, found.side, home));
+  });
+}
+
+/** Runs `requirement continue`. */
+export async function continueRequest(call: Call, request: string): Promise<boolean> {
+  const own = (await call('version1.requirements', {})).find(({ requestId }) => requestId === request.toLowerCase());
+  if (own === undefined || (await call('version1.owns', {}))) return false;
+  if (own.state !== 'published')
+    throw new AppError('REQUIREMENT_OUTDATED', {
+      what: 'This request was drafted before the network was upgraded, so it cannot be finished.',
+      consequence: 'Nothing was sent.',
+      remedy: 'Publish a new request with `vouchsafe requirement publish`.',
+    });
+  addResult({ requestId: own.requestId, state: own.state, block: own.block });
+  print(`Published in block ${own.block}, before the network was upgraded. To get new offers, publish a new request.`);
+  return true;
+}
+
+/** Runs `requirement offers`. */
+export function listOffersFor(call: Call, request: string, home: string): Promise<boolean> {
+  return ifOwned(call, requestNamed(request), async ({ requestId }) => {
+    const found = await call('version1.offersFor', { requestId });
+    addEntries(found.map((offer) => offerJson(offer.offerId, offer)));
+    if (found.length === 0) print('No offer yet: waiting for owners.');
+    for (const offer of found) {
+      print(`${offer.offerId}  ${offer.state}, ${offer.provedRows} rows proved by ${offer.owner}`);
+      print(`  ${turnOf(offer, offer.offerId, 'consumer', home)}`);
+    }
+  });
+}
+
+/** Runs `requirement reclaim`. */
+export function reclaim(call: Call, request: string): Promise<boolean> {
+  return ifOwned(call, requestNamed(request), async (named) => printFinal('reclaim', await call('requirement.reclaim', named)));
+}
+
+/** Runs `offer list`. */
+export async function listOffers(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
+  if (!(await isListedAfter(call, listNewer))) return;
+  const all = await call('version1.offers', {});
+  if (all.length === 0) print('No offer yet.');
+  await askingOthers(async (ask) => {
+    for (const { offerId, datasetId, state } of all) {
+      const offer = await ask(() => call('version1.offer', { offerId }));
+      if (offer instanceof AppError) {
+        addEntries([{ offerId, datasetId, error: errorView(offer) }]);
+        print(`${offerId}  ${state} (last known state)  dataset ${datasetId}`, `  ${unanswered(offer)}`);
+        continue;
+      }
+      addEntries([{ ...offerJson(offerId, offer), datasetId }]);
+      print(`${offerId}  ${offer?.state ?? 'not on the chain yet'}  dataset ${datasetId}`, `  ${turnOf(offer, offerId, 'owner', home)}`);
+    }
+  });
+}
+
+/** Runs `purchase list`. */
+export async function listPurchases(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
+  if (!(await isListedAfter(call, listNewer))) return;
+  const all = await call('version1.purchases', {});
+  if (all.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
+  await askingOthers(async (ask) => {
+    for (const purchase of all) {
+      print(`${purchase.offerId}  ${purchase.state}  dataset ${purchase.datasetId}`);
+      const next = await ask(() => nextStep(call, purchase, home));
+      addEntries([{ ...purchaseJson(purchase), ...(next instanceof AppError ? { error: errorView(next) } : {}) }]);
+      print(`  ${next instanceof AppError ? unanswered(next) : next}`);
+    }
+  });
+}
+
+/** Runs `requirement list`. */
+export async function listRequests(call: Call, home: string, listNewer: () => Promise<void>): Promise<void> {
+  if (!(await isListedAfter(call, listNewer))) return;
+  const all = await call('version1.requirements', {});
+  addEntries(all.map(({ requestId, state, document }) => ({ requestId, state, requirement: document })));
+  if (all.length === 0)
+    print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
+  for (const { requestId, state, sentence } of all) print(`${requestId}  ${state.padEnd(9)}  ${sentence}`);
+}
+
+/** Prints the list of version 2 if it is shown. Returns whether a list of version 1 follows. */
+async function isListedAfter(call: Call, listNewer: () => Promise<void>): Promise<boolean> {
+  const { version1, version2 } = await call('version1.listed', {});
+  if (version2) await listNewer();
+  addEntries([]);
+  return version1;
+}
+
+const offerNamed = (text: string) => () => ({ offerId: String(offerIdArgument(text)) });
+const requestNamed = (text: string) => () => ({ requestId: id32(text, 'request') });
+
+/** Runs `work` if the trade belongs to version 1. On an upgraded network, version 2 deals with an id that cannot be read. */
+async function ifOwned<Named extends RequestOf<'version1.owns'>>(
+  call: Call,
+  read: () => Named,
+  work: (named: Named) => Promise<void>,
+): Promise<boolean> {
+  let named: Named;
+  try {
+    named = read();
+  } catch (error) {
+    if (!isAppError(error) || (await call('version1.owns', {}))) throw error;
+    return false;
+  }
+  if (!(await call('version1.owns', named))) return false;
+  await work(named);
+  return true;
+}
+
+function printFinal(step: string, { blockNumber }: { readonly blockNumber: number }): void {
+  addResult({ block: blockNumber });
+  print(`${step}: final in block ${blockNumber}`);
+}
+
+/** Describes the buyer's next step, or says whose turn it is. Queries the chain only if the stored state does not determine the answer. */
+async function nextStep(call: Call, { offerId, state, outcome }: PurchaseView, home: string): Promise<string> {
+  if (state === 'received') return `Received and checked against the chain. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
+  if (state === 'ended') return `The trade is over: ${outcome}. Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}`;
+  const turn = turnOf(await call('version1.offer', { offerId }), offerId, 'consumer', home);
+  return state === 'keyed' ? `Ciphertext, header and key are here and checked; nothing is paid. ${turn}` : turn;
+}

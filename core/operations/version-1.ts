@@ -1,0 +1,68 @@
+/**
+ * The operations that only the commands of version 1 need, because those commands print what the first release printed.
+ * All steps of a version 1 trade use the same operations as version 2.
+ */
+
+import { z } from 'zod';
+import { offerStates } from '../sharing/chain-reader.ts';
+import { action, query } from './operation.ts';
+import { address, id32, nothing, offerIdText, offerRef, path, requirementRef, roleName, seconds } from './shapes.ts';
+
+/** An offer as the market of version 1 holds it. */
+const marketOfferView = z.strictObject({
+  offerId: offerIdText,
+  state: z.enum(offerStates),
+  requestId: id32,
+  datasetId: id32,
+  owner: address,
+  buyer: address,
+  dueAt: seconds,
+  provedRows: z.string(),
+});
+export type MarketOfferView = z.infer<typeof marketOfferView>;
+
+const purchaseView = z.strictObject({
+  offerId: offerIdText,
+  state: z.string(),
+  requestId: id32,
+  datasetId: id32,
+  outcome: z.string().nullable(),
+  faultyProxies: z.array(z.int()),
+});
+export type PurchaseView = z.infer<typeof purchaseView>;
+
+export const version1Operations = {
+  /** Says whether an offer or a request belongs to version 1. Without an id, the answer is true only before the network's upgrade. */
+  'version1.owns': query(z.strictObject({ offerId: offerIdText.optional(), requestId: id32.optional() }), z.boolean()),
+  /** Says which versions a list command shows. */
+  'version1.listed': query(nothing, z.strictObject({ version1: z.boolean(), version2: z.boolean() })),
+  'version1.offers': query(nothing, z.array(z.strictObject({ offerId: offerIdText, datasetId: id32, state: z.string() }))),
+  'version1.purchases': query(nothing, z.array(purchaseView)),
+  'version1.requirements': query(
+    nothing,
+    z.array(
+      z.strictObject({
+        requestId: id32,
+        state: z.string(),
+        block: z.int().nullable(),
+        /** The conditions in the format of version 1. */
+        document: z.unknown(),
+        sentence: z.string(),
+      }),
+    ),
+  ),
+  'version1.offer': query(offerRef, marketOfferView.nullable()),
+  'version1.offersFor': query(requirementRef, z.array(marketOfferView)),
+  /** An offer's events. `side` is null if this member is no party to the trade. */
+  'version1.events': query(
+    offerRef,
+    z
+      .strictObject({
+        offer: marketOfferView,
+        side: roleName.nullable(),
+        events: z.array(z.strictObject({ event: z.string(), blockNumber: z.int(), transactionHash: id32 })),
+      })
+      .nullable(),
+  ),
+  'version1.save': action(offerRef.extend({ path }), z.strictObject({ name: z.string(), bytes: z.int(), sha256: id32 })),
+} as const;
