@@ -14,7 +14,7 @@ import { answerFinder, conflictFinder } from '../datasets/uses.ts';
 import { isOwn, type Member, obstacleOf, secondsView, watchOf, whileOnline } from '../member.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
-import { type KnownRequest, requestNamed, requestsSeen } from '../trade/selling.ts';
+import { type KnownRequest, requestNamed, requestsSeen } from '../trade/requests-seen.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;

@@ -38,7 +38,7 @@ import { requireAgreed } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
-import { requestNamed } from './selling.ts';
+import { requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
@@ -66,7 +66,7 @@ export async function askFor(
   const work = draftRequest(tradeTools(participant), participant.keysOf(pseudonymIndex), requirement, terms);
   const problem = await requirementProblem(participant, requirement);
   if (problem !== null) throw problem;
-  await participant.requireLive(pseudonymIndex, 'consumer');
+  await participant.membership.requireLive(pseudonymIndex, 'consumer');
   await participant.documents.save(requestDocument(work.requestId), requestWorkSchema, work);
   return work;
 }
