@@ -2,10 +2,12 @@
  * A requirement has one *slot* for each column that the buyer requests.
  * This module assigns a column of the owner's table to each slot, and reports how well the table meets the requirement.
  */
+import type { Column } from '../../dataset/table/table.ts';
 import { columnsAsked } from './columns-asked.ts';
-import { isMet, type KnownColumn, tryColumns } from './trial.ts';
-import { titleAllows } from './unit-doubt.ts';
-import type { Requirement } from './words.ts';
+import { type EncodedSlot, encodeSlots } from './encoding.ts';
+import { claimTest, greatestOf, type KnownColumn } from './trial.ts';
+import { titleAllows, unitDoubt } from './unit-doubt.ts';
+import type { Requirement, RequirementSlot } from './words.ts';
 
 /**
  * The possible results of matching, from best to worst.
@@ -27,20 +29,57 @@ export interface Match {
  * The remaining columns are assigned to the other slots.
  */
 export function matchOf(requirement: Requirement, columns: readonly KnownColumn[]): Match {
-  const named = columnsAsked(requirement, columns);
-  const table = requirement.slots.map((slot, index) =>
-    columns.map((column, position): Match['verdict'] => {
+  return matcherOf(requirement, columns)(columns);
+}
+
+/**
+ * Prepares {@link matchOf} for many tables that all have the columns `headings`, such as the daily files of one machine.
+ * Titles and units are compared once. Each table then costs only the comparison of its facts with the bounds.
+ */
+export function matcherOf(requirement: Requirement, headings: readonly Column[]): (columns: readonly KnownColumn[]) => Match {
+  const named = columnsAsked(requirement, headings);
+  const encoded = encodeSlots(requirement);
+  const tests = requirement.slots.flatMap((slot, index) =>
+    headings.flatMap((heading, position) => {
       const isNamed = named[index] === position;
-      if (column.kind !== slot.kind || (!isNamed && (named[index] !== null || named.includes(position)))) return 'no-column';
-      const unit =
-        isNamed && slot.kind === 'number' && column.unit === '' && titleAllows(column.title, slot.unit) ? slot.unit : column.unit;
-      const [tried] = tryColumns({ ...requirement, slots: [slot] }, [{ ...column, unit }], [0]);
-      if (tried?.fits !== true) return 'no-column';
-      if (!isMet([tried])) return isMet([tried], true) ? 'doubt' : 'fails';
-      if (unit !== column.unit) return 'no-unit';
-      return isNamed ? 'meets' : 'other-names';
+      if (heading.kind !== slot.kind || (!isNamed && (named[index] !== null || named.includes(position)))) return [];
+      const test = columnTest(slot, encoded[index] as EncodedSlot, heading, isNamed);
+      return test === null ? [] : [{ index, position, test }];
     }),
   );
+  const matches = new Map<string, Match>();
+  return (columns) => {
+    const found = tests.map(({ position, test }) => test(columns[position] as KnownColumn));
+    const key = found.join();
+    const known = matches.get(key);
+    if (known !== undefined) return known;
+    const table = named.map(() => headings.map((): Match['verdict'] => 'no-column'));
+    for (const [place, { index, position }] of tests.entries()) table[index]?.splice(position, 1, found[place] as Match['verdict']);
+    const match = bestAssignment(table, named);
+    matches.set(key, match);
+    return match;
+  };
+}
+
+/** Returns a function that gives the verdict on one column for one slot. Returns null if no column with this heading fits. */
+function columnTest(slot: RequirementSlot, asked: EncodedSlot, heading: Column, isNamed: boolean) {
+  const lacksUnit = isNamed && slot.kind === 'number' && heading.unit === '' && titleAllows(heading.title, slot.unit);
+  const withUnit = lacksUnit ? { ...heading, unit: slot.unit } : heading;
+  const meets = claimTest(asked, withUnit);
+  if (meets === null) return null;
+  const claims = asked.claims.slice(0, slot.claims.length);
+  // Values can only raise a doubt by being low.
+  const [isDoubtful, mayBeDoubtful] = [Infinity, -Infinity].map((greatest) => unitDoubt(slot, withUnit, greatest) !== null);
+  return (column: KnownColumn): Match['verdict'] => {
+    if (!claims.every((claim) => meets(claim, column.facts))) return 'fails';
+    if (isDoubtful || (mayBeDoubtful && unitDoubt(slot, withUnit, greatestOf(column)) !== null)) return 'doubt';
+    if (withUnit.unit !== heading.unit) return 'no-unit';
+    return isNamed ? 'meets' : 'other-names';
+  };
+}
+
+/** `table` has the verdict for each slot and each column. */
+function bestAssignment(table: readonly (readonly Match['verdict'][])[], named: readonly (number | null)[]): Match {
   const chosen: (number | null)[] = named.map(() => null);
   for (const [rank, verdict] of verdicts.slice(0, -1).entries()) {
     const options = table.map((row) => row.flatMap((each, position) => (verdicts.indexOf(each) <= rank ? [position] : [])));

@@ -3,7 +3,8 @@
  * For each condition (called a claim), reports whether it is met and which value the dataset actually has.
  */
 import type { Sentence } from '../../base/sentence.ts';
-import { describe } from '../../dataset/table/commitment.ts';
+import { KINDS } from '../../dataset/table/constants.ts';
+import { conversionOf } from '../../dataset/table/conversion.ts';
 import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
 import { powerOfTen } from '../../dataset/table/integers.ts';
 import type { Column } from '../../dataset/table/table.ts';
@@ -53,15 +54,12 @@ export function tryColumns(
     const column = position === null ? undefined : columns[position];
     if (column === undefined) return { slot, position: null, unit: '', fits: false, doubt: misreadUnit(slot), claims: [] };
     const asked = encoded[index] as EncodedSlot;
-    const { kind, quantity, numerator, denominator, shift } = describe(column);
-    const fits = BigInt(asked.kind) === kind && asked.quantity === quantity;
+    const meets = claimTest(asked, column);
+    const fits = meets !== null;
     const claims = slot.claims.map((claim, claimIndex): TriedClaim => {
-      if (!fits) return { claim, holds: false, found: null, own: null };
-      const { fact, most, bound } = asked.claims[claimIndex] as EncodedClaim;
-      const held = column.facts[fact] as bigint;
-      const scaled = fact < FIRST_MEASURE ? held * denominator : held * numerator + shift;
-      const limit = bound * denominator;
-      return { claim, holds: most ? scaled <= limit : scaled >= limit, ...figuresOf(slot, claim, column, fact) };
+      if (meets === null) return { claim, holds: false, found: null, own: null };
+      const encodedClaim = asked.claims[claimIndex] as EncodedClaim;
+      return { claim, holds: meets(encodedClaim, column.facts), ...figuresOf(slot, claim, column, encodedClaim.fact) };
     });
     return {
       slot,
@@ -74,12 +72,23 @@ export function tryColumns(
   });
 }
 
+/** Returns a function that tests a claim against the facts of a column. Returns null if the column has another kind or quantity. */
+export function claimTest(asked: EncodedSlot, column: Column): ((claim: EncodedClaim, facts: readonly bigint[]) => boolean) | null {
+  const { quantity, numerator, denominator, shift } = conversionOf(column);
+  if (asked.kind !== KINDS.indexOf(column.kind) + 1 || asked.quantity !== quantity) return null;
+  return ({ fact, most, bound }, facts) => {
+    const held = facts[fact] as bigint;
+    const scaled = fact < FIRST_MEASURE ? held * denominator : held * numerator + shift;
+    return most ? scaled <= bound * denominator : scaled >= bound * denominator;
+  };
+}
+
 /** Returns whether all claims hold. A column with a doubtful unit counts only if the owner has accepted the conversion. */
 export function isMet(tried: readonly TriedSlot[], unitsAccepted = false): boolean {
   return tried.every(({ fits, doubt, claims }) => fits && (doubt === null || unitsAccepted) && claims.every(({ holds }) => holds));
 }
 
-function greatestOf({ facts, decimals }: KnownColumn): number {
+export function greatestOf({ facts, decimals }: KnownColumn): number {
   return Number(facts[placeOfFact('number', 'greatest') as number]) / 10 ** decimals;
 }
 
