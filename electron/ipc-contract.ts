@@ -30,6 +30,7 @@ import {
   wei,
 } from '../core/operations/shapes.ts';
 import { type OperationName, operations } from '../core/operations/table.ts';
+import { seriesView, statisticsView, tablePlace, tableView } from '../core/operations/tables.ts';
 import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
 import {
   applicationView,
@@ -50,14 +51,10 @@ import {
   paceView,
   proposalView,
   proxyStorageView,
-  seriesView,
   serviceView,
   settingsView,
   settlementLineView,
   statementView,
-  statisticsView,
-  tablePlace,
-  tableView,
   validatorsView,
 } from './views.ts';
 

@@ -1,6 +1,6 @@
 /**
  * Continues computing proofs while the app is locked. Locking stops the vaults, which are the processes that hold the profiles' keys.
- * Each vault therefore first passes its unfinished proofs to the data process (processes/data-service.ts).
+ * Each vault therefore first passes its unfinished proofs to the data process (core/services/data/readings-left.ts).
  * The data process is stopped after the last proof.
  */
 import { english } from '../../core/base/sentence.ts';

@@ -1,4 +1,5 @@
 /** Runs validators, a PKG or a proxy in a utility process. The command line uses the same services (core/services/hosting/service-home.ts). */
+
 import { z } from 'zod';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -6,6 +7,7 @@ import { viewOfError } from '../../core/services/hosting/link.ts';
 import { type Running, readServiceDescription, type ServiceName, startService } from '../../core/services/hosting/service-home.ts';
 import type { Network } from '../../core/sharing/network-file.ts';
 import { serviceWords } from '../service-words.ts';
+import type { JoinedValidatorView } from '../views.ts';
 import { runService, type StartedService, type Surroundings } from './service-process.ts';
 
 const configSchema = z.strictObject({
@@ -84,7 +86,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
     handlers: {
       ...handlers,
       ...(kind === 'validator' && {
-        standing: async ({ authority }: Pick<Network, 'authority'>) =>
+        standing: async ({ authority }: Pick<Network, 'authority'>): Promise<JoinedValidatorView['standing']> =>
           (await joiningValidator()).standingOf(first?.url as string, authority),
         copyLedger: async ({ folder }: { readonly folder: string }) => first?.copyLedger?.(folder),
       }),

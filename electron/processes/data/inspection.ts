@@ -13,19 +13,16 @@ import { type PreviewRow, previewOf } from '../../../core/dataset/import/preview
 import type { ColumnReading, ColumnRecipe, Reading } from '../../../core/dataset/import/reading.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
 import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
+import type { ContentView } from '../../../core/operations/tables.ts';
 import { clipped } from '../../../core/services/member/answers/column-view.ts';
-import type { InspectionView } from '../../views.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;
 const FIGURE_LENGTH_MAX = 100;
 const ANSWER_LENGTH_MAX = 1000;
 
-/**
- * An `InspectionView` without the file's token. The token is the id by which a window refers to the file.
- * Only the main process knows the token, so the main process adds it later.
- */
-type Inspection = Omit<InspectionView, 'file'> & { readonly file: Omit<InspectionView['file'], 'token'> };
+/** The main process adds the file's token, the id by which a window refers to the file. */
+type Inspection = ContentView & { readonly file: { name: string; path: string; bytes: number } };
 
 /**
  * Converts the result of `inspectTable` for the import screen.
@@ -79,7 +76,7 @@ export async function inspectionOf(path: string, reading: Reading): Promise<Insp
   };
 }
 
-function layoutView({ source, plan: { layout, time, series, zone } }: Reading['recipe']): InspectionView['layout'] {
+function layoutView({ source, plan: { layout, time, series, zone } }: Reading['recipe']): ContentView['layout'] {
   return {
     sheets: (source.sheets ?? []).map((name) => clipped(name, titleLengthMax)),
     tables: [...(source.tables ?? [])],
@@ -109,7 +106,7 @@ function meanOf({ count, sum }: NumberSummary): string | null {
 }
 
 /** Replaces each range that has an infinite bound with null, because a chart cannot show such a range. */
-function rangesOf({ ranges }: Sketch): InspectionView['columns'][number]['sketch'] {
+function rangesOf({ ranges }: Sketch): ContentView['columns'][number]['sketch'] {
   return ranges.map((range) => (range?.every(Number.isFinite) ? [...range] : null));
 }
 

@@ -3,16 +3,13 @@ import { holdsTable } from '../../../core/adapters/datasets/table-folder.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { type Statistics, statisticsOf } from '../../../core/dataset/table/statistics.ts';
 import type { ColumnView } from '../../../core/operations/datasets.ts';
+import type { SeriesView, TableView } from '../../../core/operations/tables.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
-import type { ResponseOf } from '../../ipc-contract.ts';
 import { FirstCells } from './first-cells.ts';
 import { TableCells } from './table-cells.ts';
 
 /** The number of rows that are read at once for a chart. */
 const BATCH_ROWS = 8192;
-
-type TableView = ResponseOf<'table.rows'>;
-type SeriesView = ResponseOf<'table.series'>;
 
 /** The cells of an open dataset. Rows are sorted by time, and rows without a time come last. */
 export interface OpenCells {

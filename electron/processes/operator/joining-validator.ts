@@ -7,7 +7,6 @@ import { ValidatorClient } from '../../../core/adapters/chain/validator-client.t
 import { freePorts } from '../../../core/adapters/system/free-ports.ts';
 import { createValidator, genesisOf } from '../../../core/services/validator/creation.ts';
 import { type NetworkAuthority, readNetworkFile } from '../../../core/sharing/network-file.ts';
-import type { JoinedValidatorView } from '../../views.ts';
 
 /** The timeout for a status request. It can be short, because the validator runs in this process. */
 const answerMs = 5_000;
@@ -32,7 +31,7 @@ export async function makeJoiningValidator(home: string, key: Uint8Array, joinin
 }
 
 /** Returns the status of the validator at `url`. @throws AppError `SERVICE_*` */
-export async function standingOf(url: string, authority?: NetworkAuthority): Promise<JoinedValidatorView['standing']> {
+export async function standingOf(url: string, authority?: NetworkAuthority) {
   const { key, height, groups, isMute, peers } = await new ValidatorClient(url, answerMs, authority).status();
   const group = groups.findIndex((members) => members.includes(key));
   const others = new Set(groups.flat().filter((member) => member !== key));

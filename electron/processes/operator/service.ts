@@ -112,7 +112,8 @@ export async function startOperator(config: unknown, { main, peer, log }: Surrou
       ...ownAuthorityHandlers(operating),
       ...authoritiesHandlers(operating),
       ...ceremonyHandlers(operating),
-      'ownNetwork.proxies': async () => storageViews(existsSync(join(home, 'proxy-1')) ? peer : null, await networkHere()),
+      'ownNetwork.proxies': async (): Promise<ResponseOf<'ownNetwork.proxies'>> =>
+        storageViews(existsSync(join(home, 'proxy-1')) ? peer : null, await networkHere()),
     },
     async stop() {
       stopping.abort();

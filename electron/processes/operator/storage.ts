@@ -1,12 +1,14 @@
 /** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
 
 import { secondsMax } from '../../../core/operations/shapes.ts';
+import type { Link } from '../../../core/services/hosting/link.ts';
 import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
 import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
 import type { Network, NetworkProxy } from '../../../core/sharing/network-file.ts';
 import { everyProxy, firstProxies } from '../../../core/sharing/network-proxies.ts';
-import type { ProxyStorageView } from '../../views.ts';
-import type { Surroundings } from '../service-process.ts';
+
+/** Returns the connection to the process with this name. */
+type Peer = (name: string) => Promise<Link>;
 
 /** A node counts as unreachable if it has not answered within this time. */
 const ANSWER_MS = 5000;
@@ -16,7 +18,7 @@ const nothingKnown = { ciphertexts: 0, ciphertextBytes: 0, uploads: 0, uploadByt
  * Lists the storage nodes of the newest market, then the retired nodes, which serve only earlier trades.
  * `peer` is null if no storage node runs on this computer.
  */
-export function storageViews(peer: Surroundings['peer'] | null, network: Network): Promise<ProxyStorageView[]> {
+export function storageViews(peer: Peer | null, network: Network) {
   return Promise.all(
     everyProxy(network).map(async (proxy) => {
       // In each market, the nodes are numbered from 1, so a node can have different numbers in different markets.
@@ -34,7 +36,7 @@ async function answers(network: Network, proxy: NetworkProxy): Promise<boolean> 
   return info?.status === 'fulfilled' && info.value.signingKey === proxy.signingKey;
 }
 
-async function storageOf(peer: Surroundings['peer'], index: number) {
+async function storageOf(peer: Peer, index: number) {
   const asked = peer(`proxy-${index}`).then((proxy) => proxy.call<{ readonly storage: ProxyStorage | null }>('status', {}));
   const late = new Promise<null>((resolve) => setTimeout(resolve, ANSWER_MS, null));
   const answer = await Promise.race([asked.catch(() => null), late]); // shown as unreachable
@@ -42,6 +44,6 @@ async function storageOf(peer: Surroundings['peer'], index: number) {
   return { reachable: answer !== null, ...counts, grants: grants.map(grantView) };
 }
 
-function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]): ProxyStorageView['grants'][number] {
+function grantView({ offerId, state, liveUntil }: ProxyStorage['grants'][number]) {
   return { offerId, state, liveUntil: liveUntil === null ? null : Math.min(liveUntil, secondsMax) };
 }

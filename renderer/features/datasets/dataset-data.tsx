@@ -2,7 +2,7 @@
 import { useCallback, useMemo } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
-import type { TablePlace } from '../../../electron/views.ts';
+import type { TablePlace } from '../../../core/operations/tables.ts';
 import { call } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { PagedTable } from '../../ui/index.ts';

@@ -2,7 +2,7 @@
 import { useCallback, useMemo, useState } from 'react';
 import { unitForPeople } from '../../../core/dataset/units/for-people.ts';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
-import type { TablePlace } from '../../../electron/views.ts';
+import type { TablePlace } from '../../../core/operations/tables.ts';
 import { call, useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';

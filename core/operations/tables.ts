@@ -1,0 +1,100 @@
+/** The views of a file before its import, and of the rows, charts and statistics of a table (core/services/data). */
+
+import { z } from 'zod';
+import { readingAnswers } from '../dataset/import/answers.ts';
+import { columnView, titleLengthMax, unitLengthMax } from './datasets.ts';
+import { id32, line, offerIdText, said } from './shapes.ts';
+
+const figure = line(100).nullable();
+/** A row of the import preview. A cell is `odd` if it holds text in a column of numbers, or if it holds an invalid time. */
+const previewRow = z.strictObject({
+  line: z.int(),
+  cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
+});
+/** Describes a file before it is imported. docs/data-and-proofs.md explains the fields `decisions` and `questions`. */
+export const contentView = z.strictObject({
+  /** The names of all columns. The app uses these names to find matching saved import settings (a preset). */
+  header: z.array(line(titleLengthMax)),
+  rows: z.int(),
+  /** The sheets, tables and columns that the user can choose from. `time` and `sensor` hold column indices. */
+  layout: z.strictObject({
+    sheets: z.array(line(titleLengthMax)),
+    tables: z.array(z.strictObject({ top: z.int(), bottom: z.int(), rows: z.int() })),
+    /** Whether the user can select a range of lines. False for JSON and Parquet. */
+    hasLines: z.boolean(),
+    /** The time zone. It comes from a line above the file's table, or the user has entered it. */
+    zone: line(100).nullable(),
+    names: z.array(line(titleLengthMax)),
+    time: z.array(z.int()),
+    sensor: z.array(z.int()),
+  }),
+  /** The columns of the file. If the file has one row for each combination of sensor and time, this field lists the sensors instead. */
+  columns: z.array(
+    z.strictObject({
+      name: line(titleLengthMax),
+      unit: line(unitLengthMax),
+      /** What the file says about the unit. It differs from `unit` if an answer or a preset has replaced it. */
+      fileUnit: z.string().max(1000),
+      type: columnView.shape.type,
+      /** Identifies the column in `readingAnswers`. The user never sees this id. */
+      id: z.string().max(titleLengthMax),
+      missing: z.int(),
+      least: figure,
+      greatest: figure,
+      mean: figure,
+      /** The data for a small chart: the minimum and maximum of each run of consecutive rows. Null for a run that has no numbers. */
+      sketch: z.array(z.tuple([z.number(), z.number()]).nullable()).max(64),
+    }),
+  ),
+  /** The file's first rows, and the rows that have problems. All cells are shown as raw text. */
+  preview: z.strictObject({
+    columns: z.array(z.strictObject({ name: line(titleLengthMax), type: columnView.shape.type })),
+    /** The number of columns that the preview omits. */
+    hidden: z.int(),
+    first: z.array(previewRow),
+    troubles: z.array(previewRow),
+  }),
+  /** The first and last time, in ISO 8601. They include a time zone only if the file has one. Null for a table without times. */
+  time: z.strictObject({ first: figure, last: figure }).nullable(),
+  decisions: z.array(said),
+  /** The topics of the questions and losses. A preset keeps them as accepted. */
+  topics: z.array(z.string()),
+  /** What the import would round. `column` is the name of the column. */
+  losses: z.array(z.strictObject({ column: line(titleLengthMax), words: said })),
+  /** Questions about ambiguities in the file, which the user can answer. This inspection assumed the suggested answer to each question. */
+  questions: z.array(
+    z.strictObject({ about: said, suggested: said, choices: z.array(z.strictObject({ words: said, answer: readingAnswers })) }),
+  ),
+});
+export type ContentView = z.infer<typeof contentView>;
+/** Identifies a table: one of the profile's datasets, or received data. */
+export const tablePlace = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.literal('own'), datasetId: id32 }),
+  z.strictObject({ kind: z.literal('received'), offerId: offerIdText }),
+]);
+export type TablePlace = z.infer<typeof tablePlace>;
+export const tableView = z.strictObject({
+  totalRows: z.int(),
+  columns: z.array(columnView),
+  offset: z.int(),
+  rows: z.array(z.array(line(1024))),
+});
+export type TableView = z.infer<typeof tableView>;
+/** Chart data: the minimum and maximum of each bucket (an interval of the x axis). Both are null for a bucket without values. */
+export const seriesView = z.strictObject({
+  column: columnView,
+  /** The unit of `at`: milliseconds if the data has a time column, otherwise row numbers. */
+  axis: z.enum(['time', 'row']),
+  at: z.array(z.number()),
+  minimum: z.array(z.number().nullable()),
+  maximum: z.array(z.number().nullable()),
+});
+export type SeriesView = z.infer<typeof seriesView>;
+const timeSpan = z.strictObject({ from: z.number(), to: z.number() });
+/** Statistics of a number column (core/dataset/table/statistics.ts). Times are in milliseconds. */
+export const statisticsView = z.strictObject({
+  values: z.int(),
+  missing: z.int(),
+  range: z.strictObject({ least: z.number(), mean: z.number(), greatest: z.number() }).nullable(),
+  time: timeSpan.extend({ step: z.number(), gaps: z.int(), longest: z.array(timeSpan) }).nullable(),
+});
