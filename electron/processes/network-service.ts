@@ -46,7 +46,7 @@ export async function startNetworkService(kind: ServiceName, config: unknown, { 
     setImmediate(() => process.exit(1));
   };
   // Loaded on demand, because only validators need this module.
-  const joiningValidator = () => import('./operator/joining-validator.ts');
+  const joiningValidator = () => import('../../core/services/validator/joining.ts');
   try {
     if (joining !== undefined) {
       const { joiningSchema, makeJoiningValidator } = await joiningValidator();

@@ -7,16 +7,16 @@ import { inspectTable } from '../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
 import { morePaths, path } from '../../../core/operations/shapes.ts';
+import { FileWorker } from '../../../core/services/data/files.ts';
+import { inspectionOf } from '../../../core/services/data/inspection.ts';
+import { OpenTables } from '../../../core/services/data/open-tables.ts';
+import { ProgressPace } from '../../../core/services/data/pace.ts';
+import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
+import { sampleTrials } from '../../../core/services/data/samples.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
 import { contract } from '../../ipc-contract.ts';
 import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
-import { FileWorker } from './files.ts';
-import { inspectionOf } from './inspection.ts';
-import { OpenTables } from './open-tables.ts';
-import { ProgressPace } from './pace.ts';
-import { ReadingsLeft } from './readings-left.ts';
-import { sampleTrials } from './samples.ts';
 
 /**
  * The schemas of the requests that come from a window through the main process.

@@ -1,9 +1,9 @@
 /** The state and functions that are common to all handlers of the operator's service. */
 import { english } from '../../../core/base/sentence.ts';
+import type { SharedResource } from '../../../core/base/shared-resource.ts';
 import type { DocumentLock } from '../../../core/crypto/sealed-document.ts';
 import { viewOfError } from '../../../core/services/hosting/link.ts';
 import type { NetworkOperator } from '../../../core/services/operator/operator.ts';
-import type { SharedResource } from '../data/shared-resource.ts';
 
 const RETRY_MS = 15_000;
 

@@ -11,6 +11,7 @@ import { readGenesisFile } from '../../../core/adapters/ledger/genesis-file.ts';
 import { systemClock } from '../../../core/adapters/system/system-clock.ts';
 import { AppError } from '../../../core/base/app-error.ts';
 import { english, type Sentence, say } from '../../../core/base/sentence.ts';
+import { SharedResource } from '../../../core/base/shared-resource.ts';
 import type { GenesisDocument } from '../../../core/ledger/genesis.ts';
 import { paceSeries } from '../../../core/ledger/pace.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
@@ -20,15 +21,14 @@ import { smallestGroups } from '../../../core/services/network/folders.ts';
 import { upgradeNetwork } from '../../../core/services/operator/changes/upgrade.ts';
 import { createNetwork, ownChainId } from '../../../core/services/operator/founding/creation.ts';
 import { inspectNetwork, type NetworkInspection } from '../../../core/services/operator/inspection/inspection.ts';
+import { storageViews } from '../../../core/services/operator/inspection/storage.ts';
 import { openNetworkOperator, type ValidatorChange } from '../../../core/services/operator/operator.ts';
 import { genesisOf } from '../../../core/services/validator/creation.ts';
 import { type Network, readNetworkFile } from '../../../core/sharing/network-file.ts';
 import { contract, type RequestOf, type ResponseOf } from '../../ipc-contract.ts';
-import { SharedResource } from '../data/shared-resource.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 import { authoritiesHandlers, ceremonyHandlers, ownAuthorityHandlers } from './authorities.ts';
 import { memberHandlers } from './members.ts';
-import { storageViews } from './storage.ts';
 
 /** If the proving keys must be created before the network, their creation fills this fraction of the progress bar. */
 const provingKeysPart = 0.7;

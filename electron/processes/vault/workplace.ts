@@ -3,13 +3,13 @@
 import { datasetPaths } from '../../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../../core/adapters/datasets/table-datasets.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
+import { fileWork, givenTo } from '../../../core/services/data/file-work.ts';
+import { linkRunner } from '../../../core/services/data/files.ts';
+import { givenToTable, tableWork } from '../../../core/services/data/table-work.ts';
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workplace } from '../../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
 import type { FirstWorkshop } from '../../../core/version-1/dataset-work.ts';
-import { fileWork, givenTo } from '../data/file-work.ts';
-import { linkRunner } from '../data/files.ts';
-import { givenToTable, tableWork } from '../data/table-work.ts';
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {

@@ -3,13 +3,13 @@
  * A proof needs only the readings and the dataset's seed. It does not need the profile's keys, which are unavailable in a locked app.
  */
 import { z } from 'zod';
-import { proveAhead } from '../../../core/adapters/datasets/readings-ahead.ts';
-import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
-import { createProver } from '../../../core/adapters/proving/prover.ts';
-import type { FieldHash } from '../../../core/dataset/field.ts';
-import { path } from '../../../core/operations/shapes.ts';
-import type { Handlers, Link } from '../../../core/services/hosting/link.ts';
-import { hexOfLength } from '../../../core/sharing/enrolment.ts';
+import { proveAhead } from '../../adapters/datasets/readings-ahead.ts';
+import { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
+import { createProver } from '../../adapters/proving/prover.ts';
+import type { FieldHash } from '../../dataset/field.ts';
+import { path } from '../../operations/shapes.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import type { Handlers, Link } from '../hosting/link.ts';
 import { artifact } from './file-work.ts';
 import { linkRunner } from './files.ts';
 

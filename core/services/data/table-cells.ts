@@ -1,11 +1,11 @@
 /** Reads a table's cells from its file, in blocks of rows, and caches recent blocks. */
-import { TableFile } from '../../../core/adapters/datasets/table-file.ts';
-import { readTableDocument, tablePaths } from '../../../core/adapters/datasets/table-folder.ts';
-import { BLOCK_ROWS } from '../../../core/dataset/table/constants.ts';
-import { cellText } from '../../../core/dataset/table/csv.ts';
-import { type Column, EMPTY } from '../../../core/dataset/table/table.ts';
-import type { ColumnView } from '../../../core/operations/datasets.ts';
-import { clipped, tableColumnView } from '../../../core/services/member/answers/column-view.ts';
+import { TableFile } from '../../adapters/datasets/table-file.ts';
+import { readTableDocument, tablePaths } from '../../adapters/datasets/table-folder.ts';
+import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
+import { cellText } from '../../dataset/table/csv.ts';
+import { type Column, EMPTY } from '../../dataset/table/table.ts';
+import type { ColumnView } from '../../operations/datasets.ts';
+import { clipped, tableColumnView } from '../member/answers/column-view.ts';
 import { CELL_LENGTH_MAX } from './first-cells.ts';
 import type { OpenCells } from './table.ts';
 

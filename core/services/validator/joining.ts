@@ -3,10 +3,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { ValidatorClient } from '../../../core/adapters/chain/validator-client.ts';
-import { freePorts } from '../../../core/adapters/system/free-ports.ts';
-import { createValidator, genesisOf } from '../../../core/services/validator/creation.ts';
-import { type NetworkAuthority, readNetworkFile } from '../../../core/sharing/network-file.ts';
+import { ValidatorClient } from '../../adapters/chain/validator-client.ts';
+import { freePorts } from '../../adapters/system/free-ports.ts';
+import { type NetworkAuthority, readNetworkFile } from '../../sharing/network-file.ts';
+import { createValidator, genesisOf } from './creation.ts';
 
 /** The timeout for a status request. It can be short, because the validator runs in this process. */
 const answerMs = 5_000;

@@ -4,14 +4,14 @@
  */
 
 import { z } from 'zod';
-import type { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
-import { readingAnswers } from '../../../core/dataset/import/answers.ts';
-import { exportFormats } from '../../../core/dataset/table/exported.ts';
-import { offerIdText, path } from '../../../core/operations/shapes.ts';
-import { parseRequirement, type Requirement } from '../../../core/proofs/conditions/words.ts';
-import { type ProvedStatement, provedStatementSchema } from '../../../core/proofs/proof.ts';
-import { hexOfLength } from '../../../core/sharing/enrolment.ts';
-import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
+import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
+import { readingAnswers } from '../../dataset/import/answers.ts';
+import { exportFormats } from '../../dataset/table/exported.ts';
+import { offerIdText, path } from '../../operations/shapes.ts';
+import { parseRequirement, type Requirement } from '../../proofs/conditions/words.ts';
+import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { bytes, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);

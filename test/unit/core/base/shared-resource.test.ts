@@ -1,6 +1,6 @@
 /** Tests the order in which calls get a resource. Ordinary calls can share it while it is open. For exclusive work, it must be closed. */
 import { expect, test } from 'vitest';
-import { SharedResource } from '../../../../electron/processes/data/shared-resource.ts';
+import { SharedResource } from '../../../../core/base/shared-resource.ts';
 
 test('exclusive work waits for a slow call, other calls run in the meantime, and a later call reopens the resource', async () => {
   const events: string[] = [];

@@ -1,11 +1,11 @@
 /** Reports the status of a network's storage nodes to the operator. The used storage space is known only for nodes on this computer. */
 
-import { secondsMax } from '../../../core/operations/shapes.ts';
-import type { Link } from '../../../core/services/hosting/link.ts';
-import { proxyClients } from '../../../core/services/network/proxy-clients.ts';
-import type { ProxyStorage } from '../../../core/services/proxy/proxy.ts';
-import type { Network, NetworkProxy } from '../../../core/sharing/network-file.ts';
-import { everyProxy, firstProxies } from '../../../core/sharing/network-proxies.ts';
+import { secondsMax } from '../../../operations/shapes.ts';
+import type { Network, NetworkProxy } from '../../../sharing/network-file.ts';
+import { everyProxy, firstProxies } from '../../../sharing/network-proxies.ts';
+import type { Link } from '../../hosting/link.ts';
+import { proxyClients } from '../../network/proxy-clients.ts';
+import type { ProxyStorage } from '../../proxy/proxy.ts';
 
 /** Returns the connection to the process with this name. */
 type Peer = (name: string) => Promise<Link>;

@@ -1,10 +1,10 @@
 /** Serves the rows and chart series of datasets. Memory use depends on the request, not on the dataset's size. */
-import { holdsTable } from '../../../core/adapters/datasets/table-folder.ts';
-import { AppError } from '../../../core/base/app-error.ts';
-import { type Statistics, statisticsOf } from '../../../core/dataset/table/statistics.ts';
-import type { ColumnView } from '../../../core/operations/datasets.ts';
-import type { SeriesView, TableView } from '../../../core/operations/tables.ts';
-import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
+import { holdsTable } from '../../adapters/datasets/table-folder.ts';
+import { AppError } from '../../base/app-error.ts';
+import { type Statistics, statisticsOf } from '../../dataset/table/statistics.ts';
+import type { ColumnView } from '../../operations/datasets.ts';
+import type { SeriesView, TableView } from '../../operations/tables.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { FirstCells } from './first-cells.ts';
 import { TableCells } from './table-cells.ts';
 

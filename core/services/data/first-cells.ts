@@ -3,16 +3,16 @@
  * original file.
  */
 
-import type { ColumnView } from '../../../core/operations/datasets.ts';
-import { clipped, columnView } from '../../../core/services/member/answers/column-view.ts';
-import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
-import { readStored, storedValues, viewOf } from '../../../core/version-1/canonical-column.ts';
-import { formatStored } from '../../../core/version-1/cell.ts';
-import { STORED_MIN } from '../../../core/version-1/constants.ts';
-import { CsvRowIndex } from '../../../core/version-1/csv-row-index.ts';
-import { DatasetFolder } from '../../../core/version-1/dataset-folder.ts';
-import { type PromisedColumn, promisedColumns } from '../../../core/version-1/schema.ts';
-import { storedOffset } from '../../../core/version-1/stored-integer.ts';
+import type { ColumnView } from '../../operations/datasets.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { readStored, storedValues, viewOf } from '../../version-1/canonical-column.ts';
+import { formatStored } from '../../version-1/cell.ts';
+import { STORED_MIN } from '../../version-1/constants.ts';
+import { CsvRowIndex } from '../../version-1/csv-row-index.ts';
+import { DatasetFolder } from '../../version-1/dataset-folder.ts';
+import { type PromisedColumn, promisedColumns } from '../../version-1/schema.ts';
+import { storedOffset } from '../../version-1/stored-integer.ts';
+import { clipped, columnView } from '../member/answers/column-view.ts';
 import type { OpenCells } from './table.ts';
 
 /** The maximum length of a cell's text in the table view. */

@@ -2,19 +2,19 @@
 
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { type Said, sentenceOf } from '../../../core/base/sentence.ts';
-import type { NumberSummary } from '../../../core/dataset/import/columns/numbers.ts';
-import { plainDecimal } from '../../../core/dataset/import/columns/numbers.ts';
-import type { Sketch } from '../../../core/dataset/import/columns/sketch.ts';
-import { fileUnitOf } from '../../../core/dataset/import/columns/units.ts';
-import { nameOf } from '../../../core/dataset/import/decisions.ts';
-import { topicsOf } from '../../../core/dataset/import/doubts.ts';
-import { type PreviewRow, previewOf } from '../../../core/dataset/import/preview.ts';
-import type { ColumnReading, ColumnRecipe, Reading } from '../../../core/dataset/import/reading.ts';
-import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import { titleLengthMax, unitLengthMax } from '../../../core/operations/datasets.ts';
-import type { ContentView } from '../../../core/operations/tables.ts';
-import { clipped } from '../../../core/services/member/answers/column-view.ts';
+import { type Said, sentenceOf } from '../../base/sentence.ts';
+import type { NumberSummary } from '../../dataset/import/columns/numbers.ts';
+import { plainDecimal } from '../../dataset/import/columns/numbers.ts';
+import type { Sketch } from '../../dataset/import/columns/sketch.ts';
+import { fileUnitOf } from '../../dataset/import/columns/units.ts';
+import { nameOf } from '../../dataset/import/decisions.ts';
+import { topicsOf } from '../../dataset/import/doubts.ts';
+import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
+import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/reading.ts';
+import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
+import { titleLengthMax, unitLengthMax } from '../../operations/datasets.ts';
+import type { ContentView } from '../../operations/tables.ts';
+import { clipped } from '../member/answers/column-view.ts';
 
 /** The number of significant digits that are shown for a mean. More digits would suggest a precision that the mean does not have. */
 const MEAN_DIGITS = 6;

@@ -1,5 +1,5 @@
 /** Lets concurrent calls use the same open resource. If some work needs exclusive access, the resource is closed before that work runs. */
-import { takeTurns } from '../../../core/base/in-turn.ts';
+import { takeTurns } from './in-turn.ts';
 
 export class SharedResource<Resource extends { close(): Promise<void> }> {
   readonly #open: () => Promise<Resource>;

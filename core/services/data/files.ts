@@ -4,15 +4,15 @@
  * Invariant: if several operations write to the same dataset, they run one at a time, in the order in which they were requested.
  */
 
-import { settleFolders } from '../../../core/adapters/datasets/home-folders.ts';
-import { TableDatasets } from '../../../core/adapters/datasets/table-datasets.ts';
-import type { ProofAnswer } from '../../../core/adapters/proving/proof-jobs.ts';
-import { crashed, type JobRunner } from '../../../core/adapters/proving/prover.ts';
-import { isAppError } from '../../../core/base/app-error.ts';
-import { say } from '../../../core/base/sentence.ts';
-import type { FieldHash } from '../../../core/dataset/field.ts';
-import type { CallContext, Handlers, Link } from '../../../core/services/hosting/link.ts';
-import { FirstDatasets } from '../../../core/version-1/dataset-files.ts';
+import { settleFolders } from '../../adapters/datasets/home-folders.ts';
+import { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
+import type { ProofAnswer } from '../../adapters/proving/proof-jobs.ts';
+import { crashed, type JobRunner } from '../../adapters/proving/prover.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import type { FieldHash } from '../../dataset/field.ts';
+import { FirstDatasets } from '../../version-1/dataset-files.ts';
+import type { CallContext, Handlers, Link } from '../hosting/link.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
 import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';

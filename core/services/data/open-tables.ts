@@ -1,7 +1,7 @@
 /** Keeps the most recently used tables open between calls. */
-import { datasetPaths } from '../../../core/adapters/datasets/home-folders.ts';
-import type { Hex } from '../../../core/base/bytes.ts';
-import type { TablePlace } from '../../../core/operations/tables.ts';
+import { datasetPaths } from '../../adapters/datasets/home-folders.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { TablePlace } from '../../operations/tables.ts';
 import { DataTable } from './table.ts';
 
 const TABLES_MAX = 6;

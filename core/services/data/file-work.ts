@@ -4,10 +4,10 @@
  * In the data process, parsing rejects malformed paths and ids before any file is touched.
  */
 import { z } from 'zod';
-import { offerIdText, path } from '../../../core/operations/shapes.ts';
-import { hexOfLength } from '../../../core/sharing/enrolment.ts';
-import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
-import type { FirstWorkshop } from '../../../core/version-1/dataset-work.ts';
+import { offerIdText, path } from '../../operations/shapes.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
+import type { FirstWorkshop } from '../../version-1/dataset-work.ts';
 import { bytes, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);

@@ -1,13 +1,13 @@
 /** Checks a buyer's sample files against a draft request. Each file is read once. */
 import { stat } from 'node:fs/promises';
-import { inspectTable } from '../../../core/adapters/import/inspect.ts';
-import { AppError } from '../../../core/base/app-error.ts';
-import { say } from '../../../core/base/sentence.ts';
-import { tableOf } from '../../../core/dataset/import/rows/filled-table.ts';
-import type { DryRunView, RequirementWordsView } from '../../../core/operations/requests.ts';
-import { sampleColumns, trySample } from '../../../core/proofs/conditions/sample-trial.ts';
-import type { KnownColumn } from '../../../core/proofs/conditions/trial.ts';
-import { trialView } from '../../../core/services/member/answers/trial-view.ts';
+import { inspectTable } from '../../adapters/import/inspect.ts';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+import { tableOf } from '../../dataset/import/rows/filled-table.ts';
+import type { DryRunView, RequirementWordsView } from '../../operations/requests.ts';
+import { sampleColumns, trySample } from '../../proofs/conditions/sample-trial.ts';
+import type { KnownColumn } from '../../proofs/conditions/trial.ts';
+import { trialView } from '../member/answers/trial-view.ts';
 
 /** The maximum number of cells in a sample file. The whole sample is held in memory during the check. */
 const CELLS_MAX = 5_000_000;
