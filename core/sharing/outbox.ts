@@ -22,6 +22,7 @@ const entrySchema = z.strictObject({
 type Entry = z.infer<typeof entrySchema>;
 
 const documentPrefix = 'outbox-';
+export const outboxDocument = (name: string): string => `${documentPrefix}${name}`;
 /** The maximum number of retries when another program has used the nonce. */
 const REPLACEMENTS_MAX = 3;
 
@@ -76,6 +77,19 @@ export class Outbox {
         if (entry !== undefined) await this.#settle(document, entry, signal);
       });
     }
+  }
+
+  /** Returns whether step `name` has a pending or a final transaction. */
+  async has(name: string): Promise<boolean> {
+    return Boolean(await this.#documents.load(outboxDocument(name), entrySchema.nullable()));
+  }
+
+  /** Returns the names of the steps whose transactions are signed but not final. */
+  async pending(): Promise<string[]> {
+    const names = [];
+    for (const document of await this.#documents.list(documentPrefix))
+      if ((await this.#documents.load(document, entrySchema.nullable()))?.final === null) names.push(document.slice(documentPrefix.length));
+    return names;
   }
 
   #enqueue<Result>(account: Hex, step: () => Promise<Result>): Promise<Result> {
