@@ -4,8 +4,9 @@ import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
 import { listingWords } from '../sharing/trade/listing.ts';
 import { action, query } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, datasetRef, done, id32, line, nothing, wei } from './shapes.ts';
+import { address, datasetRef, done, id32, line, wei } from './shapes.ts';
 
 /** A dataset's terms of use, or null if it has none. `licence` is null if the owner wrote a custom text instead of choosing a licence. */
 export const termsOfUseView = z.strictObject({ hash: id32, licence: z.enum(licenceNames).nullable() }).nullable();
@@ -19,15 +20,22 @@ export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), a
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
 
 export const catalogueOperations = {
-  'catalogue.list': query(nothing, z.array(listedView)),
+  'catalogue.list': query(searchRequest.extend({ datasetId: id32.optional(), owner: address.optional() }), pageView(listedView)),
   'catalogue.own': query(datasetRef, listingView.nullable()),
   /** Returns a preview of the dataset's catalogue entry. */
   'catalogue.proposal': query(datasetRef, listingView),
-  'catalogue.add': action(datasetRef.extend({ title: line(1000), keywords: z.array(line(2000)).max(1000) }), done),
+  /** The default title is the dataset's name. */
+  'catalogue.add': action(datasetRef.extend({ title: z.string().optional(), keywords: z.array(z.string()) }), listingView),
   'catalogue.remove': action(datasetRef, done),
   'terms.attached': query(datasetRef, termsOfUseView),
-  'terms.attach': action(datasetRef.extend({ text: z.string().nullable() }), done),
+  'terms.attach': action(datasetRef.extend({ text: z.string().nullable() }), termsOfUseView),
   'terms.text': query(z.strictObject({ hash: id32 }), z.strictObject({ text: line(TERMS_LENGTH_MAX) })),
-  'market.requests': query(nothing, z.array(pastRequestView)),
+  /** All requests that were ever published, newest first. `paid` counts their paid sales. */
+  'market.requests': query(searchRequest, pageView(pastRequestView)),
+  /** The prices of the paid sales of recent requests that are similar to `words`. Null if there is no such sale. */
+  'market.prices': query(
+    z.strictObject({ words: requirementWordsView }),
+    z.strictObject({ sales: z.int(), low: wei, median: wei, high: wei }).nullable(),
+  ),
   'market.pastTrades': query(z.strictObject({ owner: address }), pastTradesView),
 } as const;

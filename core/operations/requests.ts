@@ -1,14 +1,27 @@
 /** A member's operations on requests: its own, and those of other members. */
 
 import { z } from 'zod';
-import { requirementWords } from '../proofs/conditions/words.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
+import { boundOf, requirementWords } from '../proofs/conditions/words.ts';
 import { columnView } from './datasets.ts';
 import { action, query, task } from './operation.ts';
+import { pageRequest, pageView, searchRequest } from './page.ts';
 import { address, done, errorView, final, id32, line, nothing, requirementRef, said, seconds, wei } from './shapes.ts';
 
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
 export const requirementWordsView = requirementWords(line);
 export type RequirementWordsView = z.infer<typeof requirementWordsView>;
+/** The same as a buyer typed it. A command publishes exactly these words. */
+const typedWords = requirementWords((lengthMax) => z.string().max(lengthMax));
+
+/** Returns the texts in which a search for a request looks. */
+export function requestTexts(requestId: string, words: RequirementWordsView | null): string[] {
+  if (words === null) return [requestId];
+  const units = words.slots.flatMap((slot) => (slot.kind === 'number' ? [slot.unit, unitForPeople(slot.unit)] : []));
+  const conditions = words.slots.flatMap(({ asks, claims }) => [asks, ...claims.map(boundOf)]);
+  return [requestId, words.title ?? '', ...words.keywords, ...conditions, ...units];
+}
+
 export const termsView = z.strictObject({
   price: wei,
   /** The amount that an owner must deposit with an offer. */
@@ -26,7 +39,7 @@ export const requirementView = z.strictObject({
   /** Whether the user can close the request before its deadline. */
   closable: z.boolean(),
   /**
-   * True if the request is the user's own and can get no more offers, because its market is closed.
+   * True if the request can get no more offers, because its market is closed.
    * The market was closed when the PKG's master secret was split among several authorities.
    */
   marketClosed: z.boolean().optional(),
@@ -70,6 +83,15 @@ export type MatchView = z.infer<typeof matchView>;
  */
 export const matchingVerdicts: readonly MatchView['verdict'][] = ['meets', 'other-names', 'no-unit'];
 /**
+ * How well the user's datasets fit a request, from best to worst.
+ * `nearly` means that the values meet the conditions, but the owner must first record the dataset or confirm its columns.
+ * `offered` means that the user has made an offer, and has no other dataset for the request.
+ */
+export const fits = ['fits', 'nearly', 'offered', 'no'] as const;
+/** `best` is the best dataset that can be offered. In a list for one dataset, it is always the match of that dataset. */
+export const openRequestView = z.strictObject({ requirement: requirementView, fit: z.enum(fits), best: matchView.nullable() });
+export type OpenRequestView = z.infer<typeof openRequestView>;
+/**
  * The result of checking a dataset against a request. A slot is a requested column, and a claim is a condition on that column. Slots
  * and claims are listed in the same order as in the request.
  */
@@ -100,24 +122,55 @@ export const dryRunView = z.strictObject({
 });
 export type DryRunView = z.infer<typeof dryRunView>;
 
-/** The maximum duration of a request and of its exclusivity, in days. */
+/** The market refuses a deadline that is further away. */
+export const DAYS_MAX = 366;
+/** The longest duration of a request and of its exclusivity that the app's form offers, in days. */
 export const publicationLimits = { days: 365, exclusiveDays: 3650 } as const;
 
 export const requestOperations = {
-  'requirement.open': query(nothing, z.array(z.strictObject({ requirement: requirementView, matches: z.array(matchView) }))),
-  'requirement.mine': query(nothing, z.array(requirementView)),
+  /** The open requests of all buyers, the best fit first, and then the earliest deadline. `open` counts them without the filters. */
+  'requirement.open': query(
+    searchRequest.extend({
+      filter: z.enum(['can-meet', 'offered']).optional(),
+      /** Matches only this dataset. With `column`, lists only the requests that would get that column. */
+      datasetId: id32.optional(),
+      column: z.int().optional(),
+      /** Matches nothing, and lists the oldest request first. Requests that contradict their hash are included, without `words`. */
+      unranked: z.boolean().optional(),
+    }),
+    pageView(openRequestView).extend({ open: z.int() }),
+  ),
+  /** The user's datasets, the best match for the request first. */
+  'requirement.matches': query(pageRequest.extend({ requestId: id32, datasetId: id32.optional() }), pageView(matchView)),
+  /** For each dataset, the number of open requests that it can be offered for. */
+  'requirement.wanted': query(z.strictObject({ datasetIds: z.array(id32) }), z.array(z.int())),
+  /** The user's drafts, open requests and closed requests, each with the latest deadline first. `all` and `open` ignore the filters. */
+  'requirement.mine': query(
+    searchRequest.extend({
+      /** Lists only drafts, and open requests that have no offer. */
+      filter: z.literal('waiting').optional(),
+      /** Tells only what the home has stored, and does not ask the chain. */
+      stored: z.boolean().optional(),
+    }),
+    pageView(requirementView).extend({ all: z.int(), open: z.int() }),
+  ),
   'requirement.get': query(requirementRef, requirementView),
-  'requirement.check': query(z.strictObject({ words: requirementWordsView }), z.strictObject({ problem: said.nullable() })),
+  'requirement.check': query(z.strictObject({ words: typedWords }), z.strictObject({ problem: said.nullable() })),
   'requirement.publish': task(
     z.strictObject({
-      words: requirementWordsView,
+      words: typedWords,
       price: wei,
-      days: z.int().min(1).max(publicationLimits.days),
+      days: z.int().min(1).max(DAYS_MAX),
       /** The number of days after the request's deadline during which nobody else may buy the data. 0 means no exclusivity. */
       exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
+      /** The end of the exclusivity as a time. It takes the place of `exclusiveDays`, and must be after the deadline. */
+      exclusiveUntil: z.int().optional(),
       pseudonymIndex: z.int().min(0),
+      /** Only saves the draft, which `requirement.continue` then publishes. */
+      draft: z.boolean().optional(),
     }),
-    requirementView,
+    /** `lacksCoins` is set for a draft. It says that the buyer's balance is less than the price. */
+    requirementView.extend({ lacksCoins: z.boolean().optional() }),
   ),
   'requirement.continue': task(requirementRef, requirementView),
   'requirement.discard': action(requirementRef, done),

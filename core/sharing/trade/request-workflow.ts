@@ -89,7 +89,7 @@ export function requestMachine(
         step: async (work) => {
           if (work.state !== 'proved') return undefined;
           const { statement, ...published } = work;
-          const [, h, exampleRoot] = statement.publicSignals;
+          const [, h, exampleRoot] = statement.publicSignals as [string, string, string];
           const { price, deadline, exclusiveUntil, everyReading } = work.terms;
           const terms = { price, deadline, exclusiveUntil, everyReading };
           const { blockNumber } = await outbox.perform(
@@ -112,7 +112,7 @@ export function requestMachine(
 
 /** Converts a proved statement to the `Statement` struct of contracts/interfaces/ITradeMarket.sol. */
 export function contractStatement({ publicSignals, proof }: ProvedStatement) {
-  return { answer: publicSignals[5], summaries: publicSignals.slice(6, 14), proof };
+  return { answer: publicSignals[5] as string, summaries: publicSignals.slice(6, 14), proof };
 }
 
 /** Returns the error for a requirement that no data can meet. */

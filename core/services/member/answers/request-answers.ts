@@ -1,11 +1,12 @@
 /** Answers the operations on requests. */
 
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { Answers, Member } from '../member.ts';
+import { removeCopies } from '../trade/request-copies.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
+import { openRequests, requestMatches, wantedCounts } from './open-requests.ts';
 import {
-  openRequests,
   ownRequests,
   requestCheck,
   requestClose,
@@ -13,17 +14,33 @@ import {
   requestDiscard,
   requestGet,
   requestPublish,
+  requireOwn,
 } from './requests.ts';
 
 export function requestAnswers(member: Member): Omit<Answers<'requirement.'>, 'requirement.offers' | 'requirement.reclaim'> {
   const { participant } = member;
   return {
-    'requirement.open': async () => (tradesByVersion2(participant) ? openRequests(member) : []),
-    'requirement.mine': () => ownRequests(member),
-    'requirement.get': async ({ requestId }) => {
-      const view = await requestGet(member, requestId as Hex);
-      if (view === undefined) throw unknownRequirement(requestId as Hex);
-      return view;
+    'requirement.open': async (asked, { isCommand, signal }) => {
+      if (isCommand) {
+        requireUpgraded(participant);
+        // A command fails instead of listing old requests.
+        await participant.trade.timeSeconds();
+        await removeCopies(participant, signal);
+      }
+      return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
+    },
+    'requirement.matches': (asked) => requestMatches(member, asked),
+    'requirement.wanted': ({ datasetIds }) => wantedCounts(member, datasetIds),
+    'requirement.mine': (asked, { isCommand }) => {
+      if (isCommand) requireUpgraded(participant);
+      return ownRequests(member, asked);
+    },
+    'requirement.get': async ({ requestId }, { isCommand }) => {
+      try {
+        return await requestGet(member, requestId as Hex);
+      } catch (error) {
+        throw !isCommand && isAppError(error, 'REQUIREMENT_UNKNOWN') ? unknownRequirement(requestId as Hex) : error;
+      }
     },
     'requirement.check': ({ words }) => requestCheck(member, words),
     'requirement.publish': async (request, context) => {
@@ -35,6 +52,7 @@ export function requestAnswers(member: Member): Omit<Answers<'requirement.'>, 'r
       return requestContinue(member, requestId as Hex, context);
     },
     'requirement.discard': async ({ requestId }) => {
+      await requireOwn(member, requestId as Hex);
       await requestDiscard(member, requestId as Hex);
       return {};
     },

@@ -1,95 +1,94 @@
-/** Answers the operations on version 2 requests: the profile's own requests and the requests of other members. */
+/** Answers the operations on one request, and lists the user's own requests. */
 
-import { AppError } from '../../../base/app-error.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { Said } from '../../../base/sentence.ts';
-import { type MatchView, matchingVerdicts, type RequirementView, type RequirementWordsView } from '../../../operations/requests.ts';
+import { type Said, say } from '../../../base/sentence.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import { type RequirementView, type RequirementWordsView, requestTexts, requirementWordsView } from '../../../operations/requests.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
 import { isPast } from '../../../sharing/terms.ts';
-import { depositOf } from '../../../sharing/trade/market.ts';
+import { depositOf, type TradeRequest } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../hosting/link.ts';
-import { datasets } from '../datasets/datasets.ts';
-import { answerFinder, conflictFinder } from '../datasets/uses.ts';
-import { isOwn, type Member, obstacleOf, secondsView, watchOf, whileOnline } from '../member.ts';
+import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
+import { remembered, revisionsOf } from '../remembered.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
-import { type KnownRequest, requestNamed, requestsSeen } from '../trade/requests-seen.ts';
+import { type KnownRequest, orStored, requestNamed } from '../trade/requests-seen.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 
-/**
- * Reads and caches a request. Returns undefined if the request is unknown.
- * Also returns undefined if the request's JSON description does not match the conditions that are recorded on the chain.
- */
-export function knownRequest({ participant, chain }: Member, requestId: Hex): Promise<KnownRequest | undefined> {
-  return chain.once(`request ${requestId}`, () =>
-    requestNamed(participant, requestId).catch((error: unknown) => {
-      const codes = ['REQUIREMENT_UNKNOWN', 'REQUIREMENT_CONTRADICTS_CHAIN'];
-      if (error instanceof AppError && codes.includes(error.code)) return undefined;
-      throw error;
-    }),
-  );
-}
-
-/** Returns the ids of the offers for a request. */
-export function offersOf({ participant, chain }: Member, requestId: Hex): Promise<bigint[]> {
-  return chain.once(`sales ${requestId}`, () => participant.trade.offerIds({ requestId }));
+/** Reads a request. Returns undefined if the request is unknown, or if its words do not match its hash. */
+export async function knownRequest({ participant }: Member, requestId: Hex): Promise<KnownRequest | undefined> {
+  try {
+    return await requestNamed(participant, requestId);
+  } catch (error) {
+    if (isAppError(error, 'REQUIREMENT_UNKNOWN') || isAppError(error, 'REQUIREMENT_CONTRADICTS_CHAIN')) return undefined;
+    throw error;
+  }
 }
 
 /** Returns the chain's time or the local time, whichever is later. */
-export async function timeNow({ participant, chain }: Member): Promise<bigint> {
-  // The chain's time is cached until the next block. The cached time can be old, because an idle chain makes no blocks.
-  const cached = await whileOnline(() => chain.timeSeconds(), 0n);
-  return BigInt(Math.max(Number(cached), Math.floor(participant.clock.nowMs() / 1000)));
+export async function timeNow({ participant }: Member): Promise<bigint> {
+  const chainTime = await whileOnline(() => participant.trade.timeSeconds(), 0n);
+  return BigInt(Math.max(Number(chainTime), Math.floor(participant.clock.nowMs() / 1000)));
 }
 
-/** Lists open requests, newest first. Each entry says how well the profile's datasets match the request. */
-export async function openRequests(member: Member): Promise<{ requirement: RequirementView; matches: MatchView[] }[]> {
-  const { participant, chain } = member;
-  const online = await whileOnline(async () => {
-    const ids = await chain.once('request ids', () => participant.trade.requestIds());
-    return (await Promise.all(ids.map((requestId) => knownRequest(member, requestId)))).filter((known) => known !== undefined).reverse();
-  }, undefined);
-  // While the chain is unreachable, use the requests that the program saved when it could still read the chain.
-  const all = online ?? (await requestsSeen(participant));
-  const now = await timeNow(member);
-  const own = await datasets(participant);
-  const conflictOf = online && (await whileOnline(() => chain.once('conflicts', () => conflictFinder(participant)), undefined));
-  const isAnswered = await answerFinder(participant);
-  const matchesOf = async (known: KnownRequest): Promise<MatchView[]> =>
-    (await member.matcher.matches(known, isOwn(member, known.request.buyer) ? [] : own)).map((match) => {
-      if (isAnswered(known.request.requestId, match)) return { ...match, verdict: 'answered' };
-      const conflict = matchingVerdicts.includes(match.verdict) ? conflictOf?.(known.request, match.datasetId, now) : null;
-      return { ...match, verdict: conflict ?? match.verdict };
+/** The user's requests in the order of their list. `offers` is the number of offers of an open request. */
+type OwnRow = { readonly work: RequestWork; readonly state: RequirementView['state']; readonly offers: number };
+const ownRows = remembered<{ readonly rows: readonly OwnRow[]; readonly open: number }>();
+const stateOrder = { drafted: 0, proved: 0, open: 1, closed: 2 } as const;
+
+/** Returns whether one of the user's requests passes the search and the filter of `requirement.mine`. */
+export function isAskedFor(
+  { search, filter }: RequestOf<'requirement.mine'>,
+  { state, offers }: Pick<RequirementView, 'state' | 'offers'>,
+  texts: () => string[],
+): boolean {
+  const waits = state === 'open' ? offers === 0 : state !== 'closed';
+  return (filter === undefined || waits) && (!search || matches(search, ...texts()));
+}
+
+export async function ownRequests(member: Member, asked: RequestOf<'requirement.mine'>): Promise<ResponseOf<'requirement.mine'>> {
+  const { participant } = member;
+  const { index } = participant;
+  const works = await requests(participant);
+  const isStored = asked.stored === true || works.length === 0;
+  const now = isStored ? BigInt(Math.floor(participant.clock.nowMs() / 1000)) : await timeNow(member);
+  const filter = { openAt: now, buyers: participant.pseudonyms.map(({ address }) => address) };
+  // The count changes when a request expires, which no event says.
+  const counted = isStored ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
+  const { rows, open } = await ownRows(participant, counted ? [works, revisionsOf(participant).own, counted.total] : [works, now], async () => {
+    const offers = new Map<Hex, number>();
+    if (counted) for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
+    const rows = works.map((work): OwnRow => {
+      const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
+      return { work, state: work.state !== 'published' ? work.state : isOpen ? 'open' : 'closed', offers: offers.get(work.requestId) ?? 0 };
     });
-  return Promise.all(
-    all
-      .filter(({ request }) => !isPast(request.deadline, now) && !isEarlierMarket(participant.network, request.market))
-      .map(async (known) => ({
-        requirement: await viewOfKnown(member, known),
-        matches: await matchesOf(known),
-      })),
+    rows.sort((left, right) => stateOrder[left.state] - stateOrder[right.state] || right.work.terms.deadline - left.work.terms.deadline);
+    return { rows, open: rows.filter(({ state }) => state === 'open').length };
+  });
+  const { items, total } = pageOf(
+    rows.filter((row) => isAskedFor(asked, row, () => requestTexts(row.work.requestId, requirementOf(row.work)))),
+    asked,
   );
-}
-
-/** Lists the profile's requests and drafts, latest deadline first. */
-export async function ownRequests(member: Member): Promise<RequirementView[]> {
-  const works = (await requests(member.participant)).sort((left, right) => right.terms.deadline - left.terms.deadline);
-  return Promise.all(works.map((work) => viewOfOwn(member, work)));
+  const views = items.map(({ work }) => (counted ? viewOfOwn(member, work, now) : viewOfStored(member, work, now)));
+  return { items: await Promise.all(views), total, all: rows.length, open };
 }
 
 function ownWork({ participant }: Member, requestId: Hex): Promise<RequestWork | undefined> {
   return participant.documents.load(requestDocument(requestId), requestWorkSchema);
 }
 
-/** Returns a request, no matter which member published it. Returns undefined if the id is not the id of a version 2 request. */
-export async function requestGet(member: Member, requestId: Hex): Promise<RequirementView | undefined> {
+/** Returns a request of any member. @throws AppError `REQUIREMENT_UNKNOWN`, `REQUIREMENT_CONTRADICTS_CHAIN`, `CHAIN_UNREACHABLE` */
+export async function requestGet(member: Member, requestId: Hex): Promise<RequirementView> {
   const work = await ownWork(member, requestId);
-  if (work !== undefined) return viewOfOwn(member, work);
-  const known = await knownRequest(member, requestId);
-  return known && viewOfKnown(member, known);
+  if (work !== undefined && work.state !== 'published') return viewOfStored(member, work, 0n);
+  const now = await timeNow(member);
+  return work === undefined ? viewOfPublished(member, await requestNamed(member.participant, requestId), now) : viewOfOwn(member, work, now);
 }
 
 /** Returns the reason why a requirement cannot be published. `problem` is null if the requirement can be published. */
@@ -97,49 +96,84 @@ export async function requestCheck({ participant }: Member, words: RequirementWo
   return { problem: (await requirementProblem(participant, words))?.sentences.what ?? null };
 }
 
-/** Saves a request and starts publishing it. The agenda runs the remaining steps. */
+/** Saves a request and starts publishing it. The agenda runs the remaining steps. @throws AppError `EXCLUSIVITY_TOO_SHORT` */
 export async function requestPublish(
   member: Member,
-  asked: {
-    readonly words: RequirementWordsView;
-    readonly price: string;
-    readonly days: number;
-    readonly exclusiveDays: number;
-    readonly pseudonymIndex: number;
-  },
+  asked: RequestOf<'requirement.publish'>,
   context: CallContext,
-): Promise<RequirementView> {
-  const deadline = Number(await timeNow(member)) + asked.days * DAY_SECONDS;
-  const exclusiveUntil = asked.exclusiveDays === 0 ? 0 : deadline + asked.exclusiveDays * DAY_SECONDS;
-  const terms = { price: asked.price, deadline, exclusiveUntil, everyReading: true };
-  const { requestId } = await askFor(member.participant, asked.words, terms, asked.pseudonymIndex);
+): Promise<ResponseOf<'requirement.publish'>> {
+  const { participant } = member;
+  const { price, pseudonymIndex } = asked;
+  const now = context.isCommand ? await participant.trade.timeSeconds() : await timeNow(member);
+  const deadline = Number(now) + asked.days * DAY_SECONDS;
+  if (asked.exclusiveUntil !== undefined && asked.exclusiveUntil <= deadline)
+    throw new AppError(
+      'EXCLUSIVITY_TOO_SHORT',
+      {
+        what: "The exclusive period must end after the request's deadline.",
+        consequence: 'Nothing was published.',
+        remedy: 'Correct it and try again.',
+      },
+      { data: { deadline } },
+    );
+  const exclusiveUntil = asked.exclusiveUntil ?? (asked.exclusiveDays === 0 ? 0 : deadline + asked.exclusiveDays * DAY_SECONDS);
+  // Text that was pasted into a form can contain invisible characters.
+  const words = context.isCommand ? asked.words : requirementWordsView.parse(asked.words);
+  const lacksCoins = asked.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
+  const work = await askFor(participant, words, { price, deadline, exclusiveUntil, everyReading: true }, pseudonymIndex);
   member.changed('requirements');
-  return requestContinue(member, requestId, context);
+  return asked.draft ? { ...viewOfStored(member, work, now), lacksCoins } : requestContinue(member, work.requestId, context);
 }
 
-/** Resumes publishing a request. */
+async function balanceOf({ participant }: Member, pseudonymIndex: number): Promise<bigint> {
+  const { address } = participant.keysOf(pseudonymIndex).account;
+  return (await participant.market.balance(address)) + (await participant.trade.balanceOf(address));
+}
+
+/** Resumes publishing a request. @throws AppError `REQUIREMENT_UNKNOWN` */
 export async function requestContinue(member: Member, requestId: Hex, context: CallContext): Promise<RequirementView> {
-  await member.agenda.attend(entryOf(requestId), watchOf(context));
-  return (await requestGet(member, requestId)) as RequirementView;
+  await requireOwn(member, requestId);
+  await member.agenda.attend(entryOf(requestId), context);
+  return requestGet(member, requestId);
+}
+
+/** @throws AppError `REQUIREMENT_UNKNOWN` */
+export async function requireOwn(member: Member, requestId: Hex): Promise<RequestWork> {
+  const work = await ownWork(member, requestId);
+  if (work !== undefined) return work;
+  throw new AppError(
+    'REQUIREMENT_UNKNOWN',
+    {
+      what: say`There is no ${say`request`} ${requestId} here.`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    },
+    { data: { id: requestId } },
+  );
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_NOT_A_DRAFT` */
 export async function requestDiscard(member: Member, requestId: Hex, document = requestDocument(requestId)): Promise<void> {
-  const { participant, agenda } = member;
-  await agenda.remove(entryOf(requestId));
-  const isSent = (await participant.documents.list(`outbox-publish-${requestId.slice(2)}`)).length > 0;
+  // A refusal must not stop the publication. The second check finds a request that was sent while its job was stopping.
+  await requireDraft(member, requestId);
+  await member.agenda.remove(entryOf(requestId));
+  await requireDraft(member, requestId);
+  await member.participant.removeDocument(document);
+  member.changed('requirements');
+}
+
+async function requireDraft(member: Member, requestId: Hex): Promise<void> {
+  const isSent = await member.participant.outbox.has(`publish-${requestId.slice(2)}`);
   if (isSent || (await ownWork(member, requestId))?.state === 'published')
     throw new AppError(
       'REQUIREMENT_NOT_A_DRAFT',
       {
         what: 'The request is published, or is being published.',
         consequence: 'Nothing was removed.',
-        remedy: 'The request closes at its deadline. You pay nothing unless you buy.',
+        remedy: 'You can close the request, or let it end at its deadline. You pay nothing unless you buy.',
       },
       { data: { requestId } },
     );
-  await participant.removeDocument(document);
-  member.changed('requirements');
 }
 
 /** Closes a published request before its deadline. @throws AppError `REQUIREMENT_UNKNOWN` */
@@ -149,45 +183,60 @@ export async function requestClose(member: Member, requestId: Hex): Promise<Reco
     throw new AppError('REQUIREMENT_UNKNOWN', {
       what: 'You have published no such request.',
       consequence: 'Nothing was changed.',
-      remedy: 'Choose an open request under "My requests".',
+      remedy: 'Look up the id in the list, and try again.',
     });
   await closeRequest(member.participant, work);
   return {};
 }
 
-async function viewOfOwn(member: Member, work: RequestWork): Promise<RequirementView> {
+async function offerCount({ participant }: Member, requestId: Hex): Promise<number> {
+  return (await participant.index.offers({ requestId }, { limit: 0 })).total;
+}
+
+async function viewOfOwn(member: Member, work: RequestWork, now: bigint): Promise<RequirementView> {
+  const { participant } = member;
+  const stored = viewOfStored(member, work, now);
+  if (work.state !== 'published') return stored;
+  const request = await whileOnline(() => orStored(participant, () => participant.trade.request(work.requestId)), null);
+  if (request === null) return stored;
+  const { publishedInBlock, obstacle, words } = stored;
+  return { ...(await viewOfPublished(member, { request, requirement: words }, now)), publishedInBlock, obstacle };
+}
+
+function viewOfStored(member: Member, work: RequestWork, now: bigint): RequirementView {
   const { requestId, buyer } = work;
   const { price, deadline, exclusiveUntil } = work.terms;
-  const obstacle = obstacleOf(member, entryOf(requestId));
-  const publishedInBlock = work.state === 'published' ? work.publishedInBlock : null;
-  const known = work.state === 'published' ? await whileOnline(() => knownRequest(member, requestId), undefined) : undefined;
-  const marketClosed = isMarketClosed(member.participant, work);
-  if (known !== undefined) return { ...(await viewOfKnown(member, known)), marketClosed, publishedInBlock, obstacle };
   return {
     requestId,
-    state: work.state === 'published' ? 'open' : work.state,
+    state: work.state !== 'published' ? work.state : isPast(deadline, now) ? 'closed' : 'open',
     mine: true,
     closable: false,
-    marketClosed,
+    marketClosed: isMarketClosed(member.participant, work),
     publisher: buyer,
     words: requirementOf(work),
     terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil },
     escrow: '0',
     requirementHash: work.state === 'proved' ? (work.statement.publicSignals[1] ?? null) : null,
-    publishedInBlock,
+    publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,
-    obstacle,
+    obstacle: obstacleOf(member, entryOf(requestId)),
   };
 }
 
-async function viewOfKnown(member: Member, { request, requirement }: KnownRequest): Promise<RequirementView> {
-  const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash } = request;
-  const isOver = isPast(deadline, await timeNow(member));
+export async function viewOfPublished(
+  member: Member,
+  { request, requirement }: { readonly request: TradeRequest; readonly requirement: Requirement | null },
+  now: bigint,
+): Promise<RequirementView> {
+  const { participant } = member;
+  const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash, market } = request;
+  const isOver = isPast(deadline, now);
   return {
     requestId,
     state: isOver ? 'closed' : 'open',
     mine: isOwn(member, buyer),
     closable: !isOver && isOwn(member, buyer),
+    marketClosed: isEarlierMarket(participant.network, market),
     publisher: buyer,
     words: requirement,
     terms: {
@@ -199,7 +248,7 @@ async function viewOfKnown(member: Member, { request, requirement }: KnownReques
     escrow: '0',
     requirementHash: String(requirementHash),
     publishedInBlock: null,
-    offers: (await whileOnline(() => offersOf(member, requestId), [])).length,
+    offers: await whileOnline(() => orStored(participant, () => offerCount(member, requestId)), 0),
     obstacle: null,
   };
 }

@@ -1,49 +1,71 @@
 /**
- * Finds conflicts between a new offer and the user's earlier offers. Two offers of one dataset conflict if either offer is exclusive.
+ * Finds out what the user's earlier offers mean for a new one. Two offers of one dataset conflict if either offer is exclusive.
  * Datasets that have rows in common count as one dataset.
  */
 import type { Hex } from '../../../base/bytes.ts';
-import { tradeOfferId } from '../../../proofs/conditions/identifiers.ts';
-import { type ExclusiveConflict, exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
+import { type MatchView, matchingVerdicts } from '../../../operations/requests.ts';
+import { exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
 import type { DatasetUse, TradeRequest } from '../../../sharing/trade/market.ts';
 import { jointUse } from '../../../sharing/trade/markets.ts';
+import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
 import type { Participant } from '../home/participant.ts';
+import { whileOnline } from '../member.ts';
+import { remembered, revisionsOf } from '../remembered.ts';
 import type { DatasetMatch } from '../trade/matcher.ts';
 import { sales } from '../trade/selling.ts';
+import { datasets } from './datasets.ts';
 import { fileDatasets, sharedRowsFinder } from './shared-rows.ts';
 
-/** Returns the conflict that prevents offering the dataset at time `now`, or null. An offer does not conflict with itself. */
-export type ConflictFinder = (request: TradeRequest, datasetId: Hex, now: bigint) => ExclusiveConflict | null;
+export interface Uses {
+  /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
+  hasOffer(requestId: Hex, datasetId?: Hex): boolean;
+  /**
+   * Returns the matcher's verdict, unless an earlier offer stands in the way at the time `now`.
+   * The verdict is `answered` if the dataset is offered or sold for the request, or if it lacks a unit and its copy is.
+   */
+  verdictOf(request: TradeRequest, datasetId: Hex, match: DatasetMatch, now: bigint): MatchView['verdict'];
+}
 
-/**
- * Creates a {@link ConflictFinder}. Queries the market in advance, once for each dataset that the user has offered.
- * @throws AppError `CHAIN_UNREACHABLE`
- */
-export async function conflictFinder(participant: Participant): Promise<ConflictFinder> {
+const uses = remembered<Uses>();
+
+/** Returns the same object until the user's offers or datasets change. Works offline. */
+export async function usesOf(participant: Participant): Promise<Uses> {
   const all = await sales(participant);
-  const offered = new Set(all.map(({ datasetId }) => datasetId));
-  const made = new Set(all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold').map(({ offerId }) => offerId));
-  if (offered.size === 0) return () => null;
-  const uses = new Map<Hex, DatasetUse>(
-    await Promise.all([...offered].map(async (id) => [id, await participant.trade.usageOf(id)] as const)),
+  return uses(participant, [all, await datasets(participant), revisionsOf(participant).own], () => readUses(participant, all));
+}
+
+async function readUses(participant: Participant, all: readonly SaleWork[]): Promise<Uses> {
+  const made = Map.groupBy(
+    all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
+    ({ requestId }) => requestId,
   );
-  const sharingRows = await sharedRowsFinder(participant);
-  return (request, datasetId, now) => {
-    const conflict = exclusiveConflict(jointUse(sharingRows(datasetId).flatMap((each) => uses.get(each) ?? [])), request, now);
-    return made.has(String(tradeOfferId(request.requestId, datasetId))) ? null : conflict;
+  const files = new Map((made.size === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
+  const useOf = await useFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
+  return {
+    hasOffer: (requestId, datasetId) => made.get(requestId)?.some((sale) => datasetId === undefined || sale.datasetId === datasetId) ?? false,
+    verdictOf: (request, datasetId, { verdict }, now) => {
+      const offers = made.get(request.requestId) ?? [];
+      const file = verdict === 'no-unit' ? files.get(datasetId) : undefined;
+      const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && files.get(offered) === file);
+      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && isSame(sale.datasetId))) return 'answered';
+      // An offer that is being prepared does not conflict with itself.
+      if (!matchingVerdicts.includes(verdict) || offers.some((sale) => sale.datasetId === datasetId)) return verdict;
+      return exclusiveConflict(useOf(datasetId), request, now) ?? verdict;
+    },
   };
 }
 
-/**
- * Returns a function that says whether a match needs no further offer. That is so if the dataset is offered or sold for the request.
- * It is also so if the dataset lacks a unit, and its copy is offered or sold instead. Works offline.
- */
-export async function answerFinder(participant: Participant): Promise<(requestId: Hex, match: DatasetMatch) => boolean> {
-  const made = (await sales(participant)).filter((sale) => (sale.state === 'ended' ? sale.outcome !== 'unsold' : sale.state === 'offered'));
-  const files = new Map((made.length === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
-  return (requestId, { datasetId, verdict }) => {
-    const file = verdict === 'no-unit' ? files.get(datasetId) : undefined;
-    const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && files.get(offered) === file);
-    return made.some((sale) => sale.requestId === requestId && isSame(sale.datasetId));
+/** Returns a function that sums up the offers of a dataset and of all datasets that have rows in common with it. */
+async function useFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(datasetId: Hex) => DatasetUse> {
+  const single = new Map<Hex, DatasetUse>();
+  await whileOnline(async () => {
+    for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));
+  }, undefined);
+  const sharingRows = single.size === 0 ? () => [] : await sharedRowsFinder(participant);
+  const joint = new Map<Hex, DatasetUse>();
+  return (datasetId) => {
+    const use = joint.get(datasetId) ?? jointUse(sharingRows(datasetId).flatMap((each) => single.get(each) ?? []));
+    joint.set(datasetId, use);
+    return use;
   };
 }

@@ -1,49 +1,88 @@
 /**
  * Finds out which of the user's datasets meet a request. No data leaves this machine.
- * Requests and datasets never change, so each result is cached.
+ * Requests and datasets never change, so each pair is matched only once.
  */
+import { setImmediate as pause } from 'node:timers/promises';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { type Match, matchOf } from '../../../proofs/conditions/matching.ts';
+import { mapInTurns } from '../../../base/in-turn.ts';
+import { type Match, matcherOf } from '../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
-import { renewedDocument } from '../datasets/tables.ts';
+import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
 import type { Participant } from '../home/participant.ts';
+import { remembered } from '../remembered.ts';
 import type { KnownRequest } from './requests-seen.ts';
+import { renewedDocument } from '../datasets/tables.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {
-  readonly datasetId: Hex;
-  readonly datasetName: string;
-  readonly ready: boolean;
   readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
   readonly columns: Match['columns'];
 }
 
+/** One of the user's datasets. `table` is its place among the matcher's tables, or the reason why it has none. */
+export interface Candidate {
+  readonly datasetId: Hex;
+  readonly datasetName: string;
+  readonly ready: boolean;
+  readonly table: number | 'unchecked' | 'unreadable';
+}
+
+const byName = new Intl.Collator().compare;
+
 export class Matcher {
   readonly #participant: Participant;
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
-  readonly #matches = new Map<string, Match>();
+  /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
+  readonly #tables: { readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
+  readonly #places = new Map<Hex, number>();
+  /** For each request, the matches of the first so many tables. */
+  readonly #matches = new Map<Hex, Match[]>();
+  readonly #candidates = remembered<readonly Candidate[]>();
 
   constructor(participant: Participant) {
     this.#participant = participant;
   }
 
   /**
-   * Matches each dataset against the request. Skips datasets whose files are missing.
-   * Also skips version 1 datasets that were recorded again as version 2.
+   * Lists the datasets, the recorded ones first and then by name. Returns the same array until one of them changes.
+   * Skips datasets whose files are missing, and version 1 datasets that were recorded again as version 2.
    */
-  async matches(known: KnownRequest, datasets: readonly DatasetWork[]): Promise<DatasetMatch[]> {
-    const tables = await this.#participant.tables;
-    const found: DatasetMatch[] = [];
-    for (const work of datasets) {
-      const { datasetId, name: datasetName, version, state } = work;
-      if (holdsTable(tables.ownFolder(datasetId)))
-        found.push({ datasetId, datasetName, ready: state === 'ready', ...(await this.#match(known, work)) });
-      else if (version !== 2 && (await this.#participant.documents.list(renewedDocument(datasetId))).length === 0)
-        found.push({ datasetId, datasetName, ready: false, verdict: 'unchecked', columns: [] });
+  async candidates(): Promise<readonly Candidate[]> {
+    const works = await datasets(this.#participant);
+    const unread = works.filter(({ datasetId }) => !this.#places.has(datasetId));
+    const reasons = await mapInTurns(unread, READS_AT_ONCE, (work) => this.#read(work));
+    const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
+    return this.#candidates(this.#participant, [works, left, this.#places.size], async () => {
+      const reasonOf = new Map(left);
+      return works
+        .flatMap(({ datasetId, name, state }) => {
+          const table = this.#places.get(datasetId) ?? reasonOf.get(datasetId);
+          return table === undefined ? [] : [{ datasetId, datasetName: name, ready: state === 'ready' && table !== 'unchecked', table }];
+        })
+        .sort((one, other) => Number(other.ready) - Number(one.ready) || byName(one.datasetName, other.datasetName));
+    });
+  }
+
+  /** Returns a function that gives the match of each dataset that {@link candidates} has listed. */
+  async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
+    const matches = this.#matches.get(request.requestId) ?? [];
+    this.#matches.set(request.requestId, matches);
+    // The first look matches all pairs, which takes seconds in a large home. Other calls must get their turn meanwhile.
+    if (matches.length < this.#tables.length) await pause();
+    const matchers = new Map<string, ReturnType<typeof matcherOf>>();
+    for (const { headings, columns } of this.#tables.slice(matches.length)) {
+      const match = matchers.get(headings) ?? matcherOf(requirement, columns);
+      matchers.set(headings, match);
+      matches.push(match(columns));
     }
-    return found;
+    return ({ table }) => (typeof table === 'number' ? (matches[table] as Match) : { verdict: table, columns: [] });
+  }
+
+  /** Forgets the matches of all other requests. */
+  keepOnly(requestIds: ReadonlySet<Hex>): void {
+    for (const requestId of this.#matches.keys()) if (!requestIds.has(requestId)) this.#matches.delete(requestId);
   }
 
   /** Returns the columns of a dataset, each with the statistics (facts) that can be proved about it. Failures are not cached. */
@@ -60,14 +99,18 @@ export class Matcher {
     return known;
   }
 
-  async #match({ request, requirement }: KnownRequest, work: DatasetWork): Promise<Pick<DatasetMatch, 'verdict' | 'columns'>> {
+  /** Adds a dataset's table. Returns a reason if there is no table, and the dataset is listed all the same. */
+  async #read(work: DatasetWork): Promise<'unchecked' | 'unreadable' | undefined> {
+    const { datasetId, version } = work;
+    const { tables, documents } = this.#participant;
+    if (!holdsTable((await tables).ownFolder(datasetId)))
+      return version !== 2 && (await documents.list(renewedDocument(datasetId))).length === 0 ? 'unchecked' : undefined;
     // Do not throw, because one damaged dataset would then hide all requests from the user.
     // The user still sees the error when checking that one dataset against a request (a dry run).
-    const [columns] = await Promise.allSettled([this.columnsOf(work)]);
-    if (columns.status === 'rejected') return { verdict: 'unreadable', columns: [] };
-    const pair = `${request.requestId} ${work.datasetId}`;
-    const match = this.#matches.get(pair) ?? matchOf(requirement, columns.value);
-    this.#matches.set(pair, match);
-    return match;
+    const [read] = await Promise.allSettled([this.columnsOf(work)]);
+    if (read.status === 'rejected') return 'unreadable';
+    const headings = JSON.stringify(read.value.map(({ kind, title, unit, decimals }) => [kind, title, unit, decimals]));
+    if (!this.#places.has(datasetId)) this.#places.set(datasetId, this.#tables.push({ headings, columns: read.value }) - 1);
+    return undefined;
   }
 }

@@ -1,6 +1,6 @@
 /** Counts the outcomes of earlier offers, from public data on the chain. */
 import type { Hex } from '../../../base/bytes.ts';
-import type { TradeReader } from '../../../sharing/trade/market.ts';
+import type { Participant } from '../home/participant.ts';
 
 export interface PastTrades {
   readonly paid: number;
@@ -10,14 +10,9 @@ export interface PastTrades {
   readonly atFault: number;
 }
 
-/** Counts the outcomes of the offers made by one pseudonym, or made for one request. */
-export async function pastTrades(trade: TradeReader, filter: { readonly owner: Hex } | { readonly requestId: Hex }): Promise<PastTrades> {
-  const buyers: Hex[] = [];
-  let atFault = 0;
-  for (const offerId of await trade.offerIds(filter)) {
-    const offer = await trade.offer(offerId);
-    if (offer?.state === 'paid') buyers.push(offer.buyer);
-    if (offer?.state === 'at-fault') atFault++;
-  }
-  return { paid: buyers.length, buyers: new Set(buyers).size, atFault };
+/** Counts the outcomes of the offers that one pseudonym has made. */
+export async function pastTrades({ index }: Pick<Participant, 'index'>, owner: Hex): Promise<PastTrades> {
+  const { items } = await index.offers({ owners: [owner], states: ['paid', 'at-fault'] });
+  const paid = items.filter(({ state }) => state === 'paid');
+  return { paid: paid.length, buyers: new Set(paid.map(({ buyer }) => buyer)).size, atFault: items.length - paid.length };
 }
