@@ -6,7 +6,7 @@ import { cellText } from '../../dataset/table/csv.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import type { ColumnView } from '../../operations/datasets.ts';
 import { clipped, tableColumnView } from '../member/answers/column-view.ts';
-import { CELL_LENGTH_MAX } from './first-cells.ts';
+import { CELL_LENGTH_MAX } from '../../version-1/cells.ts';
 import type { OpenCells } from './table.ts';
 
 /** The maximum number of cached blocks. A block holds cells of one column, and this number is enough for all columns on a screen. */

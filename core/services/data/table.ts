@@ -5,7 +5,7 @@ import { type Statistics, statisticsOf } from '../../dataset/table/statistics.ts
 import type { ColumnView } from '../../operations/datasets.ts';
 import type { SeriesView, TableView } from '../../operations/tables.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { FirstCells } from './first-cells.ts';
+import { FirstCells } from '../../version-1/cells.ts';
 import { TableCells } from './table-cells.ts';
 
 /** The number of rows that are read at once for a chart. */

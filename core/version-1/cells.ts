@@ -3,17 +3,17 @@
  * original file.
  */
 
-import type { ColumnView } from '../../operations/datasets.ts';
-import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { readStored, storedValues, viewOf } from '../../version-1/canonical-column.ts';
-import { formatStored } from '../../version-1/cell.ts';
-import { STORED_MIN } from '../../version-1/constants.ts';
-import { CsvRowIndex } from '../../version-1/csv-row-index.ts';
-import { DatasetFolder } from '../../version-1/dataset-folder.ts';
-import { type PromisedColumn, promisedColumns } from '../../version-1/schema.ts';
-import { storedOffset } from '../../version-1/stored-integer.ts';
-import { clipped, columnView } from '../member/answers/column-view.ts';
-import type { OpenCells } from './table.ts';
+import type { ColumnView } from '../operations/datasets.ts';
+import type { TransferOptions } from '../sharing/service-ports.ts';
+import { readStored, storedValues, viewOf } from './canonical-column.ts';
+import { formatStored } from './cell.ts';
+import { STORED_MIN } from './constants.ts';
+import { CsvRowIndex } from './csv-row-index.ts';
+import { DatasetFolder } from './dataset-folder.ts';
+import { type PromisedColumn, promisedColumns } from './schema.ts';
+import { storedOffset } from './stored-integer.ts';
+import { clipped, columnView } from '../services/member/answers/column-view.ts';
+import type { OpenCells } from '../services/data/table.ts';
 
 /** The maximum length of a cell's text in the table view. */
 export const CELL_LENGTH_MAX = 1024;
