@@ -1,10 +1,11 @@
 /** Turns the options of `vouchsafe requirement publish` into a requirement and its terms, and repeats them in words. */
+
 import { english } from '../base/sentence.ts';
 import { askedUnit } from '../proofs/conditions/asked-unit.ts';
+import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { StoredTerms } from '../sharing/trade/request-workflow.ts';
-import { parseRequirementDocument } from '../version-1/requirement-document.ts';
-import { numberSlot, requirementOfDocument, timeSlot } from '../version-1/requirement-words.ts';
+import { readFirstRequirement } from '../version-1/door.ts';
 import { argumentInvalid, formatCoins, jsonFile, numberArgument, parseCoins, timeArgument, timeInWords, wholeNumber } from './arguments.ts';
 import { tell, warn, warnIgnored } from './output.ts';
 import type { PublishOptions } from './requirement-actions.ts';
@@ -95,8 +96,8 @@ async function conditionsAsked(options: PublishOptions): Promise<Requirement> {
 }
 
 /** Converts a version 1 requirement to version 2. */
-function fromFirstVersion(content: unknown): Requirement {
-  const requirement = requirementOfDocument(parseRequirementDocument(content));
+async function fromFirstVersion(content: unknown): Promise<Requirement> {
+  const requirement = await readFirstRequirement(content);
   if (requirement === null) throw argumentInvalid('this request asks for more columns than the market allows');
   return requirement;
 }

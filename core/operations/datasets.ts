@@ -3,10 +3,11 @@
 import { z } from 'zod';
 import { readingAnswers } from '../dataset/import/answers.ts';
 import { COLUMNS_MAX } from '../dataset/table/constants.ts';
-import { SCALE_MAX } from '../version-1/constants.ts';
 import { action, query, task } from './operation.ts';
 import { address, datasetRef, done, errorView, id32, line, morePaths, nothing, path, said } from './shapes.ts';
 
+/** The most decimal places that a column is shown with. */
+export const scaleMax = 18;
 /** The maximum lengths of a column's title and unit. */
 export const titleLengthMax = 300;
 export const unitLengthMax = 100;
@@ -17,7 +18,7 @@ export const columnView = z.strictObject({
   unit: line(unitLengthMax),
   type: z.enum(['number', 'time', 'text']),
   /** The number of decimal places that are shown. */
-  scale: z.int().min(0).max(SCALE_MAX),
+  scale: z.int().min(0).max(scaleMax),
 });
 export type ColumnView = z.infer<typeof columnView>;
 /** Saved import settings. They apply to files whose column names match `header` (core/dataset/import/preset.ts). */

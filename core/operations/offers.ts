@@ -5,11 +5,11 @@ import { COLUMNS_MAX } from '../dataset/table/constants.ts';
 import { SLOTS_MAX } from '../proofs/conditions/words.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
-import { tradeSteps } from '../version-1/market.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { query, task } from './operation.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import { address, errorView, final, id32, line, nothing, offerIdText, offerRef, requirementRef, roleName, seconds, wei } from './shapes.ts';
+import { tradeSteps } from './trade-steps.ts';
 
 export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);

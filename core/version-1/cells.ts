@@ -3,20 +3,17 @@
  * original file.
  */
 
+import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { ColumnView } from '../operations/datasets.ts';
 import type { TransferOptions } from '../sharing/service-ports.ts';
 import { readStored, storedValues, viewOf } from './canonical-column.ts';
 import { formatStored } from './cell.ts';
+import { columnView } from './column-view.ts';
 import { STORED_MIN } from './constants.ts';
 import { CsvRowIndex } from './csv-row-index.ts';
 import { DatasetFolder } from './dataset-folder.ts';
 import { type PromisedColumn, promisedColumns } from './schema.ts';
 import { storedOffset } from './stored-integer.ts';
-import { clipped, columnView } from '../services/member/answers/column-view.ts';
-import type { OpenCells } from '../services/data/table.ts';
-
-/** The maximum length of a cell's text in the table view. */
-export const CELL_LENGTH_MAX = 1024;
 
 export class FirstCells implements OpenCells {
   readonly #folder: DatasetFolder;
@@ -47,7 +44,7 @@ export class FirstCells implements OpenCells {
     const cells = needsFile ? await (await this.#rowIndex(options)).rows(firstRow, count) : [];
     for (const column of schema.columns) {
       if (column.type === 'text' || column.type === 'category') {
-        for (const [index, row] of rows.entries()) row.push(clipped(cells[index]?.[column.source] ?? '', CELL_LENGTH_MAX));
+        for (const [index, row] of rows.entries()) row.push(cells[index]?.[column.source] ?? '');
         continue;
       }
       const view = viewOf(await this.#folder.read(promised.indexOf(column), firstRow, count));

@@ -21,15 +21,6 @@ export interface MarketTerms {
   readonly arbitersHash: Hex;
 }
 
-/** The steps outside a trade's normal flow, grouped by the party that performs them. */
-export const tradeSteps = { owner: ['revoke', 'claim', 'expire', 'post'], consumer: ['refund', 'acknowledge', 'notDelivered'] } as const;
-export type TradeStep = (typeof tradeSteps)['owner' | 'consumer'][number];
-
-/** Returns the party that performs a step. */
-export function sideOfStep(step: TradeStep): 'owner' | 'consumer' {
-  return tradeSteps.owner.some((own) => own === step) ? 'owner' : 'consumer';
-}
-
 /** A published requirement. */
 export interface MarketRequirement {
   readonly requestId: Hex;

@@ -1,5 +1,6 @@
 /** Converts requirements of version 1 to the form of version 2. */
 
+import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { RequirementDocument } from './requirement-shape.ts';
 
@@ -21,37 +22,6 @@ const textClaims = (text: string): Claim[] => [
   { fact: 'mostFrequent', atLeast: text },
   { fact: 'mostFrequent', atMost: text },
 ];
-
-/** Builds the conditions for a number column. Every value must lie between the two bounds, and no value may be missing. */
-export function numberSlot(
-  asked: {
-    readonly name: string;
-    readonly unit: string;
-    readonly between: readonly string[];
-    readonly mean?: readonly string[] | undefined;
-  },
-  rows: number,
-): RequirementSlot {
-  const [low = '', high = ''] = asked.between;
-  const claims: Claim[] = [
-    { fact: 'least', atLeast: low },
-    { fact: 'greatest', atMost: high },
-    { fact: 'empty', atMost: '0' },
-  ];
-  if (rows > 1) claims.push({ fact: 'values', atLeast: String(rows) });
-  if (asked.mean !== undefined)
-    claims.push({ fact: 'meanDown', atLeast: asked.mean[0] ?? '' }, { fact: 'meanUp', atMost: asked.mean[1] ?? '' });
-  return { asks: asked.name, kind: 'number', unit: asked.unit, claims };
-}
-
-/** Builds the conditions for the time column. Returns null if there are none. */
-export function timeSlot(from: string | undefined, to: string | undefined, spanSeconds: number): RequirementSlot | null {
-  const claims: Claim[] = [];
-  if (from !== undefined) claims.push({ fact: 'earliest', atLeast: from });
-  if (to !== undefined) claims.push({ fact: 'latest', atMost: to });
-  if (spanSeconds > 0) claims.push({ fact: 'span', atLeast: String(spanSeconds) });
-  return claims.length === 0 ? null : { asks: 'time', kind: 'time', claims };
-}
 
 /** Describes a version 1 requirement in one sentence. */
 export function requirementSentence(document: RequirementDocument): string {

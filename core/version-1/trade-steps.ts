@@ -7,11 +7,12 @@ import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';
+import { sideOfStep, type TradeStep } from '../operations/trade-steps.ts';
 import type { FinalTransaction } from '../sharing/chain.ts';
 import type { ChainGrant } from '../sharing/chain-reader.ts';
 import { isPast } from '../sharing/terms.ts';
 import type { FirstHome } from './home.ts';
-import { type MarketOffer, type PostedDelivery, sideOfStep, type TradeStep } from './market.ts';
+import type { MarketOffer, PostedDelivery } from './market.ts';
 import { deliveryToPost } from './offer-workflow.ts';
 import { offeredDataset, offerNamed } from './offers.ts';
 

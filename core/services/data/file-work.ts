@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import type { FirstWorkshop } from '../../version-1/dataset-work.ts';
+import type { FirstWorkshop } from '../../version-1/door.ts';
 import { bytes, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);

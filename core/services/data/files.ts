@@ -11,7 +11,7 @@ import { crashed, type JobRunner } from '../../adapters/proving/prover.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import type { FieldHash } from '../../dataset/field.ts';
-import { FirstDatasets } from '../../version-1/dataset-files.ts';
+import { openFirstFiles } from '../../version-1/door.ts';
 import type { CallContext, Handlers, Link } from '../hosting/link.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
@@ -45,7 +45,6 @@ interface Piece {
 
 export class FileWorker {
   readonly #ports: FilePorts;
-  readonly #first = new Map<string, FirstDatasets>();
   readonly #tables = new Map<string, TableDatasets>();
   readonly #turns = new Map<string, Promise<unknown>>();
   readonly #stopping = new AbortController();
@@ -64,10 +63,9 @@ export class FileWorker {
       await settleFolders(home, datasetIds);
       return {};
     },
-    'files.work': (value: unknown, context: CallContext) => {
+    'files.work': async (value: unknown, context: CallContext) => {
       const { home, name, given } = workShape.parse(value);
-      const files = this.#first.get(home) ?? new FirstDatasets(home, this.#ports.hash);
-      this.#first.set(home, files);
+      const files = await openFirstFiles(home, this.#ports.hash);
       return this.#work(home, files, { name, checked: givenTo(name, given), writes: fileWork[name].writes }, context);
     },
     'tables.work': (value: unknown, context: CallContext) => {

@@ -1,13 +1,13 @@
 /** Reads a table's cells from its file, in blocks of rows, and caches recent blocks. */
+
+import type { OpenCells } from '../../adapters/datasets/open-cells.ts';
 import { TableFile } from '../../adapters/datasets/table-file.ts';
 import { readTableDocument, tablePaths } from '../../adapters/datasets/table-folder.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import { cellText } from '../../dataset/table/csv.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
 import type { ColumnView } from '../../operations/datasets.ts';
-import { clipped, tableColumnView } from '../member/answers/column-view.ts';
-import { CELL_LENGTH_MAX } from '../../version-1/cells.ts';
-import type { OpenCells } from './table.ts';
+import { tableColumnView } from '../member/answers/column-view.ts';
 
 /** The maximum number of cached blocks. A block holds cells of one column, and this number is enough for all columns on a screen. */
 const BLOCKS_MAX = 64;
@@ -36,7 +36,7 @@ export class TableCells implements OpenCells {
     const rows: string[][] = Array.from({ length: count }, () => []);
     for (const [position, column] of this.#table.columns.entries()) {
       for (const [row, cell] of (await this.#cells(position, firstRow, count)).entries())
-        rows[row]?.push(clipped(typeof cell === 'string' ? cell : cellText(column, cell), CELL_LENGTH_MAX));
+        rows[row]?.push(typeof cell === 'string' ? cell : cellText(column, cell));
     }
     return rows;
   }

@@ -1,26 +1,18 @@
 /** Serves the rows and chart series of datasets. Memory use depends on the request, not on the dataset's size. */
+import type { OpenCells } from '../../adapters/datasets/open-cells.ts';
 import { holdsTable } from '../../adapters/datasets/table-folder.ts';
 import { AppError } from '../../base/app-error.ts';
 import { type Statistics, statisticsOf } from '../../dataset/table/statistics.ts';
-import type { ColumnView } from '../../operations/datasets.ts';
 import type { SeriesView, TableView } from '../../operations/tables.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { FirstCells } from '../../version-1/cells.ts';
+import { openFirstCells } from '../../version-1/door.ts';
+import { clipped } from '../member/answers/column-view.ts';
 import { TableCells } from './table-cells.ts';
 
 /** The number of rows that are read at once for a chart. */
 const BATCH_ROWS = 8192;
-
-/** The cells of an open dataset. Rows are sorted by time, and rows without a time come last. */
-export interface OpenCells {
-  readonly totalRows: number;
-  readonly columns: readonly ColumnView[];
-  /** Returns the cells of these rows as text. */
-  texts(firstRow: number, rows: number, options: TransferOptions): Promise<string[][]>;
-  /** Returns a column's numbers, or its times in milliseconds. An empty cell is null. */
-  numbers(column: ColumnView, firstRow: number, rows: number): Promise<(number | null)[]>;
-  close(): Promise<void>;
-}
+/** The maximum length of a cell's text in the table view. */
+const CELL_LENGTH_MAX = 1024;
 
 /** The column and the range of the x axis to draw. The range is divided into equal parts, and `buckets` is the number of parts. */
 export interface SeriesRequest {
@@ -43,7 +35,7 @@ export class DataTable {
 
   /** Opens the dataset in a folder. */
   static async open(path: string): Promise<DataTable> {
-    return new DataTable(holdsTable(path) ? await TableCells.open(path) : await FirstCells.open(path));
+    return new DataTable(holdsTable(path) ? await TableCells.open(path) : await openFirstCells(path));
   }
 
   /** Returns a page of rows. */
@@ -51,7 +43,7 @@ export class DataTable {
     const { totalRows, columns } = this.#cells;
     const present = Math.max(0, Math.min(count, totalRows - offset));
     const rows = present === 0 ? [] : await this.#cells.texts(offset, present, options);
-    return { totalRows, columns: [...columns], offset, rows };
+    return { totalRows, columns: [...columns], offset, rows: rows.map((row) => row.map((cell) => clipped(cell, CELL_LENGTH_MAX))) };
   }
 
   /** Returns a column's minimum and maximum in each bucket (an interval of time or of rows). @throws AppError `TABLE_COLUMN_NOT_NUMBERS` */

@@ -9,7 +9,7 @@ import { givenToTable, tableWork } from '../../../core/services/data/table-work.
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workplace } from '../../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
-import type { FirstWorkshop } from '../../../core/version-1/dataset-work.ts';
+import type { FirstWorkshop } from '../../../core/version-1/door.ts';
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {

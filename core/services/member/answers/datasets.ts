@@ -7,6 +7,7 @@ import type { Preset } from '../../../dataset/import/preset.ts';
 import { misreadWords } from '../../../dataset/units/misread.ts';
 import type { DatasetView } from '../../../operations/datasets.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import { columnView } from '../../../version-1/column-view.ts';
 import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
 import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
@@ -19,7 +20,7 @@ import { type Member, obstacleOf, progressOf, watchOf } from '../member.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
-import { columnView, tableColumnView } from './column-view.ts';
+import { tableColumnView } from './column-view.ts';
 import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
