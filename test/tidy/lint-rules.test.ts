@@ -18,7 +18,7 @@ interface Planted {
   readonly rule: string | null;
 }
 
-const pureFolders = layers.filter(({ layer }) => layer <= 4).map(({ folder }) => folder);
+const pureFolders = layers.filter(({ layer }) => layer <= 5).map(({ folder }) => folder);
 
 const layerPairs: Planted[] = layers.flatMap((from) =>
   layers
@@ -77,7 +77,7 @@ const elsewhere: Planted[] = [
   ...layers.map(({ folder }) => ({
     file: `renderer/model/imports-${folder}.ts`,
     source: `export { name } from '../../core/${folder}/some-file.ts';\n`,
-    rule: ['base', 'dataset', 'proofs', 'sharing'].includes(folder) ? null : 'lint/style/noRestrictedImports',
+    rule: ['base', 'dataset', 'proofs', 'sharing', 'operations'].includes(folder) ? null : 'lint/style/noRestrictedImports',
   })),
   {
     file: 'renderer/api/main.ts',

@@ -14,9 +14,9 @@ export const layers = [
   { folder: 'ledger', layer: 2 },
   { folder: 'proofs', layer: 3 },
   { folder: 'sharing', layer: 4 },
-  { folder: 'adapters', layer: 5 },
-  { folder: 'version-1', layer: 6 },
-  { folder: 'operations', layer: 7 },
+  { folder: 'operations', layer: 5 },
+  { folder: 'adapters', layer: 6 },
+  { folder: 'version-1', layer: 7 },
   { folder: 'services', layer: 8 },
   { folder: 'cli', layer: 9 },
 ] as const;
