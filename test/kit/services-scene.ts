@@ -61,6 +61,10 @@ export class MemoryDocuments implements Documents {
     this.texts.set(name, JSON.stringify(value));
   }
 
+  async remove(name: string): Promise<void> {
+    this.texts.delete(name);
+  }
+
   async list(prefix: string): Promise<string[]> {
     return [...this.texts.keys()].filter((name) => name.startsWith(prefix)).sort();
   }

@@ -21,6 +21,7 @@ export function homeDocuments(home: HomeStore): Documents {
         );
       await home.write(name, value);
     },
-    list: async (prefix) => (await home.list()).filter((name) => name.startsWith(prefix)),
+    remove: (name) => home.remove(name),
+    list: (prefix) => home.list(prefix),
   };
 }

@@ -4,12 +4,14 @@
  * Invariants: documents are replaced atomically. Only one process at a time uses a home (home-lock.ts).
  * The folder has mode 0700, and its files have mode 0600.
  */
-import { chmod, mkdir, readdir, readFile, rm, stat } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { equalBytes, fromHex, isHex, toHex } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import {
   type DocumentLock,
@@ -20,6 +22,7 @@ import {
 } from '../../crypto/sealed-document.ts';
 import { clearPartialFiles, flushFolder, ifWritable, partialSuffix, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { systemSealing } from './argon2id.ts';
+import { DocumentMemory } from './document-memory.ts';
 import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
 
 const homeKeyName = 'home-key';
@@ -50,8 +53,9 @@ export class HomeStore {
   readonly #ports: SealingPorts;
   readonly #lock: HomeLock;
   readonly #key: Uint8Array;
-  /** The queue of pending writes. Writes run one after another, so the last write to a document wins. */
-  #writing: Promise<unknown> = Promise.resolve();
+  /** Writes run one after another, so the last write to a document wins. */
+  readonly #inTurn = takeTurns();
+  #memory: DocumentMemory | undefined;
   #closed = false;
 
   private constructor(folder: string, ports: SealingPorts, lock: HomeLock, key: Uint8Array) {
@@ -63,7 +67,7 @@ export class HomeStore {
 
   /** Whether `folder` holds a home. */
   static async exists(folder: string): Promise<boolean> {
-    return (await readOrNull(folder, homeKeyName)) !== null;
+    return readOrNull(folder, homeKeyName) !== null;
   }
 
   /** Opens the home in `folder`, or creates the home. Throws the same errors as {@link HomeStore.open} and {@link HomeStore.create}. */
@@ -149,10 +153,18 @@ export class HomeStore {
    */
   async read<T>(name: string, schema: z.ZodType<T>): Promise<T | null> {
     this.#requireOpen(name);
-    await this.#writing;
-    const sealed = await readOrNull(this.folder, name);
-    if (sealed === null) return null;
-    return parseDocument(name, schema, await openDocument(this.#ports, name, { key: this.#key }, sealed));
+    await this.#inTurn.idle();
+    const open = async () => {
+      const sealed = readOrNull(this.folder, name);
+      return sealed === null ? undefined : openDocument(this.#ports, name, { key: this.#key }, sealed);
+    };
+    const parse = (value: unknown) => (value === undefined ? null : parseDocument(name, schema, value));
+    return this.#memory?.read(name, schema, open, parse) ?? parse(await open());
+  }
+
+  /** From now on, reads each document and the list of names only once. No other process may write to the home afterwards. */
+  keepInMemory(): void {
+    this.#memory ??= new DocumentMemory(() => documentNames(this.folder));
   }
 
   /** Saves a document durably. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`, `SEALED_TOO_LARGE` */
@@ -161,22 +173,22 @@ export class HomeStore {
     // Seal immediately, because the caller may change the value while earlier writes are pending.
     const sealing = sealDocument(this.#ports, name, { key: this.#key }, value);
     sealing.catch(() => undefined); // Avoids an unhandled rejection. The next line still awaits `sealing`.
-    await this.#inTurn(async () => writeFileAtomically(pathOf(this.folder, name), await sealing));
+    await this.#change(name, async () => writeFileAtomically(pathOf(this.folder, name), await sealing));
   }
 
   /** Removes a document durably, if it exists. */
   async remove(name: string): Promise<void> {
     this.#requireOpen(name);
-    await this.#inTurn(async () => {
+    await this.#change(name, async () => {
       await rm(pathOf(this.folder, name), { force: true });
       await flushFolder(this.folder);
     });
   }
 
-  /** Returns the names of all documents in alphabetical order. */
-  async list(): Promise<string[]> {
-    await this.#writing;
-    return documentNames(this.folder);
+  /** Returns the names that begin with `prefix`, in alphabetical order. */
+  async list(prefix = ''): Promise<string[]> {
+    await this.#inTurn.idle();
+    return this.#memory?.list(prefix) ?? documentNames(this.folder).filter((name) => name.startsWith(prefix));
   }
 
   /** Reads all documents for a backup. No write can start until the reading is done, so the snapshot is consistent. */
@@ -196,14 +208,15 @@ export class HomeStore {
   /** Returns the time at which a document was last saved, in Unix milliseconds. */
   async savedAtMs(name: string): Promise<number> {
     this.#requireOpen(name);
-    await this.#writing;
+    await this.#inTurn.idle();
     return Math.floor((await stat(pathOf(this.folder, name))).mtimeMs);
   }
 
   /** Waits for pending writes, erases the key from memory and releases the lock. */
   async close(): Promise<void> {
-    await this.#writing;
+    await this.#inTurn.idle();
     this.#closed = true;
+    this.#memory = undefined;
     this.#key.fill(0);
     this.#lock.release();
   }
@@ -216,10 +229,9 @@ export class HomeStore {
     );
   }
 
-  #inTurn<T>(step: () => Promise<T>): Promise<T> {
-    const turn = this.#writing.then(step);
-    this.#writing = turn.catch(() => undefined); // the caller receives the error, and the next write still runs
-    return turn;
+  #change(name: string, step: () => Promise<void>): Promise<void> {
+    // A failed step may have changed the file, so the disk says whether the document exists.
+    return this.#inTurn(() => step().finally(() => this.#memory?.changed(name, existsSync(pathOf(this.folder, name)))));
   }
 }
 
@@ -274,15 +286,17 @@ async function requireHome(folder: string): Promise<void> {
   );
 }
 
-async function documentNames(folder: string): Promise<string[]> {
-  const names = (await readdir(folder)).filter((file) => file.endsWith(suffix)).map((file) => file.slice(0, -suffix.length));
+function documentNames(folder: string): string[] {
+  const names = readdirSync(folder)
+    .filter((file) => file.endsWith(suffix))
+    .map((file) => file.slice(0, -suffix.length));
   return names.filter((name) => name !== homeKeyName && documentNamePattern.test(name)).sort();
 }
 
 async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
   const documents = new Map<string, Uint8Array>();
-  for (const name of await documentNames(folder)) {
-    const sealed = await readOrNull(folder, name);
+  for (const name of documentNames(folder)) {
+    const sealed = readOrNull(folder, name);
     if (sealed !== null) documents.set(name, sealed);
   }
   return documents;
@@ -311,9 +325,10 @@ async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Ar
   );
 }
 
-async function readOrNull(folder: string, name: string): Promise<Uint8Array | null> {
+/** Documents are small, and a synchronous read takes a tenth of the time of an asynchronous one. */
+function readOrNull(folder: string, name: string): Uint8Array | null {
   try {
-    return await readFile(pathOf(folder, name));
+    return readFileSync(pathOf(folder, name));
   } catch (cause) {
     const reason = (cause as NodeJS.ErrnoException).code ?? 'unknown';
     if (reason === 'ENOENT') return null;
@@ -334,7 +349,7 @@ async function writeHomeKey(folder: string, ports: SealingPorts, lock: DocumentL
 }
 
 async function readHomeKey(folder: string, ports: SealingPorts, lock: DocumentLock): Promise<Uint8Array> {
-  const sealed = await readOrNull(folder, homeKeyName);
+  const sealed = readOrNull(folder, homeKeyName);
   assert(sealed !== null, 'the home key must still exist');
   return fromHex(parseDocument(homeKeyName, homeKeyDocument, await openDocument(ports, homeKeyName, lock, sealed)).key);
 }

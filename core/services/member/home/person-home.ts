@@ -46,6 +46,7 @@ export function pinNetworkFiles(documents: Documents, texts: readonly string[]):
 export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
+  store.keepInMemory();
   const documents = homeDocuments(store);
   // The identity document is written last when a user joins a network.
   // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.

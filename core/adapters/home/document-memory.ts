@@ -1,0 +1,56 @@
+/** Keeps the names and the decrypted content of a home's documents, while this process is the only one that writes to the home. */
+
+interface Known {
+  readonly content: Promise<unknown>;
+  /** The content as each schema has parsed it. */
+  readonly parsed: WeakMap<object, Promise<unknown>>;
+}
+
+export class DocumentMemory {
+  readonly #readNames: () => string[];
+  readonly #known = new Map<string, Known>();
+  #names: string[] | undefined;
+
+  /** `readNames` must return the names in sorted order. */
+  constructor(readNames: () => string[]) {
+    this.#readNames = readNames;
+  }
+
+  /** Calls `open` once for each version of a document, and `parse` once for each schema. A failure is not kept. */
+  read<Value>(name: string, schema: object, open: () => Promise<unknown>, parse: (content: unknown) => Value): Promise<Value> {
+    const known = this.#known.get(name) ?? { content: open(), parsed: new WeakMap() };
+    this.#known.set(name, known);
+    let parsed = known.parsed.get(schema) as Promise<Value> | undefined;
+    if (parsed === undefined) {
+      parsed = known.content.then(parse);
+      known.parsed.set(schema, parsed);
+      parsed.catch(() => this.#known.delete(name));
+    }
+    return parsed;
+  }
+
+  list(prefix: string): string[] {
+    this.#names ??= this.#readNames();
+    // The tilde sorts after every character of a name.
+    return this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
+  }
+
+  /** Call it after each write or removal. */
+  changed(name: string, exists: boolean): void {
+    this.#known.delete(name);
+    if (this.#names === undefined) return;
+    const place = placeOf(this.#names, name);
+    this.#names.splice(place, this.#names[place] === name ? 1 : 0, ...(exists ? [name] : []));
+  }
+}
+
+/** Returns the number of names that sort before `name`. */
+function placeOf(names: readonly string[], name: string): number {
+  let [low, high] = [0, names.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((names[middle] as string) < name) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
