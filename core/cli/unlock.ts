@@ -5,8 +5,7 @@ import { isAppError } from '../base/app-error.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Participant, ParticipantConfig } from '../services/member/home/participant.ts';
-import type { MemberHost } from '../services/member/member.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call, MemberHost } from '../services/member/member.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
@@ -72,7 +71,7 @@ export async function withParticipant<Result>(
     if (await isDroppedFromKeys(participant))
       warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
     await participant.reportPseudonyms();
-    return await work(participant, program.call);
+    return await work(participant, (name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
   } finally {
     await program.close();
   }

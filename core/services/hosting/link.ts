@@ -19,6 +19,8 @@ export interface Port {
 export interface CallContext {
   readonly signal: AbortSignal;
   readonly onProgress: (progress: unknown) => void;
+  /** Set if the caller is a command and not a window. */
+  readonly isCommand?: boolean;
 }
 
 /** Maps the name of each method to the function that handles its calls. */

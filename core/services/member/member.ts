@@ -9,9 +9,11 @@ import type { OperationName, RequestOf, ResponseOf } from '../../operations/tabl
 import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { type CallContext, viewOfError } from '../hosting/link.ts';
-import type { Agenda, EntryName, EntryProgress } from './agenda/agenda.ts';
+import type { Agenda } from './agenda/agenda.ts';
+import type { JobName } from './agenda/stored-jobs.ts';
 import type { ChainMemory } from './chain-memory.ts';
 import type { Participant } from './home/participant.ts';
+import type { Caller, Progress } from './progress.ts';
 import type { Matcher } from './trade/matcher.ts';
 
 /** Something that the user should know at once. The app shows it as a system notification. */
@@ -39,6 +41,13 @@ export interface MemberHost {
   log(line: string): void;
   translate(said: Said, language: Language): string;
 }
+
+/** Calls one operation of a member's program. */
+export type Call = <Name extends OperationName>(
+  name: Name,
+  request: RequestOf<Name>,
+  caller?: Partial<Caller>,
+) => Promise<ResponseOf<Name>>;
 
 /** The functions that answer the operations whose names begin with `Subject`. */
 export type Answers<Subject extends string = string> = {
@@ -70,8 +79,8 @@ export function isOwn({ participant }: Member, address: Hex): boolean {
   return participant.pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
-/** Returns the error that blocks an entry of the agenda (the program's queue of background work), or null. */
-export function obstacleOf({ agenda }: Member, name: EntryName): ErrorView | null {
+/** Returns the error that blocks a job of the agenda, or null. */
+export function obstacleOf({ agenda }: Member, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
 }
@@ -91,15 +100,12 @@ export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, oth
   }
 }
 
-/** Returns a call's abort signal and progress callback, in the form that the agenda expects. */
-export function watchOf({ signal, onProgress }: CallContext): {
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: EntryProgress) => void;
-} {
-  return { signal, onProgress };
+/** Returns the context itself. Pass the context instead. */
+export function watchOf(context: CallContext): Caller {
+  return context;
 }
 
 /** Returns a callback that reports `done / total` as the progress of `step`. */
-export function progressOf(step: string, onProgress: (progress: EntryProgress) => void): (done: number, total: number) => void {
+export function progressOf(step: string, onProgress: (progress: Progress) => void): (done: number, total: number) => void {
   return (done, total) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
 }

@@ -4,13 +4,15 @@
  */
 import { isAppError } from '../../base/app-error.ts';
 import type { Topic } from '../../operations/shapes.ts';
-import { type OperationName, operations, type RequestOf, type ResponseOf } from '../../operations/table.ts';
+import { type OperationName, operations } from '../../operations/table.ts';
 import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
-import type { CallContext } from '../hosting/link.ts';
+import { type CallContext, faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
-import { goOn, type Shown, topicsOf, workId, workOf } from './agenda/jobs.ts';
+import { type Shown, topicsOf, workId, workOf } from './agenda/job-tasks.ts';
+import { goOn } from './agenda/jobs.ts';
+import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
 import { datasetAnswers } from './answers/datasets.ts';
 import { historyAnswers } from './answers/history.ts';
@@ -19,19 +21,13 @@ import { networkAnswers } from './answers/network.ts';
 import { tradeAnswers } from './answers/trades.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
+import { ChainWatch } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
-import type { Answers, Member, MemberHost } from './member.ts';
+import type { Answers, Call, Member, MemberHost } from './member.ts';
 import { awaitAdmission } from './membership/admission.ts';
-import { Notices } from './notices.ts';
-import { withRepeats } from './repeats.ts';
 import { Matcher } from './trade/matcher.ts';
 
-/** Calls one operation of a member's program. */
-export type Call = <Name extends OperationName>(
-  name: Name,
-  request: RequestOf<Name>,
-  context?: Partial<CallContext>,
-) => Promise<ResponseOf<Name>>;
+export type { Call };
 
 export interface MemberProgram {
   readonly member: Member;
@@ -42,26 +38,6 @@ export interface MemberProgram {
   cancelTask(id: string): Promise<void>;
   /** Stops all work and closes the home. */
   close(): Promise<void>;
-}
-
-/** Looks for a newer network file. Returns true if there is one. The caller must then reopen the home. */
-export async function renewed(participant: Participant, log: (line: string) => void): Promise<boolean> {
-  try {
-    return await participant.renewNetwork();
-  } catch (error) {
-    if (!isAppError(error)) throw error;
-    log(`the new file of the network is not used: ${error.code} ${error.text.what}`);
-    return false;
-  }
-}
-
-/**
- * Looks for a newer network file. After a new block, call this function repeatedly.
- * One call is not enough, because the authorities may need some seconds before they serve a newly approved file.
- */
-async function followNetwork(participant: Participant, host: MemberHost): Promise<void> {
-  if (await renewed(participant, host.log)) host.tell('renewed', {});
-  else await participant.reportPseudonyms();
 }
 
 /** Builds the program on an open home. Closing the program closes the home. */
@@ -78,39 +54,19 @@ export async function openProgram(
     host.tell('changed', { topics });
   };
   const shown = new Map<string, Shown>();
-  const notices = new Notices((notice) => host.tell('notice', notice));
-  const fault = (error: unknown) => log(`fault: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+  const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
-  let [wasOnline, finishing] = [false, Promise.resolve()];
-  // The agenda is the list of background work, and resumes the interrupted transactions of that work.
-  // Payments are not on the agenda, so this function resumes their transactions.
-  const finishOutbox = async (): Promise<void> => {
-    try {
-      await participant.outbox.finish(closing.signal);
-    } catch (error) {
-      // The pending transactions are retried when the chain is reachable again, or at the next start.
-      if (!closing.signal.aborted && !isAppError(error, 'CHAIN_UNREACHABLE')) fault(error);
-    }
-    changed('offers', 'requirements', 'identity', 'activity', 'outbox');
-  };
-  const follow = withRepeats(() => void followNetwork(participant, host).catch(fault), closing.signal);
   const agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
-    newestBlock: async () => (await participant.blockClock.newest()).number,
-    run: (entry, watch) => goOn(participant, entry, watch, () => changed(...topicsOf(entry.kind))),
+    run: (job, caller) => goOn(participant, job, caller),
+    isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
     onChange: (name, view) => {
       const told = workOf(participant, name, view, shown);
       if (told !== undefined) host.tell('work', told);
-      if (view === null || view.state !== 'running') changed(...topicsOf(name.kind));
+      if (view?.state !== 'running' || view.progress?.state !== undefined) changed(...topicsOf(name.kind));
     },
-    onChain: ({ online, newBlock }) => {
-      if (online && !wasOnline) finishing = finishing.then(finishOutbox);
-      wasOnline = online;
-      changed('network', 'outbox', ...(newBlock ? (['offers', 'requirements', 'activity', 'identity'] as const) : []));
-      if (newBlock) void notices.look(member).catch(fault);
-      follow();
-    },
+    onUnreadable: fault,
     onFault: fault,
   });
   const member: Member = {
@@ -125,13 +81,15 @@ export async function openProgram(
     },
   };
   const watched = await openWatched(member, fault);
+  const chainWatch = new ChainWatch(member, fault);
   return {
     member,
-    call: callOf(member, watched),
+    call: callOf(member, watched, chainWatch),
     async begin() {
       // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
       await participant.tables;
       agenda.begin();
+      chainWatch.begin();
       await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
       awaitAdmission(member).catch(fault);
       watched.begin();
@@ -145,7 +103,7 @@ export async function openProgram(
       closing.abort();
       await watched.close();
       await agenda.close();
-      await finishing;
+      await chainWatch.ended();
       await participant.close();
     },
   };
@@ -154,7 +112,7 @@ export async function openProgram(
 /** After one of these operations, the windows reload their data, even if the operation failed. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
-function callOf(member: Member, watched: WatchedFiles): Call {
+function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): Call {
   const answers: Answers = {
     ...datasetAnswers(member, watched),
     ...watched.answers,
@@ -164,14 +122,18 @@ function callOf(member: Member, watched: WatchedFiles): Call {
     ...identityAnswers(member),
     ...networkAnswers(member),
   };
-  return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined } = {}) => {
+  return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     try {
-      return await (answers[name] as (request: unknown, context: CallContext) => never)(request, { signal, onProgress });
+      return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
+        signal,
+        onProgress,
+        isCommand,
+      } as CallContext);
     } finally {
       if (sending.includes(name)) {
         member.changed('offers', 'requirements', 'identity', 'activity', 'outbox');
-        member.agenda.wake();
+        chainWatch.lookNow();
       }
     }
   };

@@ -15,12 +15,14 @@ import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
 import { warnOfAuthority } from '../../../core/services/member/answers/network.ts';
+import { renewed } from '../../../core/services/member/chain-watch.ts';
 import { datasets } from '../../../core/services/member/datasets/datasets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import type { Member, MemberHost } from '../../../core/services/member/member.ts';
 import { enrolFirst } from '../../../core/services/member/membership/admission.ts';
-import { type MemberProgram, openProgram, renewed } from '../../../core/services/member/program.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
+import { progressShown } from '../../../core/services/member/progress.ts';
 import { inLanguage } from '../../language.ts';
 import { serviceWords } from '../../service-words.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
@@ -71,7 +73,13 @@ async function serve(program: MemberProgram, surroundings: Surroundings): Promis
   const names = Object.keys(operations) as OperationName[];
   return {
     handlers: {
-      ...Object.fromEntries(names.map((name) => [name, (request: never, context: CallContext) => call(name, request, context)])),
+      ...Object.fromEntries(
+        names.map((name) => [
+          name,
+          (request: never, { signal, onProgress }: CallContext) =>
+            call(name, request, { signal, onProgress: (progress) => onProgress(progressShown(progress)) }),
+        ]),
+      ),
       refresh: () => {
         member.changed('offers', 'requirements', 'identity', 'activity');
         return {};

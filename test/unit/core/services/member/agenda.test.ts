@@ -1,7 +1,9 @@
 /** Tests the agenda, the stored list of unfinished work. Covers retries, scheduling, pausing and resuming. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
-import { Agenda, type AgendaEntry, type AgendaPorts, isDue, verdictOf } from '../../../../../core/services/member/agenda/agenda.ts';
+import { Agenda, type AgendaPorts } from '../../../../../core/services/member/agenda/agenda.ts';
+import { isDue, verdictOf } from '../../../../../core/services/member/agenda/schedule.ts';
+import type { Job } from '../../../../../core/services/member/agenda/stored-jobs.ts';
 import { goesOnByItself } from '../../../../../renderer/features/datasets/dataset-progress.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
@@ -9,72 +11,68 @@ const text = { what: 'It happened.', consequence: 'Nothing.', remedy: 'None.' };
 const failure = (code: string) => ({ kind: 'error', error: new AppError(code, text) }) as const;
 const unreachable = failure('CHAIN_UNREACHABLE');
 const dataset = { kind: 'dataset', id: '0x01' } as const;
+const purchase = { kind: 'purchase', id: '5' } as const;
+const done = { kind: 'done' } as const;
+const waits = { kind: 'waits', dueAt: 1000 } as const;
 const silent = { signal: new AbortController().signal, onProgress: () => undefined };
 
 describe('after a run, the agenda', () => {
   it('removes a finished entry and keeps one that waits for another party', () => {
-    expect(verdictOf({ kind: 'done' }, 0)).toEqual({ state: 'gone', retryMs: null });
-    expect(verdictOf({ kind: 'waits' }, 3)).toEqual({ state: 'waiting-for-other', retryMs: null });
+    expect(verdictOf({ kind: 'done' }, 0)).toEqual({ state: 'gone', againMs: null });
+    expect(verdictOf({ kind: 'waits', dueAt: null }, 3)).toEqual({ state: 'waiting-for-other', againMs: 30_000 });
   });
 
   it('retries indefinitely with backoff while the network is offline', () => {
     const delays = [0, 1, 2, 3, 50].map((tries) => verdictOf(unreachable, tries));
     expect(delays.map(({ state }) => state)).toEqual(Array(5).fill('waiting-for-network'));
-    expect(delays.map(({ retryMs }) => retryMs)).toEqual([2000, 4000, 8000, 16_000, 60_000]);
+    expect(delays.map(({ againMs }) => againMs)).toEqual([2000, 4000, 8000, 16_000, 60_000]);
   });
 
   it.each(['SERVICE_UNREACHABLE', 'SERVICE_FAILED', 'SERVICE_STOPPING', 'CHAIN_UNREACHABLE'])('retries automatically after %s', (code) => {
-    expect(verdictOf(failure(code), 0)).toEqual({ state: 'waiting-for-network', retryMs: 2000 });
+    expect(verdictOf(failure(code), 0)).toEqual({ state: 'waiting-for-network', againMs: 2000 });
     // The dataset screen must also treat this error as temporary.
     expect(goesOnByItself({ publishing: true, obstacle: { code, ...text, data: {} } })).toBe(true);
   });
 
   it('retries a few times after a crash, and never after a permanent error', () => {
-    expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 0)).toEqual({ state: 'failed', retryMs: 2000 });
-    expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 3)).toEqual({ state: 'failed', retryMs: null });
-    expect(verdictOf(failure('CHAIN_INSUFFICIENT_FUNDS'), 0)).toEqual({ state: 'failed', retryMs: null });
-    expect(verdictOf({ kind: 'error', error: new TypeError('a fault') }, 0)).toEqual({ state: 'failed', retryMs: null });
+    expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 0)).toEqual({ state: 'failed', againMs: 2000 });
+    expect(verdictOf(failure('PROOF_PROVER_CRASHED'), 3)).toEqual({ state: 'failed', againMs: null });
+    expect(verdictOf(failure('CHAIN_INSUFFICIENT_FUNDS'), 0)).toEqual({ state: 'failed', againMs: null });
+    expect(verdictOf({ kind: 'error', error: new TypeError('a fault') }, 0)).toEqual({ state: 'failed', againMs: null });
   });
 
   it('treats a cancelled run as paused', () => {
-    expect(verdictOf({ kind: 'error', error: new DOMException('cancelled', 'AbortError') }, 0)).toEqual({ state: 'paused', retryMs: null });
+    expect(verdictOf({ kind: 'error', error: new DOMException('cancelled', 'AbortError') }, 0)).toEqual({ state: 'paused', againMs: null });
   });
 });
 
-describe('due entries', () => {
-  const now = { ms: 100_000, newBlock: false, backOnline: false };
-  it('an entry is due if it waits for another party, and a new block has arrived or a deadline may have passed', () => {
-    const waiting = { state: 'waiting-for-other', retryAtMs: null, lookedAtMs: 99_000 } as const;
-    expect(isDue(waiting, now)).toBe(false);
-    expect(isDue(waiting, { ...now, newBlock: true })).toBe(true);
-    expect(isDue({ ...waiting, lookedAtMs: 70_000 }, now)).toBe(true);
+describe('a job is due', () => {
+  const now = { ms: 100_000, seconds: 500, isBackOnline: false };
+  const waiting = { state: 'waiting-for-other', sinceMs: 99_000, againMs: 30_000, dueAt: 500 } as const;
+  it('when its deadline or its pause has passed', () => {
+    expect(isDue(waiting, { ...now, isBackOnline: true })).toBe(false);
+    expect(isDue(waiting, { ...now, seconds: 501 })).toBe(true);
+    expect(isDue(waiting, { ...now, ms: 129_000 })).toBe(true);
   });
 
-  it('an entry is due if it waits for the network, and its retry delay has passed or the chain answers again', () => {
-    const waiting = { state: 'waiting-for-network', retryAtMs: 110_000, lookedAtMs: 99_000 } as const;
-    expect(isDue(waiting, { ...now, newBlock: true })).toBe(false);
-    expect(isDue(waiting, { ...now, backOnline: true })).toBe(true);
-    expect(isDue(waiting, { ...now, ms: 110_000 })).toBe(true);
+  it('when it waits for the network, and the chain answers again', () => {
+    expect(isDue({ ...waiting, state: 'waiting-for-network' }, { ...now, isBackOnline: true })).toBe(true);
   });
 
-  it('a waiting entry is due if the clock was set back, because the elapsed time is unknown', () => {
-    const before = { retryAtMs: 3_700_000, lookedAtMs: 3_690_000 };
-    expect(isDue({ state: 'waiting-for-network', ...before }, now)).toBe(true);
-    expect(isDue({ state: 'waiting-for-other', ...before, retryAtMs: null }, now)).toBe(true);
+  it('when the clock was set back, because the elapsed time is unknown', () => {
+    expect(isDue({ ...waiting, sinceMs: 3_690_000 }, now)).toBe(true);
   });
 
-  it('an entry is due only if it is neither paused nor permanently failed', () => {
-    const passed = { ms: 10 ** 9, newBlock: true, backOnline: true };
-    expect(isDue({ state: 'paused', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);
-    expect(isDue({ state: 'failed', retryAtMs: null, lookedAtMs: 0 }, passed)).toBe(false);
+  it('never after a permanent failure', () => {
+    expect(isDue({ ...waiting, state: 'failed', againMs: null }, { ms: 10 ** 9, seconds: 10 ** 9, isBackOnline: true })).toBe(false);
   });
 });
 
 describe("the agenda's loop", () => {
   const documents = () => new MemoryDocuments();
   let opened: Agenda[];
-  let block: number | undefined;
-  let runs: AgendaEntry[];
+  let isUnderWay: boolean;
+  let runs: Job[];
   let run: AgendaPorts['run'];
   let onFault: AgendaPorts['onFault'];
 
@@ -82,16 +80,13 @@ describe("the agenda's loop", () => {
     const agenda = await Agenda.open({
       documents: stored,
       clock: { nowMs: () => Date.now() },
-      newestBlock: async () => {
-        if (block === undefined) throw unreachable.error;
-        return block;
-      },
+      isUnderWay: async () => isUnderWay,
       run: async (entry, watch) => {
         runs.push(entry);
         return run(entry, watch);
       },
       onChange: () => undefined,
-      onChain: () => undefined,
+      onUnreadable: (error) => onFault(error),
       onFault: (error) => onFault(error),
     });
     opened.push(agenda);
@@ -105,8 +100,8 @@ describe("the agenda's loop", () => {
     vi.useFakeTimers();
     opened = [];
     runs = [];
-    block = 1;
-    run = async () => 'done';
+    isUnderWay = false;
+    run = async () => done;
     onFault = (error) => {
       throw error;
     };
@@ -143,38 +138,112 @@ describe("the agenda's loop", () => {
     expect(agenda.view(dataset)).toMatchObject({ state: 'failed', error: fault });
   });
 
-  it('waits while the network is offline, and resumes as soon as the chain answers', async () => {
+  it('lets a window wait while the network is offline, and resumes as soon as the chain answers', async () => {
     const agenda = await open();
-    block = undefined;
-    run = async () => {
-      if (block === undefined) throw unreachable.error;
-      return 'done';
-    };
+    run = () => Promise.reject(unreachable.error);
     agenda.begin();
     await agenda.attend(dataset, silent);
     expect(agenda.view(dataset)?.state).toBe('waiting-for-network');
-    await vi.advanceTimersByTimeAsync(600_000);
-    const before = runs.length;
-    expect(before).toBeLessThan(20);
-    block = 7;
-    await vi.advanceTimersByTimeAsync(2500);
-    expect(runs).toHaveLength(before + 1);
+    run = async () => done;
+    agenda.tick({ seconds: 0, isBackOnline: true });
+    await vi.advanceTimersByTimeAsync(0);
+    expect(runs).toHaveLength(2);
     expect(agenda.views()).toEqual([]);
   });
 
-  it('reruns a waiting entry only on a new block or after an interval', async () => {
+  it('reruns a waiting job only for its own event or its deadline', async () => {
     const agenda = await open();
-    run = async () => 'waits';
+    run = async () => waits;
     agenda.begin();
-    await agenda.attend(dataset, silent);
-    await vi.advanceTimersByTimeAsync(20_000);
-    const quiet = runs.length;
-    block = 2;
-    await vi.advanceTimersByTimeAsync(2500);
-    expect(runs).toHaveLength(quiet + 1);
-    await vi.advanceTimersByTimeAsync(60_000);
-    expect(runs.length - quiet).toBeGreaterThanOrEqual(2);
-    expect(runs.length - quiet).toBeLessThan(5);
+    await agenda.attend(purchase, silent);
+    await vi.advanceTimersByTimeAsync(3_600_000);
+    agenda.tick({ seconds: 1000, isBackOnline: true });
+    agenda.wake({ kind: 'purchase', id: '6' });
+    expect(runs).toHaveLength(1);
+    agenda.wake(purchase);
+    await vi.advanceTimersByTimeAsync(0);
+    agenda.tick({ seconds: 1001, isBackOnline: false });
+    expect(runs).toHaveLength(3);
+  });
+
+  it('runs four jobs of a kind at a time, and delays neither other kinds nor callers', async () => {
+    const agenda = await open();
+    const ends: (() => void)[] = [];
+    run = ({ kind }) => new Promise((resolve) => (kind === 'offer' ? ends.push(() => resolve(done)) : resolve(done)));
+    agenda.begin();
+    agenda.takeUp([...Array.from({ length: 10 }, (_, id) => ({ kind: 'offer' as const, id: String(id) })), purchase]);
+    const attended = agenda.attend({ kind: 'offer', id: '9' }, silent);
+    await vi.advanceTimersByTimeAsync(0);
+    expect(runs.map(({ id }) => id)).toEqual(['0', '1', '2', '3', '5', '9']);
+    for (const end of ends) {
+      end();
+      await vi.advanceTimersByTimeAsync(0);
+    }
+    await attended;
+    expect(runs).toHaveLength(11);
+    expect(agenda.views()).toEqual([]);
+  });
+
+  it('splits the list of an earlier release into single jobs, also after a crash halfway', async () => {
+    const stored = documents();
+    const entries = [dataset, purchase].map((name) => ({ ...name, paused: true, decided: { accept: true, confirm: false }, sinceMs: 1 }));
+    stored.texts.set('agenda', JSON.stringify({ version: 1, entries }));
+    vi.spyOn(stored, 'remove').mockRejectedValueOnce(new AppError('DISK_FULL', text));
+    await expect((await open(stored)).add(dataset)).rejects.toMatchObject({ code: 'DISK_FULL' });
+    const again = await open(stored);
+    expect(again.views().map(({ entry }) => entry)).toEqual(entries);
+    await again.attend(dataset, silent);
+    expect([...stored.texts.keys()]).toEqual(['job-purchase-5']);
+    expect((await open(stored)).view(purchase)?.entry).toEqual(entries[1]);
+  });
+
+  it('does not buy after a restart what was refused', async () => {
+    const stored = documents();
+    run = () => Promise.reject(new AppError('OFFER_CHANGED', text));
+    await expect((await open(stored)).attend(purchase, silent, { accept: true })).rejects.toMatchObject({ code: 'OFFER_CHANGED' });
+    expect((await open(stored)).view(purchase)?.entry.decided.accept).toBe(false);
+  });
+
+  describe.each(['alone', 'through a running program'])('for a command that works %s', (how) => {
+    const command = { ...silent, isCommand: true };
+    const buy = { accept: true, confirm: true };
+    const undecided = { accept: false, confirm: false };
+    let stored: MemoryDocuments;
+    let agenda: Agenda;
+    const left = async () => (await open(stored)).views().map(({ entry }) => entry.decided);
+    beforeEach(async () => {
+      stored = documents();
+      agenda = await open(stored);
+      if (how !== 'alone') agenda.begin();
+    });
+
+    it('throws a network error and keeps the job, until a later command decides otherwise', async () => {
+      run = () => Promise.reject(unreachable.error);
+      await expect(agenda.attend(purchase, command, buy)).rejects.toBe(unreachable.error);
+      expect(await left()).toEqual([buy]);
+      run = async () => waits;
+      await agenda.attend(purchase, command);
+      expect(runs.at(-1)?.decided).toEqual(undecided);
+      expect(await left()).toEqual([undecided]);
+    });
+
+    it.each([false, true])('keeps a refused job only if money is locked (%s), and without decisions', async (isLocked) => {
+      isUnderWay = isLocked;
+      run = () => Promise.reject(new AppError('CHAIN_INSUFFICIENT_FUNDS', text));
+      await expect(agenda.attend(purchase, command, buy)).rejects.toMatchObject({ code: 'CHAIN_INSUFFICIENT_FUNDS' });
+      expect(await left()).toEqual(isLocked ? [undecided] : []);
+    });
+
+    it('drops a cancelled job', async () => {
+      run = lasting;
+      const stop = new AbortController();
+      const attended = agenda.attend(purchase, { ...command, signal: stop.signal }, buy);
+      await vi.advanceTimersByTimeAsync(0);
+      expect(await left()).toEqual(how === 'alone' ? [] : [buy]);
+      stop.abort();
+      await expect(attended).rejects.toMatchObject({ name: 'AbortError' });
+      expect(await left()).toEqual([]);
+    });
   });
 
   it('keeps a cancelled entry paused across restarts, until it is requested again', async () => {
@@ -189,7 +258,7 @@ describe("the agenda's loop", () => {
     expect(agenda.view(dataset)?.state).toBe('paused');
     await agenda.close();
 
-    run = async () => 'done';
+    run = async () => done;
     const again = await open(stored);
     again.begin();
     await vi.advanceTimersByTimeAsync(60_000);
@@ -203,9 +272,10 @@ describe("the agenda's loop", () => {
     const stored = documents();
     const agenda = await open(stored);
     run = lasting;
+    agenda.begin();
     await agenda.add(dataset);
     await agenda.close();
-    run = async () => 'done';
+    run = async () => done;
     const again = await open(stored);
     again.begin();
     await vi.advanceTimersByTimeAsync(10);
@@ -215,9 +285,8 @@ describe("the agenda's loop", () => {
 
   it("gives the user's decision to the next run if the user decides during a run, and keeps earlier decisions", async () => {
     const agenda = await open();
-    const purchase = { kind: 'purchase', id: '5' } as const;
     const ends: (() => void)[] = [];
-    run = () => new Promise((resolve) => ends.push(() => resolve('waits')));
+    run = () => new Promise((resolve) => ends.push(() => resolve(waits)));
     const first = agenda.attend(purchase, silent);
     await vi.advanceTimersByTimeAsync(0);
     const second = agenda.attend(purchase, silent, { accept: true });
@@ -241,6 +310,7 @@ describe("the agenda's loop", () => {
     const stored = documents();
     const agenda = await open(stored);
     run = lasting;
+    agenda.begin();
     await agenda.add(dataset);
     await agenda.remove(dataset);
     expect(agenda.views()).toEqual([]);

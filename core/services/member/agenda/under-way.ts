@@ -1,0 +1,58 @@
+/** Finds the trades in which money is locked. The agenda brings them to their end, even if no job is stored for them. */
+import { z } from 'zod';
+import { isAppError } from '../../../base/app-error.ts';
+import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
+import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
+import { offerDocument } from '../../../version-1/offer-workflow.ts';
+import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
+import type { Participant } from '../home/participant.ts';
+import type { JobName } from './stored-jobs.ts';
+
+const tradeSchema = z.object({ offerId: z.string(), state: z.string() });
+
+interface Records {
+  readonly kind: JobName['kind'];
+  readonly documentOf: (offerId: string) => string;
+  readonly locked: readonly string[];
+  /** The next step of this state locks the money. After a crash, only the chain knows whether it did. */
+  readonly unsure?: { readonly state: string; readonly onChain: readonly string[] };
+}
+
+const ends = ['paid', 'at-fault', 'no-verdict'];
+const records: readonly Records[] = [
+  { kind: 'offer', documentOf: saleDocument, locked: ['offered'], unsure: { state: 'granted', onChain: ['open', 'sold', ...ends] } },
+  {
+    kind: 'purchase',
+    documentOf: boughtDocument,
+    locked: ['bought', 'opened', 'received', 'refused'],
+    unsure: { state: 'fetched', onChain: ['sold', ...ends] },
+  },
+  {
+    kind: 'offer',
+    documentOf: offerDocument,
+    locked: ['submitted', 'verified', 'accepted', 'grant-made', 'grant-recorded', 'granted', 'granted-without-shares'],
+  },
+  { kind: 'purchase', documentOf: purchaseDocument, locked: ['accepted', 'opened'] },
+];
+
+/** Lists the jobs of all trades that are under way. With `only`, looks at that job alone. */
+export async function underWay(participant: Participant, only?: JobName): Promise<JobName[]> {
+  const found: JobName[] = [];
+  for (const { kind, documentOf, locked, unsure } of records.filter(({ kind }) => only === undefined || only.kind === kind))
+    for (const { offerId, state } of await participant.records(documentOf(only?.id ?? ''), tradeSchema)) {
+      if (only !== undefined && only.id !== offerId) continue;
+      if (locked.includes(state) || (state === unsure?.state && unsure.onChain.includes(await stateOnChain(participant, offerId))))
+        found.push({ kind, id: offerId });
+    }
+  return found;
+}
+
+async function stateOnChain({ trade }: Participant, offerId: string): Promise<string> {
+  try {
+    return (await trade.offer(BigInt(offerId)))?.state ?? 'none';
+  } catch (error) {
+    // The program asks again when the chain answers.
+    if (isAppError(error, 'CHAIN_UNREACHABLE')) return 'unknown';
+    throw error;
+  }
+}
