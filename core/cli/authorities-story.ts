@@ -3,10 +3,11 @@ import { join } from 'node:path';
 import { assert } from '../base/assert.ts';
 import type { Hex } from '../base/bytes.ts';
 import { english } from '../base/sentence.ts';
+import { advanceTable, importTable } from '../services/member/datasets/tables.ts';
 import type { Participant } from '../services/member/home/participant.ts';
 import { createParticipant } from '../services/member/home/participant-home.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../services/member/trade/buying.ts';
-import { advanceSale, advanceTable, draftSale, importTable, tryRequest } from '../services/member/trade/selling.ts';
+import { advanceSale, draftSale, tryRequest } from '../services/member/trade/selling.ts';
 import { networkIn } from '../services/network/renewal.ts';
 import type { NetworkPlan } from '../services/operator/founding/creation.ts';
 import { surveyAuthorities } from '../services/operator/inspection/authorities.ts';
@@ -159,11 +160,11 @@ async function withMember(scene: Scene, role: 'owner' | 'consumer', work: (membe
   });
   try {
     const { address } = participant.keysOf(0).account;
-    const { applicationId } = await participant.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
+    const { applicationId } = await participant.membership.apply({ name, contact: `${name}@example.org`, roles: entityRoles[role] });
     for (const { home } of companies.present)
       await companies.withOperator((operator) => operator.decide(applicationId, 'approve', ''), home);
     await companies.agreeTo(companies.withOperator((operator) => operator.fund(address, FUNDS)));
-    await participant.enrol(1);
+    await participant.membership.enrol(1);
     listener.check(`a majority enrolled the ${name} as ${address}`, (await whenVisible(() => participant.chain.entity(address))) !== null);
     await work(participant);
   } finally {

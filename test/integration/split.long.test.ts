@@ -20,11 +20,12 @@ import { accountDocument, accountSchema } from '../../core/services/authority/ac
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { openForBackup, saveBackup } from '../../core/services/backup/backup.ts';
 import { listDataset, readCatalogue } from '../../core/services/member/catalogue/catalogue.ts';
+import { advanceTable, importTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { restoreHome } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, isMarketClosed, publishRequest, requests, saveBought } from '../../core/services/member/trade/buying.ts';
-import { advanceSale, advanceTable, draftSale, importTable, tableOfDataset } from '../../core/services/member/trade/selling.ts';
+import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { networkIn } from '../../core/services/network/renewal.ts';
 import { changeAuthorities } from '../../core/services/operator/changes/authorities.ts';
 import { needsSplit, splitPkg } from '../../core/services/operator/changes/pkg-split.ts';
@@ -119,7 +120,7 @@ async function expectFirstSale(offerId: string): Promise<void> {
 async function expectEnrolment(member: Participant): Promise<void> {
   const { address } = member.keysOf(member.pseudonyms.length).account;
   await net.provider.send('anvil_setBalance', [address, toQuantity(PRICE)]);
-  await member.enrol(1);
+  await member.membership.enrol(1);
   expect(await member.chain.entity(address)).toMatchObject({ revoked: false });
 }
 
@@ -240,7 +241,7 @@ test('an owner with only the recovery phrase and the version 1 network file reco
 });
 
 test('an existing member enrols new pseudonyms after getting the approval of the new companies', async () => {
-  const { applicationId } = await buyer.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
+  const { applicationId } = await buyer.membership.apply({ name: 'Carl', contact: 'carl@example.org', roles: buyer.applied.roles });
   for (const name of companies) await withOperator(at(name), (operator) => operator.decide(applicationId, 'approve', ''));
   await expectEnrolment(buyer);
 });
