@@ -12,6 +12,9 @@ export interface Documents {
   save<Stored>(name: string, schema: z.ZodType<unknown, Stored>, value: Stored): Promise<void>;
   /** Removes a document durably, if it exists. */
   remove(name: string): Promise<void>;
-  /** Returns the names of all documents whose names begin with `prefix`, in sorted order. */
+  /**
+   * Returns the names of all documents whose names begin with `prefix`, in sorted order. Do not change the result.
+   * A store may return the same array again only if none of these documents has changed since.
+   */
   list(prefix: string): Promise<string[]>;
 }

@@ -9,6 +9,7 @@ interface Known {
 export class DocumentMemory {
   readonly #readNames: () => string[];
   readonly #known = new Map<string, Known>();
+  readonly #lists = new Map<string, string[]>();
   #names: string[] | undefined;
 
   /** `readNames` must return the names in sorted order. */
@@ -29,15 +30,19 @@ export class DocumentMemory {
     return parsed;
   }
 
+  /** Returns the same array until a document with this prefix changes. */
   list(prefix: string): string[] {
     this.#names ??= this.#readNames();
     // The tilde sorts after every character of a name.
-    return this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
+    const list = this.#lists.get(prefix) ?? this.#names.slice(placeOf(this.#names, prefix), placeOf(this.#names, `${prefix}~`));
+    this.#lists.set(prefix, list);
+    return list;
   }
 
   /** Call it after each write or removal. */
   changed(name: string, exists: boolean): void {
     this.#known.delete(name);
+    for (let length = 0; length <= name.length; length++) this.#lists.delete(name.slice(0, length));
     if (this.#names === undefined) return;
     const place = placeOf(this.#names, name);
     this.#names.splice(place, this.#names[place] === name ? 1 : 0, ...(exists ? [name] : []));

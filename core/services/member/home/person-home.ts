@@ -68,15 +68,25 @@ export async function readHome(
   return { documents, identity, network, text };
 }
 
-/** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+/** The records of each list of names, by schema. */
+const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
+
+/**
+ * Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped.
+ * If all are readable, the result is the same array until one of them changes. Do not change it.
+ */
 export async function recordsIn<Record>(
   documents: Documents,
   prefix: string,
   schema: z.ZodType<Record>,
   onUnreadable: (error: AppError) => void,
 ): Promise<Record[]> {
+  const names = await documents.list(prefix);
+  const bySchema = loaded.get(names) ?? new WeakMap();
+  loaded.set(names, bySchema);
+  if (bySchema.has(schema)) return bySchema.get(schema) as Record[];
   const found: Record[] = [];
-  for (const name of await documents.list(prefix)) {
+  for (const name of names) {
     try {
       const record = await documents.load(name, schema);
       if (record !== undefined) found.push(record);
@@ -85,5 +95,6 @@ export async function recordsIn<Record>(
       onUnreadable(error);
     }
   }
+  if (found.length === names.length) bySchema.set(schema, found);
   return found;
 }
