@@ -80,7 +80,7 @@ export class Agenda {
 
   /** Whether any job can go on without the user. */
   get hasWork(): boolean {
-    return this.#items.values().some(({ job, rest }) => !job.paused && rest.state !== 'failed');
+    return [...this.#items.values()].some(({ job, rest }) => !job.paused && rest.state !== 'failed');
   }
 
   view(name: JobName): JobView | undefined {
@@ -228,7 +228,7 @@ export class Agenda {
       for (const caller of item.callers) caller.onProgress(item.progress);
       this.#tell(item);
     };
-    const isCommand = item.callers.values().some((caller) => caller.isCommand);
+    const isCommand = [...item.callers].some((caller) => caller.isCommand);
     const work = async (): Promise<RunEnd> => {
       try {
         controller.signal.throwIfAborted();
