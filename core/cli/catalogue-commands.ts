@@ -18,6 +18,12 @@ export function catalogueCommands(): Command[] {
   homeCommand(catalogue, 'remove', 'remove your dataset from the catalogue')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await actions()).remove(datasetId, options));
+  homeCommand(catalogue, 'show', 'show the entry of your dataset, or the entry that it would get')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await actions()).show(datasetId, options));
+  homeCommand(catalogue, 'sales', 'show how the earlier sales of an owner ended')
+    .argument('<owner>', 'address of the owner, from the catalogue or an offer')
+    .action(async (owner, options) => (await actions()).sales(owner, options));
 
   const terms = new Command('terms').description("attach terms of use to a dataset, or read another owner's terms");
   homeCommand(terms, 'set', 'set the terms for later offers of a dataset')

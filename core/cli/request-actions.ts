@@ -1,113 +1,133 @@
-/** Implements `vouchsafe requirement publish|continue|list|open`. */
+/** Implements the commands on the user's own requests: `vouchsafe requirement publish|continue|list|close|discard|...`. */
 
-import { AppError } from '../base/app-error.ts';
-import type { Hex } from '../base/bytes.ts';
+import { isAppError } from '../base/app-error.ts';
 import { formatCoins } from '../base/coins.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { askFor, isMarketClosed, publishRequest, requests } from '../services/member/trade/buying.ts';
-import { requestNamed } from '../services/member/trade/requests-seen.ts';
-import { tradeTools } from '../services/member/trade/tools.ts';
-import { isEarlierMarket } from '../sharing/authorities/split.ts';
-import { requirementOf } from '../sharing/trade/request-workflow.ts';
-import { askingOthers } from './answers.ts';
-import { id32 } from './arguments.ts';
-import { errorView, isoTime } from './json-views.ts';
-import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
-import { ownPseudonym } from './person-actions.ts';
-import type { PublishOptions } from './requirement-actions.ts';
-import { requirementAsked, tellRequest, termsAsked } from './requirement-options.ts';
-import { printMisread, requirementLine } from './trade-words.ts';
+import { english } from '../base/sentence.ts';
+import type { RequestOf } from '../operations/table.ts';
+import type { Requirement } from '../proofs/conditions/words.ts';
+import type { Call } from '../services/member/member.ts';
+import { argumentInvalid, id32, timeInWords, wholeNumber } from './arguments.ts';
+import { addEntries, addResult, print, tell } from './output.ts';
+import { tellProgress } from './progress.ts';
+import { type ConditionOptions, type PublishOptions, requirementAsked, tellConditions, tellTerms, termsAsked } from './requirement-options.ts';
+import { notNeeded, printMisread, requirementLine } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
+import { type HomeOptions, withMember } from './unlock.ts';
+import * as version1 from './version-1/commands.ts';
 
 export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
-/** Publishes a request. */
-export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
-  const requirement = await requirementAsked(options);
-  const pseudonym = ownPseudonym(participant, options.pseudonym);
-  const terms = termsAsked(options, Number(await participant.trade.timeSeconds()));
-  const price = BigInt(terms.price);
-  const { requestId } = await askFor(participant, requirement, terms, pseudonym);
-  addResult({ requestId });
-  print(`requirement ${requestId}`);
-  tellRequest(requirement, terms);
-  const { address } = participant.keysOf(pseudonym).account;
-  if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
-    tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(price)} coins to buy.`);
-  tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
-  await tellBeforeFirstTrade(participant);
-  await goOnPublishing(participant, requestId, options.home);
+export async function publish(options: PublishOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    const words = await requirementAsked(options);
+    const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
+    addResult({ requestId });
+    print(`requirement ${requestId}`);
+    tellConditions(words);
+    tellTerms(terms);
+    if (lacksCoins)
+      tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`);
+    tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
+    await tellBeforeFirstTrade(call);
+    await finish(call, requestId, options.home);
+  });
 }
 
-/** Resumes publishing a request. */
-export async function goOnPublishing(participant: Participant, requestId: string, home: string): Promise<void> {
-  const work = await publishRequest(participant, id32(requestId, 'request'), { onState: tell });
-  addResult({ requestId: work.requestId, state: work.state, block: work.state === 'published' ? work.publishedInBlock : null });
-  if (work.state !== 'published') return;
-  if (isMarketClosed(participant, work)) return tell(closedWords);
-  print(
-    `Open since block ${work.publishedInBlock}. Owners can now make offers. List them with: ${command(`requirement offers ${requestId}`, home)}`,
-  );
-}
-
-/** Lists the requests that are stored in this home. */
-export async function list(participant: Participant, home: string): Promise<void> {
-  const all = await requests(participant);
-  addEntries([]);
-  if (all.length === 0)
-    print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', home)}`);
-  for (const work of all) {
-    const marketClosed = isMarketClosed(participant, work);
-    addEntries([{ requestId: work.requestId, state: work.state, requirement: requirementOf(work), ...(marketClosed && { marketClosed }) }]);
-    print(`${work.requestId}  ${work.state.padEnd(9)}  ${requirementLine(requirementOf(work))}`);
-    printMisread(requirementOf(work));
-    if (marketClosed) print(`  ${closedWords}`);
+/** Saves the draft. If an option is the reason for a refusal, the error names that option. */
+async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
+  try {
+    return await call('requirement.publish', asked);
+  } catch (error) {
+    if (isAppError(error, 'EXCLUSIVITY_TOO_SHORT'))
+      throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${timeInWords(Number(error.data.deadline) * 1000)}`);
+    if (!isAppError(error, 'IDENTITY_NOT_LIVE')) throw error;
+    const { pseudonyms } = await call('identity.get', {});
+    if (pseudonyms.some(({ index }) => index === asked.pseudonymIndex)) throw error;
+    throw argumentInvalid(
+      pseudonyms.length === 0
+        ? 'this home has no enrolled pseudonym yet; see: vouchsafe identity enrol'
+        : `this home has no pseudonym ${asked.pseudonymIndex}, only 0 to ${pseudonyms.length - 1}`,
+    );
   }
 }
 
-export function isOwn({ pseudonyms }: Participant, member: Hex): boolean {
-  return pseudonyms.some(({ address }) => address === member);
+/** Resumes publishing a request. */
+export async function goOn(typed: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    if (!(await version1.continueRequest(call, typed))) await finish(call, typed, options.home);
+  });
 }
 
-/** Shows the open requests on the chain. */
-export async function listOpen(participant: Participant, home: string): Promise<void> {
-  const { trade } = participant;
-  const now = await trade.timeSeconds();
-  addEntries([]);
-  let shown = 0;
-  const requestIds = await trade.requestIds();
-  await askingOthers(async (ask) => {
-    for (const requestId of requestIds) {
-      const found = await ask(() => requestNamed(participant, requestId));
-      if (found instanceof AppError) {
-        addEntries([{ requestId, error: errorView(found) }]);
-        print(`${requestId}  Its conditions are unknown. ${found.text.what}`);
-        shown++;
-        continue;
-      }
-      const { request, requirement } = found;
-      if (request.deadline < now || isEarlierMarket(participant.network, request.market)) continue;
-      addEntries([
-        {
+async function finish(call: Call, typed: string, home: string): Promise<void> {
+  const view = await call('requirement.continue', { requestId: id32(typed, 'request') }, { onProgress: tellProgress });
+  const { requestId, publishedInBlock: block } = view;
+  addResult({ requestId, state: block === null ? view.state : 'published', block });
+  if (block === null) return;
+  if (view.marketClosed) return tell(closedWords);
+  print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`requirement offers ${typed}`, home)}`);
+}
+
+/** Lists the requests that are stored in this home. */
+export async function list(options: HomeOptions): Promise<void> {
+  await withMember(options, (call) =>
+    version1.listRequests(call, options.home, async () => {
+      const { items } = await call('requirement.mine', { stored: true });
+      const entries = items
+        .toSorted((left, right) => (left.requestId < right.requestId ? -1 : 1))
+        .map(({ requestId, state, publishedInBlock, words, marketClosed }) => ({
           requestId,
-          buyer: request.buyer,
-          price: formatCoins(request.price),
-          deadline: isoTime(request.deadline),
-          exclusiveUntil: request.exclusiveUntil === 0n ? null : isoTime(request.exclusiveUntil),
-          requirement,
-        },
-      ]);
-      const exclusive = request.exclusiveUntil === 0n ? '' : `, exclusive until ${formatSeconds(request.exclusiveUntil)}`;
-      print(`${requestId}  ${formatCoins(request.price)} coins, until ${formatSeconds(request.deadline)}${exclusive}`);
-      print(`  ${requirementLine(requirement)}`);
-      printMisread(requirement);
-      if (isOwn(participant, request.buyer))
-        print(`  This is your request. See its offers with: ${command(`requirement offers ${requestId}`, home)}`);
-      else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
-      shown++;
-    }
+          state: publishedInBlock === null ? state : 'published',
+          requirement: words as Requirement,
+          ...(marketClosed && { marketClosed }),
+        }));
+      addEntries(entries);
+      if (entries.length === 0)
+        print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`);
+      for (const { requestId, state, requirement, marketClosed } of entries) {
+        print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
+        printMisread(requirement);
+        if (marketClosed) print(`  ${closedWords}`);
+      }
+    }),
+  );
+}
+
+/** Checks that some data can meet the conditions. Publishes nothing. */
+export async function check(options: HomeOptions & ConditionOptions): Promise<void> {
+  const words = await requirementAsked(options);
+  const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
+  addResult({ possible: problem === null, problem: problem && english(problem), requirement: words });
+  tellConditions(words);
+  print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
+  if (problem !== null) process.exitCode = 1;
+}
+
+export async function close(typed: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(typed, 'request');
+  await withMember(options, (call) => call('requirement.close', { requestId }));
+  addResult({ requestId, closed: true });
+  print('The request is closed. Its open offers can no longer be bought. Purchases that have begun go on.');
+}
+
+export async function discard(typed: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(typed, 'request');
+  await withMember(options, (call) => call('requirement.discard', { requestId }));
+  addResult({ requestId, discarded: true });
+  print('The draft was deleted. It was never published.');
+}
+
+/** Reports that a request needs no funding. The command exists so that older scripts keep working. */
+export async function fund(options: HomeOptions): Promise<void> {
+  // This call only fails on a network of version 1, where a request did need funding.
+  await withMember(options, (call) => call('requirement.mine', { stored: true, limit: 0 }));
+  notNeeded('requirement fund is not needed: the price is locked when you buy.');
+}
+
+/** Refunds the buyer's unspent coins that are still locked for a version 1 request. */
+export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    if (!(await version1.reclaim(call, requestId))) notNeeded('requirement reclaim is not needed: a request locks no money.');
   });
-  if (shown === 0) print('No request is open.');
-  else await tellBeforeFirstTrade(participant);
 }

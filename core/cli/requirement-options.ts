@@ -4,34 +4,61 @@ import { english } from '../base/sentence.ts';
 import { askedUnit } from '../proofs/conditions/asked-unit.ts';
 import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
-import type { StoredTerms } from '../sharing/trade/request-workflow.ts';
+import { DAYS_MAX, type TermsView } from '../operations/requests.ts';
 import { readFirstRequirement } from '../version-1/door.ts';
 import { argumentInvalid, formatCoins, jsonFile, numberArgument, parseCoins, timeArgument, timeInWords, wholeNumber } from './arguments.ts';
 import { tell, warn, warnIgnored } from './output.ts';
-import type { PublishOptions } from './requirement-actions.ts';
+import type { HomeOptions } from './unlock.ts';
 import { claimWords, DAY_SECONDS, slotName } from './trade-words.ts';
 
-/** The market refuses a deadline that is further away. */
-const DAYS_MAX = 366;
+/** Options that describe a requirement for one column. */
+export interface ConditionOptions {
+  readonly file?: string;
+  readonly title?: string;
+  readonly column?: string;
+  readonly unit: string;
+  readonly scale?: string;
+  readonly width?: string;
+  readonly between?: readonly string[];
+  readonly mean?: readonly string[];
+  readonly minRows: string;
+  readonly keyword: readonly string[];
+  readonly timeFrom?: string;
+  readonly timeTo?: string;
+  readonly minDays: string;
+}
 
-/** Reads the price and the deadlines. `now` is in Unix seconds. */
-export function termsAsked(options: PublishOptions, now: number): StoredTerms {
-  const deadline = now + wholeNumber(options.days, '--days', 1, DAYS_MAX) * DAY_SECONDS;
+export interface PublishOptions extends HomeOptions, ConditionOptions {
+  readonly price: string;
+  readonly offers?: string;
+  readonly bond?: string;
+  readonly days: string;
+  readonly exclusiveUntil?: string;
+  readonly grantHours?: string;
+  readonly deliverHours?: string;
+  readonly confirmHours?: string;
+  readonly pseudonym: string;
+}
+
+/** Reads the price and the periods, as `requirement.publish` takes them. */
+export function termsAsked(options: PublishOptions) {
+  const days = wholeNumber(options.days, '--days', 1, DAYS_MAX);
   const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
-  const exclusiveUntil = Math.floor((exclusive?.atMs ?? 0) / 1000);
-  if (exclusive !== null && exclusiveUntil <= deadline)
-    throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${timeInWords(deadline * 1000)}`);
-  return { price: parseCoins(options.price, '--price').toString(), deadline, exclusiveUntil, everyReading: true };
+  const price = parseCoins(options.price, '--price').toString();
+  return { price, days, exclusiveDays: 0, ...(exclusive && { exclusiveUntil: Math.floor(exclusive.atMs / 1000) }) };
 }
 
 /** Says how the options were understood. A published request cannot be changed. */
-export function tellRequest({ title, slots, keywords }: Requirement, { price, deadline, exclusiveUntil }: StoredTerms): void {
+export function tellConditions({ title, slots, keywords }: Requirement): void {
   tell(`You ask for${title ? ` "${title}"` : ''}:`);
   for (const slot of slots) {
     tell(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
     for (const claim of slot.claims) tell(`    ${claimWords(slot, claim)}`);
   }
   if (keywords.length > 0) tell(`  Keywords: ${keywords.join(', ')}`);
+}
+
+export function tellTerms({ price, deadline, exclusiveUntil }: Omit<TermsView, 'deposit'>): void {
   tell(`You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${timeInWords(deadline * 1000)}.`);
   if (exclusiveUntil > 0) tell(`Data that you buy may be sold to nobody else until ${timeInWords(exclusiveUntil * 1000)}.`);
 }
@@ -39,7 +66,7 @@ export function tellRequest({ title, slots, keywords }: Requirement, { price, de
 /**
  * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
  */
-export async function requirementAsked(options: PublishOptions): Promise<Requirement> {
+export async function requirementAsked(options: ConditionOptions & Partial<PublishOptions>): Promise<Requirement> {
   warnIgnored('--scale', options.scale, 'all decimal places are compared');
   warnIgnored('--width', options.width, 'all numbers have the same width');
   warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
@@ -69,7 +96,7 @@ function withExactTime(claim: Claim): Claim {
   return 'atMost' in claim ? { fact, atMost: text } : { fact, atLeast: text };
 }
 
-async function conditionsAsked(options: PublishOptions): Promise<Requirement> {
+async function conditionsAsked(options: ConditionOptions): Promise<Requirement> {
   const { column, unit, between, mean, timeFrom, timeTo, minRows, minDays } = options;
   if (options.file !== undefined) {
     const others = { column, unit: unit || undefined, between, mean, 'time-from': timeFrom, 'time-to': timeTo };

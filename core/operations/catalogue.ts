@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import { licenceNames, TERMS_LENGTH_MAX } from '../base/licences.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
 import { listingWords } from '../sharing/trade/listing.ts';
 import { action, query } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
@@ -16,6 +17,12 @@ export const listingView = listingWords(line).extend({ terms: termsOfUseView });
 export type ListingView = z.infer<typeof listingView>;
 export const listedView = listingView.extend({ datasetId: id32, owner: address });
 export type ListedView = z.infer<typeof listedView>;
+
+/** Returns the texts in which a search of the catalogue looks. */
+export function listingTexts({ title, keywords, columns }: Pick<ListingView, 'title' | 'keywords' | 'columns'>): string[] {
+  return [title, ...keywords, ...columns.map((column) => `${column.title} ${column.unit} ${unitForPeople(column.unit)}`)];
+}
+
 export const pastTradesView = z.strictObject({ paid: z.int(), buyers: z.int(), atFault: z.int() });
 export const pastRequestView = z.strictObject({ requestId: id32, words: requirementWordsView, price: wei, paid: z.int() });
 

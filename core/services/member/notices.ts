@@ -1,13 +1,17 @@
 /** Notifies the user of new offers, sales and payments, and of new requests that match the user's data. Each event is reported once. */
 
+import type { Hex } from '../../base/bytes.ts';
+import { takeTurns } from '../../base/in-turn.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
-import type { OfferView } from '../../operations/offers.ts';
-import { matchingVerdicts } from '../../operations/requests.ts';
+import type { RoleName } from '../../operations/shapes.ts';
+import type { ChainChanges } from '../../sharing/chain-index.ts';
+import { isEarlierMarket } from '../../sharing/authorities/split.ts';
+import { isPast } from '../../sharing/terms.ts';
 import { roleNames } from './answers/identity.ts';
-import { saleList } from './answers/offers.ts';
-import { openRequests } from './answers/requests.ts';
-import type { Member, Notice } from './member.ts';
-import { tradesByVersion2 } from './trade/tools.ts';
+import { bestMatch } from './answers/open-requests.ts';
+import { knownRequest, timeNow } from './answers/requests.ts';
+import { isOwn, type Member, type Notice } from './member.ts';
+import { removeCopies } from './trade/request-copies.ts';
 import { offerList } from './version-1/trades.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
@@ -34,47 +38,67 @@ const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>
   'owner refunded': [say`A sale ended without payment`, say`The buyer got the price back, because the data was not delivered in time.`],
 };
 
-/** Detects changes by comparing each trade's current state with its last known state. */
+/** Finds the notices in the events of new blocks. */
 export class Notices {
   readonly #tell: (notice: Notice) => void;
-  #seen: Map<string, OfferView['chainState']> | undefined;
-  #requests: Set<string> | undefined;
+  readonly #inTurn = takeTurns();
+  /** The changes that no look has seen yet. Undefined before the first look. */
+  #changes: ChainChanges[] | undefined;
+  /** The last known states of trades. An event does not always change the state. */
+  readonly #states = new Map<string, string>();
 
   constructor(tell: (notice: Notice) => void) {
     this.#tell = tell;
   }
 
-  /** Checks every trade and request. The first check sends no notifications, because there are no earlier states to compare with. */
-  async look(member: Member): Promise<void> {
-    await this.#lookAtTrades(member);
-    const { participant } = member;
-    if (tradesByVersion2(participant) && roleNames(participant.applied.roles).includes('owner')) await this.#lookAtRequests(member);
+  /** Looks at what has changed since the last look. The first look sends no notices, because its events may be months old. */
+  look(member: Member): Promise<void> {
+    const { index } = member.participant;
+    const changes = this.#changes?.splice(0);
+    if (changes === undefined) {
+      this.#changes = [];
+      index.onChange((more) => this.#changes?.push(more));
+    }
+    // The index has just caught up, so these reads need no call to the chain.
+    const read = () => (changes === undefined ? this.#begin(member) : this.#lookAt(member, changes));
+    return this.#inTurn(() => index.reading(read, { orOld: true, freshMs: Number.POSITIVE_INFINITY }));
   }
 
-  async #lookAtRequests(member: Member): Promise<void> {
-    const open = await openRequests(member);
-    const before = this.#requests;
-    this.#requests = new Set([...(before ?? []), ...open.map(({ requirement }) => requirement.requestId)]);
-    if (before === undefined) return;
-    for (const { requirement, matches } of open) {
-      const match = matches.find(({ verdict }) => matchingVerdicts.includes(verdict));
-      if (match === undefined || before.has(requirement.requestId)) continue;
-      this.#tell({
-        about: { kind: 'requirement', id: requirement.requestId, side: 'owner' },
-        title: say`A new request matches your data`,
-        body: say`A buyer asks for data like "${match.datasetName}".`,
-      });
-    }
+  async #begin(member: Member): Promise<void> {
+    for (const { side, offerId, chainState } of await offerList(member)) this.#states.set(`${side} ${offerId}`, chainState);
+    await removeCopies(member.participant, member.closing);
   }
 
-  async #lookAtTrades(member: Member): Promise<void> {
-    const trades = [...(tradesByVersion2(member.participant) ? await saleList(member) : []), ...(await offerList(member))];
-    const before = this.#seen;
-    this.#seen = new Map(trades.map(({ offerId, side, chainState }) => [`${side} ${offerId}`, chainState]));
-    if (before === undefined) return;
-    for (const { offerId, side, chainState } of trades) {
-      const said = before.get(`${side} ${offerId}`) === chainState ? undefined : words[`${side} ${chainState}`];
-      if (said !== undefined) this.#tell({ about: { kind: 'offer', id: offerId, side }, title: said[0], body: said[1] });
+  async #lookAt(member: Member, changes: readonly ChainChanges[]): Promise<void> {
+    const { trade, pseudonyms, applied } = member.participant;
+    const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
+    if (own.some(({ contract }) => contract === 'sharingMarket'))
+      for (const { side, offerId, chainState } of await offerList(member)) this.#noteState(side, offerId, chainState);
+    for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
+      const offer = await trade.offer(BigInt(offerId));
+      if (offer !== null && isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state);
+      else if (offer !== null && isOwn(member, offer.buyer)) this.#noteState('consumer', offerId, offer.state);
     }
+    if (!roleNames(applied.roles).includes('owner')) return;
+    for (const { contract, event, fields } of changes.flatMap(({ events }) => events))
+      if (contract === 'tradeMarket' && event === 'Published') await this.#noteRequest(member, fields.requestId as Hex);
+  }
+
+  #noteState(side: RoleName, offerId: string, state: string): void {
+    const said = this.#states.get(`${side} ${offerId}`) === state ? undefined : words[`${side} ${state}`];
+    this.#states.set(`${side} ${offerId}`, state);
+    if (said !== undefined) this.#tell({ about: { kind: 'offer', id: offerId, side }, title: said[0], body: said[1] });
+  }
+
+  async #noteRequest(member: Member, requestId: Hex): Promise<void> {
+    const known = await knownRequest(member, requestId);
+    if (known === undefined || isEarlierMarket(member.participant.network, known.request.market)) return;
+    const match = isPast(known.request.deadline, await timeNow(member)) ? null : await bestMatch(member, known);
+    if (match === null) return;
+    this.#tell({
+      about: { kind: 'requirement', id: requestId, side: 'owner' },
+      title: say`A new request matches your data`,
+      body: say`A buyer asks for data like "${match.datasetName}".`,
+    });
   }
 }

@@ -2,6 +2,7 @@
 
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
 import { removeCopies } from '../trade/request-copies.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
@@ -30,7 +31,13 @@ export function requestAnswers(member: Member): Omit<Answers<'requirement.'>, 'r
       return tradesByVersion2(participant) ? openRequests(member, asked) : { items: [], total: 0, open: 0 };
     },
     'requirement.matches': (asked) => requestMatches(member, asked),
-    'requirement.wanted': ({ datasetIds }) => wantedCounts(member, datasetIds),
+    'requirement.wanted': async ({ datasetIds }, { isCommand }) => {
+      if (isCommand) {
+        for (const datasetId of datasetIds) await datasetNamed(participant, datasetId as Hex);
+        await participant.trade.timeSeconds();
+      }
+      return wantedCounts(member, datasetIds);
+    },
     'requirement.mine': (asked, { isCommand }) => {
       if (isCommand) requireUpgraded(participant);
       return ownRequests(member, asked);

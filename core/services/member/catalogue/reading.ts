@@ -39,6 +39,8 @@ const firstId: Hex = `0x${'00'.repeat(32)}`;
 const READING_MS = 60_000;
 const takenBackDocument = 'catalogue-taken-back';
 const takenBackSchema = z.strictObject({ version: z.literal(1), entries: z.array(entrySchema) });
+/** For each open home, the entries whose signatures the last reading has checked. */
+const verifiedIn = new WeakMap<Documents, ReadonlySet<string>>();
 
 /**
  * Returns the newest valid entries, keyed by `entryName`. If `only` is set, returns only the entries of that dataset.
@@ -49,10 +51,11 @@ export async function readEntries(
   only?: Hex,
 ): Promise<ReadonlyMap<string, Entry>> {
   const timeout = AbortSignal.timeout(READING_MS);
-  const verified = new Set<string>();
+  const verifiedBefore = verifiedIn.get(documents);
+  const verified = new Set(only === undefined ? [] : verifiedBefore);
   const isSigned = (entry: Entry) => {
     const text = JSON.stringify(entry);
-    if (!verified.has(text) && isEntrySigned(entry, place)) verified.add(text);
+    if (!verified.has(text) && (verifiedBefore?.has(text) || isEntrySigned(entry, place))) verified.add(text);
     return verified.has(text);
   };
   const held = new Map<CatalogueProxy, readonly Entry[]>();
@@ -62,6 +65,7 @@ export async function readEntries(
     if ('failure' in answer) cause = answer.failure;
     else if (answer.value !== null) held.set(asked[answer.position] as CatalogueProxy, answer.value);
   }
+  verifiedIn.set(documents, verified);
   const answered = proxies.filter((proxy) => held.has(proxy)).length;
   // A change of the catalogue may have reached only `quorum` proxies.
   // So if `quorum` or more proxies fail to answer, this function could miss a change.
