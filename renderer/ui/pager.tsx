@@ -10,7 +10,7 @@ import { IconButton } from './button.tsx';
 import { formatCount } from './format.ts';
 import styles from './pager.module.css';
 
-const PAGE_SIZE = 100;
+const PAGE_SIZE = 50;
 
 export interface PagerProps {
   readonly offset: number;

@@ -17,16 +17,16 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
+  type PagerProps,
   PersonName,
   Query,
   SplitView,
   Stack,
   Text,
   TitleCell,
-  usePersonName,
+  usePage,
 } from '../../ui/index.ts';
-import { listedKey } from '../my-requests/draft-sources.ts';
+import { listedFilter, listedKey } from '../my-requests/draft-sources.ts';
 import { ListingFacts, Period } from './listing-facts.tsx';
 import { PastTrades } from './past-trades.tsx';
 
@@ -40,8 +40,11 @@ export default function Catalogue() {
   const [, navigate] = useLocation();
   const [, params] = useRoute('/catalogue/:key');
   const [query, setQuery] = useState('');
-  const catalogue = useCall('catalogue.list', {}, { everyMs: REFRESH_MS });
-  const selected = catalogue.data?.find((entry) => listedKey(entry) === params?.key);
+  const { result: catalogue, pager } = usePage('catalogue.list', { search: query }, { everyMs: REFRESH_MS });
+  const onPage = catalogue.data?.items.find((entry) => listedKey(entry) === params?.key);
+  const filter = onPage === undefined && catalogue.data !== undefined ? listedFilter(params?.key ?? '') : null;
+  const elsewhere = useCall('catalogue.list', filter ?? {}, { enabled: filter !== null });
+  const selected = onPage ?? elsewhere.data?.items[0];
   const close = () => navigate('/catalogue');
   return (
     <SplitView
@@ -50,7 +53,7 @@ export default function Catalogue() {
           header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: query, onChange: setQuery }} />}
         >
           {catalogue.isRefetchError && <ErrorPanel error={catalogue.error} compact />}
-          <Query result={catalogue}>{(all) => <Entries all={all} query={query} selected={params?.key ?? null} />}</Query>
+          <Query result={catalogue}>{({ items }) => <Entries items={items} pager={pager} isSearched={query !== ''} selected={params?.key ?? null} />}</Query>
         </ListPane>
       }
       detail={selected && <Entry entry={selected} onClose={close} />}
@@ -61,17 +64,18 @@ export default function Catalogue() {
 }
 
 function Entries({
-  all,
-  query,
+  items,
+  pager,
+  isSearched,
   selected,
 }: {
-  readonly all: readonly ListedView[];
-  readonly query: string;
+  readonly items: readonly ListedView[];
+  readonly pager: PagerProps;
+  readonly isSearched: boolean;
   readonly selected: string | null;
 }) {
   const t = useTexts('catalogue');
   const [, navigate] = useLocation();
-  const nameOf = usePersonName();
   const firstColumns = ({ columns }: ListedView) =>
     [...columns.slice(0, COLUMNS_SHOWN).map(columnName), ...(columns.length > COLUMNS_SHOWN ? ['…'] : [])].join(', ');
   const columns: DataColumn<ListedView>[] = [
@@ -90,16 +94,15 @@ function Entries({
     <DataTable
       label={t('title')}
       columns={columns}
-      rows={all.filter((entry) =>
-        matches(query, entry.title, nameOf(entry.owner, 'owner'), ...entry.keywords, ...entry.columns.map(columnName)),
-      )}
+      rows={items}
+ pager={pager}
       rowKey={listedKey}
       selected={selected}
       onOpen={(entry) => navigate(`/catalogue/${listedKey(entry)}`)}
       empty={
         <EmptyState
           icon={<BookOpen />}
-          title={t(all.length === 0 ? 'emptyTitle' : 'noMatchTitle')}
+          title={t(isSearched ? 'noMatchTitle' : 'emptyTitle')}
           text={t('emptyText')}
           action={
             <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'}>

@@ -34,6 +34,12 @@ export function listedKey({ owner, datasetId }: ListedView): string {
   return `${owner}-${datasetId}`;
 }
 
+/** Returns the filter of `catalogue.list` that finds the entry with this key. Returns null if the text is not a key. */
+export function listedFilter(key: string): Pick<ListedView, 'owner' | 'datasetId'> | null {
+  const [, owner, datasetId] = /^(0x[0-9a-f]{40})-(0x[0-9a-f]{64})$/.exec(key) ?? [];
+  return owner === undefined || datasetId === undefined ? null : { owner, datasetId };
+}
+
 export function startFromRequest(
   words: RequirementWordsView,
   { price, deadline = 0, exclusiveUntil = 0 }: Pick<TermsView, 'price'> & Partial<TermsView>,

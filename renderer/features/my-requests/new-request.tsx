@@ -6,18 +6,19 @@ import { useCall } from '../../api/client.ts';
 import { useLanguage } from '../../app/texts.ts';
 import { Query } from '../../ui/index.ts';
 import { decimalMarkOf } from './decimal-input.ts';
-import { listedKey, startFromListing, startFromRequest } from './draft-sources.ts';
+import { listedFilter, startFromListing, startFromRequest } from './draft-sources.ts';
 import { RequirementBuilder } from './request-builder.tsx';
 
 export function NewRequest({ source, id }: { readonly source: string; readonly id: string }) {
   const mark = decimalMarkOf(useLanguage());
   const request = useCall('requirement.get', { requestId: id }, { enabled: source === 'request' });
-  const catalogue = useCall('catalogue.list', {}, { enabled: source === 'catalogue' });
+  const listed = source === 'catalogue' ? listedFilter(id) : null;
+  const catalogue = useCall('catalogue.list', listed ?? {}, { enabled: listed !== null });
   if (source === 'request')
     return (
       <Query result={request}>{({ words, terms }) => <RequirementBuilder first={words && startFromRequest(words, terms, mark)} />}</Query>
     );
-  if (source !== 'catalogue') return <RequirementBuilder first={null} />;
-  const entry = catalogue.data?.find((each) => listedKey(each) === id);
+  if (listed === null) return <RequirementBuilder first={null} />;
+  const entry = catalogue.data?.items[0];
   return <Query result={catalogue}>{() => <RequirementBuilder first={entry === undefined ? null : startFromListing(entry)} />}</Query>;
 }

@@ -3,7 +3,6 @@ import { FileSearch, Plus } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
 import type { RequirementView } from '../../../core/operations/requests.ts';
-import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Amount,
@@ -14,23 +13,21 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
   Query,
   StateBadge,
   Time,
   TitleCell,
+  usePage,
 } from '../../ui/index.ts';
 import { useRequirementText } from '../open-requests/request-words.tsx';
 import { useRequestTitle } from './request-words.ts';
-
-const order: Record<RequirementView['state'], number> = { drafted: 0, proved: 0, open: 1, closed: 2 };
 
 export function RequirementList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('requirements');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const words = useRequirementText();
-  const requirements = useCall('requirement.mine', {});
+  const { result, pager } = usePage('requirement.mine', { search: query });
   const titleOf = useRequestTitle();
   const create = (
     <LinkButton to="/requirements/new" kind={selected === null ? 'primary' : 'secondary'} icon={<Plus />}>
@@ -42,21 +39,20 @@ export function RequirementList({ selected }: { readonly selected: string | null
       header={
         <ListHeader
           title={t('title')}
-          action={requirements.data?.length === 0 ? null : create}
+          action={result.data?.all === 0 ? null : create}
           search={{ label: t('search'), value: query, onChange: setQuery }}
         />
       }
     >
-      <Query result={requirements}>
-        {(all) =>
-          all.length === 0 ? (
+      <Query result={result}>
+        {({ items, all }) =>
+          all === 0 ? (
             <EmptyState icon={<FileSearch />} title={t('emptyTitle')} text={t('emptyText')} action={create} />
           ) : (
             <DataTable
               label={t('title')}
-              rows={all
-                .filter(({ words: asked, requestId }) => matches(query, asked?.title, words(asked), requestId))
-                .toSorted((left, right) => order[left.state] - order[right.state] || right.terms.deadline - left.terms.deadline)}
+              rows={items}
+ pager={pager}
               rowKey={({ requestId }) => requestId}
               selected={selected}
               onOpen={({ requestId }) => navigate(`/requirements/${requestId}`)}

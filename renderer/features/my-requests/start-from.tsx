@@ -2,7 +2,7 @@
 import { BookOpen, Copy, FileUp } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useAction, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Amount,
@@ -11,7 +11,6 @@ import {
   Dialog,
   ErrorPanel,
   LinkButton,
-  matches,
   Notice,
   Query,
   Row,
@@ -20,6 +19,7 @@ import {
   TaskProgress,
   Text,
   TitleCell,
+  usePage,
 } from '../../ui/index.ts';
 import { useRequirementText } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
@@ -85,18 +85,20 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
   const sentence = useRequirementText();
   const titleOf = useRequestTitle();
   const [query, setQuery] = useState('');
+  const { result, pager } = usePage('market.requests', { search: query });
   return (
     <Stack gap={3}>
       <SearchField label={t('start.search')} placeholder={t('start.search')} value={query} onChange={setQuery} autoFocus />
       <div className={styles.choices}>
-        <Query result={useCall('market.requests', {})}>
-          {(all) => (
+        <Query result={result}>
+          {({ items }) => (
             <DataTable
               label={t('start.choose')}
-              rows={all.filter(({ words }) => matches(query, words.title, sentence(words)))}
+              rows={items}
+ pager={pager}
               rowKey={({ requestId }) => requestId}
               onOpen={({ words, price }) => onStart(startFromRequest(words, { price }, mark))}
-              empty={<Text tone="quiet">{t(all.length === 0 ? 'start.none' : 'noMatchTitle')}</Text>}
+              empty={<Text tone="quiet">{t(query === '' ? 'start.none' : 'noMatchTitle')}</Text>}
               columns={[
                 {
                   id: 'words',

@@ -18,17 +18,18 @@ import {
   LinkButton,
   Notice,
   type NoticeProps,
+  Pager,
   Query,
   RadioCards,
   Row,
   Section,
   Stack,
   TaskProgress,
+  usePage,
 } from '../../ui/index.ts';
 import { MisreadUnits } from '../datasets/misread-units.tsx';
 import { Conditions } from './dry-run.tsx';
 import { MakeOffer } from './make-offer.tsx';
-import { rankedMatches } from './matching.ts';
 
 interface Asked {
   readonly requirement: RequirementView;
@@ -37,25 +38,39 @@ interface Asked {
 
 /** The number of datasets listed at first. The owner's next step appears below the list, and a longer list would push it off the screen. */
 const SHOWN_AT_FIRST = 3;
+const SHOWN_ON_A_PAGE = 20;
 
-/** Lists the datasets and preselects the best match. */
-export function Answer({ matches, ...asked }: Asked & { readonly matches: readonly MatchView[] }) {
+/** Lists the datasets, or only the dataset `datasetId`, and preselects the best match. */
+export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: string | null }) {
   const t = useTexts('open-requirements');
-  const ranked = rankedMatches(matches);
-  const [picked, setPicked] = useState(ranked[0]?.datasetId);
+  const { requestId } = asked.requirement;
   const [showsAll, setShowsAll] = useState(false);
-  const match = ranked.find(({ datasetId }) => datasetId === picked) ?? ranked[0];
+  const { result, pager } = usePage(
+    'requirement.matches',
+    { requestId, ...(datasetId && { datasetId }) },
+    { limit: showsAll ? SHOWN_ON_A_PAGE : SHOWN_AT_FIRST },
+  );
+  const ranked = result.data?.items ?? [];
+  const [picked, setPicked] = useState<string>();
+  if (picked === undefined && ranked[0] !== undefined) setPicked(ranked[0].datasetId);
+  // The picked dataset leaves the page when the user turns the page, or when its rank changes.
+  const single = useCall('requirement.matches', { requestId, datasetId: picked ?? '' }, { enabled: picked !== undefined });
+  const match = ranked.find((each) => each.datasetId === picked) ?? single.data?.items[0] ?? ranked[0];
   if (match === undefined)
-    return <EmptyState icon={<FileUp />} title={t('answer.none')} text={t('answer.none-text')} action={<ImportFor {...asked} />} />;
-  const shown = ranked.filter((each, place) => showsAll || place < SHOWN_AT_FIRST || each === match);
+    return (
+      <Query result={result}>
+        {() => <EmptyState icon={<FileUp />} title={t('answer.none')} text={t('answer.none-text')} action={<ImportFor {...asked} />} />}
+      </Query>
+    );
+  const shown = ranked.includes(match) ? ranked : [...ranked, match];
   return (
     <>
       <Section
         title={t('answer.title')}
         actions={
-          shown.length < ranked.length && (
+          !showsAll && shown.length < pager.total && (
             <Button size="small" onPress={() => setShowsAll(true)}>
-              {t('answer.all', { total: ranked.length })}
+              {t('answer.all', { total: pager.total })}
             </Button>
           )
         }
@@ -71,6 +86,7 @@ export function Answer({ matches, ...asked }: Asked & { readonly matches: readon
             detail: t(verdict === 'meets' && !ready ? 'match.not-ready' : `match.${verdict}`),
           }))}
         />
+        {showsAll && <Pager {...pager} />}
       </Section>
       {match.verdict === 'unchecked' ? (
         <RecordFirst key={match.datasetId} match={match} />
@@ -199,8 +215,7 @@ function AddUnits({
   const t = useTexts('open-requirements');
   const copying = useTask('dataset.copyWithUnits');
   const copyId = copying.value?.datasetId;
-  const isListed = useCall('requirement.open', {}).data?.some(({ matches }) => matches.some((match) => match.datasetId === copyId));
-  if (isListed) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
+  if (copyId !== undefined) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
   const questions = words.slots.flatMap((slot, index) => {
     const own = result.columns.find(({ source }) => source === columns[index]);
     return slot.kind === 'number' && slot.unit !== '' && own?.unit === ''
@@ -210,7 +225,7 @@ function AddUnits({
   return (
     <>
       <Step kind="warning" title={questions.join(' ')} text={t('unit.text')}>
-        <Button kind="primary" busy={copying.running || copyId !== undefined} onPress={() => copying.start({ datasetId, requestId })}>
+        <Button kind="primary" busy={copying.running} onPress={() => copying.start({ datasetId, requestId })}>
           {t('unit.yes')}
         </Button>
       </Step>

@@ -1,5 +1,5 @@
 /** The detail pane of a buyer's request as an owner sees it: conditions, price, deadline and the steps to make an offer. */
-import type { MatchView, RequirementView } from '../../../core/operations/requests.ts';
+import type { RequirementView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -12,7 +12,6 @@ import {
   PersonName,
   Query,
   Section,
-  Skeleton,
   Time,
   usePersonName,
 } from '../../ui/index.ts';
@@ -21,16 +20,14 @@ import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
 import { MisreadRequest, RequirementWords } from './request-words.tsx';
 
-/** The match result for each of the user's datasets. Undefined while loading, or if the request is not in the list of open requests. */
-type Matches = readonly MatchView[] | undefined;
-
+/** If `datasetId` is set, only that dataset is matched. */
 export function RequirementDetail({
   requestId,
-  matches,
+  datasetId,
   onClose,
 }: {
   readonly requestId: string;
-  readonly matches: Matches;
+  readonly datasetId: string | null;
   readonly onClose: () => void;
 }) {
   const t = useTexts('open-requirements');
@@ -45,19 +42,15 @@ export function RequirementDetail({
       : undefined;
   return (
     <DetailPane title={titleOf(data?.words ?? null)} lead={lead} onClose={onClose}>
-      <Query result={requirement}>{(loaded) => <Requirement requirement={loaded} matches={matches} />}</Query>
+      <Query result={requirement}>{(loaded) => <Requirement requirement={loaded} datasetId={datasetId} />}</Query>
     </DetailPane>
   );
 }
 
-function Requirement({ requirement, matches }: { readonly requirement: RequirementView; readonly matches: Matches }) {
+function Requirement({ requirement, datasetId }: { readonly requirement: RequirementView; readonly datasetId: string | null }) {
   const t = useTexts('open-requirements');
-  const open = useCall('requirement.open', {});
   const { words } = requirement;
-  // `requirement.open` does not list requests from the first release (version 1), so `matches` stays undefined for them.
-  // For such a request, the pane shows a notice instead of an endless loading indicator.
-  const closed =
-    closedBecause(requirement, Math.floor(Date.now() / 1000)) ?? (matches === undefined && !open.isFetching ? 'no-words' : null);
+  const closed = closedBecause(requirement, Math.floor(Date.now() / 1000));
   return (
     <>
       {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequirementWords words={words} />}
@@ -65,7 +58,7 @@ function Requirement({ requirement, matches }: { readonly requirement: Requireme
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
       {closed === null &&
         words !== null &&
-        (matches === undefined ? <Skeleton /> : <Answer requirement={requirement} words={words} matches={matches} />)}
+        <Answer requirement={requirement} words={words} datasetId={datasetId} />}
       <Terms requirement={requirement} />
     </>
   );

@@ -2,6 +2,7 @@
 import { Inbox, SearchX } from 'lucide-react';
 import { useState } from 'react';
 import { Link, useLocation } from 'wouter';
+import type { OpenRequestView } from '../../../core/operations/requests.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -14,35 +15,29 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
   Query,
   Row,
   SplitView,
   Text,
   TitleCell,
+  usePage,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
-import { bestFit, forDataset, listed, type OpenRequirement, offeredRequests, type RequirementFilter } from './matching.ts';
 import { RequirementDetail } from './request-detail.tsx';
 import { useRequirementText } from './request-words.tsx';
 
-const filters = ['all', 'can-meet', 'offered'] as const satisfies readonly RequirementFilter[];
+const filters = ['all', 'can-meet', 'offered'] as const;
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;
 
 /** If `datasetId` is set, requests are matched against that dataset only. */
 export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
   const t = useTexts('open-requirements');
   const [, navigate] = useLocation();
-  const open = useCall('requirement.open', {});
-  const offers = useCall('offer.list', {});
   const [search, setSearch] = useState('');
-  const [filter, setFilter] = useState<RequirementFilter>(datasetId === null ? 'all' : 'can-meet');
-  const offered = offeredRequests(offers.data ?? [], datasetId);
-  const columns = useColumns(offered, selected === null);
-  const text = useRequirementText();
+  const [filter, setFilter] = useState<(typeof filters)[number]>(datasetId === null ? 'all' : 'can-meet');
+  const { result, pager } = usePage('requirement.open', { search, ...(filter !== 'all' && { filter }), ...(datasetId && { datasetId }) });
+  const columns = useColumns(selected === null);
   const base = datasetId === null ? '/open-requirements' : `/open-requirements/for/${datasetId}`;
-  const all = datasetId === null ? (open.data ?? []) : forDataset(open.data ?? [], datasetId);
-  const entry = all.find(({ requirement }) => requirement.requestId === selected);
   const close = () => navigate(base);
   const header = (
     <>
@@ -63,21 +58,20 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
     <SplitView
       detailLabel={t('detail')}
       onClose={close}
-      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} matches={entry?.matches} onClose={close} />}
+      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} datasetId={datasetId} onClose={close} />}
       list={
         <ListPane header={header}>
-          <Query result={open}>
-            {() => (
+          <Query result={result}>
+            {({ items, open }) => (
               <DataTable
                 label={t('title')}
                 columns={columns}
-                rows={listed(all, filter, offered).filter(({ requirement: { words, requestId } }) =>
-                  matches(search, words?.title, text(words), requestId),
-                )}
+                rows={items}
+ pager={pager}
                 rowKey={({ requirement }) => requirement.requestId}
                 selected={selected}
                 onOpen={({ requirement }) => navigate(`${base}/${requirement.requestId}`)}
-                empty={<Empty isFiltered={all.length > 0} />}
+                empty={<Empty isFiltered={open > 0} />}
               />
             )}
           </Query>
@@ -115,7 +109,7 @@ function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
   );
 }
 
-function useColumns(offered: ReadonlySet<string>, isWide: boolean): readonly DataColumn<OpenRequirement>[] {
+function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
   const t = useTexts('open-requirements');
   const text = useRequirementText();
   const titleOf = useRequestTitle();
@@ -131,12 +125,7 @@ function useColumns(offered: ReadonlySet<string>, isWide: boolean): readonly Dat
       id: 'fit',
       header: t('column.fit'),
       width: '6rem',
-      cell: (entry) => {
-        const best = bestFit(entry.matches);
-        const isAnswered = offered.has(entry.requirement.requestId) || entry.matches.some(({ verdict }) => verdict === 'answered');
-        const fit = isAnswered && best === 'no' ? 'offered' : best;
-        return <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>;
-      },
+      cell: ({ fit }) => <Badge tone={tones[fit]}>{t(`fit.${fit}`)}</Badge>,
     },
     {
       id: 'deadline',
