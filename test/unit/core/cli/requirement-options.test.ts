@@ -4,8 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, assert, expect, onTestFinished, test, vi } from 'vitest';
 import { consumerCommands } from '../../../../core/cli/consumer-commands.ts';
-import type { PublishOptions } from '../../../../core/cli/requirement-actions.ts';
-import { requirementAsked, tellRequest, termsAsked } from '../../../../core/cli/requirement-options.ts';
+import { type PublishOptions, requirementAsked, tellConditions, tellTerms, termsAsked } from '../../../../core/cli/requirement-options.ts';
 import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -90,7 +89,9 @@ test('repeats the request in words, and includes the last day', async () => {
   );
   expect(requirement.slots[0]).toMatchObject({ unit: 'kW.h' });
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  tellRequest(requirement, termsAsked(options, Date.UTC(2027, 0, 1) / 1000));
+  tellConditions(requirement);
+  const { price, days, exclusiveUntil = 0 } = termsAsked(options);
+  tellTerms({ price, deadline: Date.UTC(2027, 0, 1 + days) / 1000, exclusiveUntil });
   expect(write.mock.calls.join('')).toBe(`You ask for:
   level (kWh)
     the least value at least -5 kWh
@@ -103,5 +104,4 @@ test('repeats the request in words, and includes the last day', async () => {
 You offer 2.5 coins for one dataset. The request is open until 8 January 2027, 00:00:00 UTC.
 Data that you buy may be sold to nobody else until 31 January 2027, 23:59:59 UTC.
 `);
-  expect(() => termsAsked(options, Date.UTC(2027, 0, 30) / 1000)).toThrow(/after the request's deadline/);
 });
