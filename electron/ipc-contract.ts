@@ -275,6 +275,7 @@ export const contract = {
     'identity.get',
     'identity.apply',
     'identity.enrol',
+    'identity.renew',
     'identity.withdraw',
     'network.status',
     'network.dismissWarning',

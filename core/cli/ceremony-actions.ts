@@ -1,11 +1,12 @@
 /** Implements `vouchsafe ceremony begin|contribute|check|finish|cancel`. */
-import { english } from '../base/sentence.ts';
-import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
+import { english, sentenceOf } from '../base/sentence.ts';
+import type { CeremonyView } from '../operations/network.ts';
+import type { ProgressView } from '../operations/shapes.ts';
 import type { CeremonyOperator } from '../services/ceremony/operator.ts';
-import { type CeremonyWatch, type Hosted, usesPublicFile } from '../sharing/ceremony.ts';
+import { type CeremonyWatch, usesPublicFile } from '../sharing/ceremony.ts';
 import { addResult, print, tell, warn } from './output.ts';
 import { asOperator } from './service-actions.ts';
-import { type HomeOptions, lockOf, withParticipant } from './unlock.ts';
+import { type HomeOptions, lockOf, withMember } from './unlock.ts';
 
 const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';
 
@@ -18,7 +19,7 @@ export async function begin(file: string | undefined, options: HomeOptions & { r
 }
 
 export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
-  const { isRehearsal, ...own } = await withParticipant(options, (participant) => contribute(participant, options.name, printedProgress()));
+  const { isRehearsal, ...own } = await withMember(options, (call) => call('ceremony.contribute', { name: options.name }, printedSteps()));
   addResult({ contributor: own, rehearsal: isRehearsal });
   print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
   if (isRehearsal) print("This is a rehearsal. Your contribution will not be part of the network's keys.");
@@ -28,12 +29,8 @@ export async function addContribution(options: HomeOptions & { readonly name: st
 }
 
 export async function check(options: HomeOptions): Promise<void> {
-  await withParticipant(options, async (participant) => {
-    const watch = printedProgress();
-    await participant.checkNetwork();
-    const keys = await participant.checkKeys(watch);
-    const { open, mine, dropped } = await ceremonyState(participant);
-    if (open !== null) await checkOpenCeremony(participant, open, watch);
+  await withMember(options, async (call) => {
+    const { keys, open, mine, dropped } = await call('ceremony.check', {}, printedSteps());
     addResult({
       keys,
       mine,
@@ -73,11 +70,11 @@ async function asHost<Result>(options: HomeOptions, work: (ceremony: CeremonyOpe
   return asOperator({ networkHome: options.home, lock: await lockOf(options) }, ({ ceremony }) => work(ceremony));
 }
 
-function stateLine({ phase, isRehearsal, isClosed }: Hosted): string {
+function stateLine({ phase, isRehearsal, isClosed }: Pick<CeremonyView, 'phase' | 'isRehearsal' | 'isClosed'>): string {
   return `Phase ${phase} of a ${isRehearsal ? 'rehearsal' : 'ceremony'} is ${isClosed ? 'closed' : 'open'}.`;
 }
 
-function printContributors(ceremony: Pick<Hosted, 'phase' | 'contributors'>, mine: readonly string[] = []): void {
+function printContributors(ceremony: Pick<CeremonyView, 'phase' | 'contributors'>, mine: readonly string[] = []): void {
   if (ceremony.phase === 2 && usesPublicFile(ceremony)) print('phase 1  the public file');
   for (const { phase, code, name } of ceremony.contributors)
     print(`phase ${phase}  ${code}  "${name}"${mine.includes(code) ? '  (yours)' : ''}`);
@@ -100,4 +97,10 @@ function printedProgress(): CeremonyWatch {
       last = { text, atMs: performance.now() };
     },
   };
+}
+
+/** Prints the progress of a member's operation in the same way. */
+function printedSteps() {
+  const { onProgress } = printedProgress();
+  return { onProgress: ({ detail, fraction }: ProgressView) => detail !== undefined && onProgress?.(sentenceOf(detail), fraction ?? 0) };
 }

@@ -1,26 +1,23 @@
-/** Implements `vouchsafe join|identity|activity`. */
+/** Implements `vouchsafe join` and `vouchsafe identity`. */
 
 import { readPhrase } from '../adapters/home/passphrase-input.ts';
 import { textFile } from '../adapters/system/text-file.ts';
-import { AppError } from '../base/app-error.ts';
-import { say } from '../base/sentence.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { createParticipant, openUnfinishedParticipant } from '../services/member/home/participant-home.ts';
-import type { Admission } from '../sharing/authorities/admission.ts';
-import { entityRoles } from '../sharing/chain-reader.ts';
-import { type Applicant, applicationRequestSchema, pkgMessagesVersion } from '../sharing/pkg-messages.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
+import { assert } from '../base/assert.ts';
+import { english, say } from '../base/sentence.ts';
+import type { AdmissionView, IdentityView } from '../operations/identity.ts';
+import { type RoleName, roleName } from '../operations/shapes.ts';
+import type { RequestOf, ResponseOf } from '../operations/table.ts';
+import { identityDocument, identitySchema } from '../services/member/home/person-home.ts';
+import type { Call } from '../services/member/member.ts';
+import { applicantSchema } from '../sharing/pkg-messages.ts';
 import { type Ask, askingOthers } from './answers.ts';
-import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from './arguments.ts';
-import { errorView, offerView } from './json-views.ts';
-import { addResult, print, printFields, tell } from './output.ts';
+import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from './arguments.ts';
+import { errorView, isoTime } from './json-views.ts';
+import { addResult, formatSeconds, print, printFields, tell } from './output.ts';
 import { namesOfRoles, rolesText } from './service-actions.ts';
-import { printTimeline } from './timeline-words.ts';
-import { stateWord, turnWords } from './trade-words.ts';
 import { command as commandLine } from './turns.ts';
-import { type HomeOptions, newLockOf, secretFrom, withCurrentNetwork, withParticipant } from './unlock.ts';
-import * as version1 from './version-1/commands.ts';
-
-const roleNames = ['owner', 'consumer'] as const;
+import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from './unlock.ts';
 
 interface ApplicantOptions {
   readonly name: string;
@@ -42,126 +39,135 @@ export async function join(options: JoinOptions): Promise<void> {
   const lock = await newLockOf(options, 'New passphrase for this home: ');
   const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
   const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
-  let participant = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
-  try {
-    addResult({ home: options.home, phrase: restored ? null : participant.phrase });
-    if (!restored)
-      print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${participant.phrase}`, '');
-    // Fetch the latest network file first.
-    // An outdated file may list companies that have left the network, and those companies must not receive the application.
-    participant = await withCurrentNetwork(participant, joining);
-    await apply(participant, applicant, options.home, restored);
-  } finally {
-    await participant.close();
-  }
+  const { createParticipant, openUnfinishedParticipant } = await import('../services/member/home/participant-home.ts');
+  const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
+  await created.close();
+  addResult({ home: options.home, phrase: restored ? null : created.phrase });
+  if (!restored)
+    print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
+  // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
+  await withMember(options, (call) => apply(call, applicant, options.home, restored));
 }
 
 /** Submits the membership application again. This is needed if `join` could not submit it. */
 export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
   const applicant = applicantOf(options);
-  await withParticipant(options, (participant) => apply(participant, applicant, options.home));
+  await withMember(options, (call) => apply(call, applicant, options.home));
 }
 
-/** Shows the recovery phrase. */
+/** Shows the recovery phrase. No operation returns the phrase, so no window can ask for it. */
 export async function showPhrase(options: HomeOptions): Promise<void> {
-  await withParticipant(options, async ({ phrase }) => {
-    addResult({ phrase });
-    print(phrase);
-  });
+  const identity = await withDocuments(options, (documents) => documents.load(identityDocument, identitySchema));
+  assert(identity !== undefined, 'an open home must have an identity');
+  addResult({ phrase: identity.phrase });
+  print(identity.phrase);
 }
 
-/** Shows the application, the pseudonyms and their coins. */
+/** Shows the application, the pseudonyms, their coins and their dates. */
 export async function show(options: HomeOptions): Promise<void> {
-  await withParticipant(options, (participant) => askingOthers((ask) => showIdentity(participant, ask, options.home)));
+  await withMember(options, (call) => askingOthers((ask) => showIdentity(call, ask, options.home)));
 }
 
 /** Enrols pseudonyms. */
 export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
-  await withParticipant(options, async (participant) => {
-    await participant.membership.enrol(wholeNumber(options.count, '--count'));
-    addResult({ pseudonyms: participant.pseudonyms.map(({ index, address }) => ({ index, address })) });
-    for (const { index, address } of participant.pseudonyms) print(`pseudonym ${index}  ${address}`);
+  await withMember(options, async (call) => {
+    const { pseudonyms } = await call('identity.enrol', { count: wholeNumber(options.count, '--count') }).catch((error: unknown) => {
+      if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+      addResult({ needCoins: String(error.data.accounts).split(' ') });
+      tell(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, options.home)}`);
+      throw error;
+    });
+    addResult({ pseudonyms });
+    for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
     print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
+  });
+}
+
+/** Renews the enrolments of all pseudonyms, or of the one in `--pseudonym`. */
+export async function renew(options: HomeOptions & { readonly pseudonym?: string }): Promise<void> {
+  await withMember(options, async (call) => {
+    const stored = await call('identity.stored', {});
+    const first = ownPseudonym(stored, options.pseudonym ?? String(stored.pseudonyms[0]?.index ?? 0));
+    const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
+    addResult({
+      pseudonyms: pseudonyms.map(({ index, address, expires, isRevoked, isRenewed }) => {
+        const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
+        print(`pseudonym ${index}  ${address}  ${words}`);
+        return { index, address, expires: isoTime(expires), revoked: isRevoked, renewed: isRenewed };
+      }),
+    });
+    if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
+      print('An enrolment can be renewed only in its last six months.');
   });
 }
 
 /** Withdraws the coins that the market keeps for a pseudonym, and sends them to the address in `--to`. */
 export async function withdraw(options: HomeOptions & { readonly to: string; readonly pseudonym: string }): Promise<void> {
-  await withParticipant(options, async (participant) => {
+  await withMember(options, async (call) => {
     const to = addressArgument(options.to);
-    const { account } = participant.keysOf(ownPseudonym(participant, options.pseudonym));
-    const credit = await participant.credit(account.address);
-    if (credit === 0n) {
-      addResult({ to, coins: '0', block: null });
-      print(`The market holds nothing for ${account.address}.`);
-      return;
-    }
-    tell(`Paying out ${formatCoins(credit)} coins to ${to}.`);
-    const { blockNumber } = await participant.withdraw(account, to);
-    addResult({ to, coins: formatCoins(credit), block: blockNumber });
-    print(`${formatCoins(credit)} coins paid to ${to}, final in block ${blockNumber}`);
-  });
-}
-
-/** Shows the recorded events of an offer. */
-export async function showActivity(offerId: string, options: HomeOptions): Promise<void> {
-  await withParticipant(options, async ({ network, trade, pseudonyms }, call) => {
-    if (await version1.showActivity(call, offerId, options.home)) return;
-    const offer = await trade.offer(offerIdArgument(offerId));
-    if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
-    addResult(offerView(offerId, offer));
-    printTimeline(await trade.timeline(offer));
-    const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
-    const side = isOwn(offer.owner) ? 'owner' : 'buyer';
-    print(`now: ${stateWord(offer.state, side)}`);
-    if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(network, offer, offerId, side, await trade.timeSeconds(), options.home));
+    const stored = await call('identity.stored', {});
+    const pseudonymIndex = ownPseudonym(stored, options.pseudonym);
+    const { wei, blockNumber } = await call(
+      'identity.withdraw',
+      { pseudonymIndex, to },
+      { onProgress: ({ note }) => note !== undefined && tell(`Paying out ${formatCoins(BigInt(String(note.wei)))} coins to ${to}.`) },
+    );
+    const coins = formatCoins(BigInt(wei));
+    addResult({ to, coins, block: blockNumber });
+    if (blockNumber !== null) print(`${coins} coins paid to ${to}, final in block ${blockNumber}`);
+    else print(`The market holds nothing for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
   });
 }
 
 /** Prints the person's identity, with its status from the PKG and the chain. */
-async function showIdentity(participant: Participant, ask: Ask, home: string): Promise<void> {
-  const { applied, chain, market, pseudonyms } = participant;
-  // If the user has not applied yet, `application()` throws an error that must end the command.
-  // So in that case, call `application()` directly. `ask` would catch the error.
-  const status =
-    applied.applicationId === null ? await participant.membership.application() : await ask(() => participant.membership.application());
+async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
+  const stored = await call('identity.stored', {});
+  const application = () => call('identity.application', {});
+  // The error of a user who has not applied must end the command, and `ask` would catch it.
+  const status = stored.applicationId === null ? await application() : await ask(application);
   if (status instanceof AppError) {
-    addResult({
-      applicationId: applied.applicationId,
-      state: null,
-      roles: namesOfRoles(applied.roles),
-      reason: null,
-      error: errorView(status),
-    });
-    printFields({ application: String(applied.applicationId), state: `not known. ${status.text.what}`, roles: rolesText(applied.roles) });
+    const { applicationId, roles } = stored;
+    addResult({ applicationId, state: null, roles: namesOfRoles(roles), reason: null, error: errorView(status) });
+    printFields({ application: String(applicationId), state: `not known. ${status.text.what}`, roles: rolesText(roles) });
   } else {
     const { applicationId, state, roles, reason } = status;
     addResult({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
     printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
     printCompanies(status);
-    if (state === 'approved' && pseudonyms.length === 0) {
-      const entity = await ask(() => chain.entity(participant.keysOf(0).account.address));
-      if (entity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${entity.text.what}`);
-      else if (entity !== null)
-        print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
-      else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
-    }
   }
-  const accounts: object[] = [];
-  for (const { index, address } of pseudonyms) {
-    const held = await ask(async () => ({
-      coins: formatCoins(await market.balance(address)),
-      toWithdraw: formatCoins(await participant.credit(address)),
-    }));
-    accounts.push({ index, address, ...(held instanceof AppError ? { error: errorView(held) } : held) });
-    const words = held instanceof AppError ? `coins not known. ${held.text.what}` : `${held.coins} coins, ${held.toWithdraw} to withdraw`;
-    print(`pseudonym ${index}  ${address}  ${words}`);
-  }
-  addResult({ pseudonyms: accounts });
+  addResult({ expires: null, pseudonyms: [] });
+  if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
+  const identity = await ask(() => call('identity.get', {}));
+  if (stored.pseudonyms.length === 0) {
+    if (identity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${identity.text.what}`);
+    else if (identity.isRestorable)
+      print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
+    else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
+  } else if (identity instanceof AppError) {
+    addResult({ pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorView(identity) })) });
+    for (const { index, address } of stored.pseudonyms) print(`pseudonym ${index}  ${address}  coins not known. ${identity.text.what}`);
+  } else printPseudonyms(identity, home);
+}
+
+function printPseudonyms({ pseudonyms, isRenewalDue, problem }: IdentityView, home: string): void {
+  const accounts = pseudonyms.map(({ index, address, balance, credit, expires, isRevoked }) => {
+    const [coins, toWithdraw] = [balance, credit].map((wei) => formatCoins(BigInt(wei ?? 0)));
+    return { index, address, coins, toWithdraw, expires: expires === null ? null : isoTime(expires), revoked: isRevoked };
+  });
+  for (const { index, address, coins, toWithdraw } of accounts)
+    print(`pseudonym ${index}  ${address}  ${coins} coins, ${toWithdraw} to withdraw`);
+  const [earliest = null] = accounts.flatMap(({ expires, revoked }) => (revoked ? [] : (expires ?? []))).sort();
+  addResult({ expires: earliest, pseudonyms: accounts });
+  const dateOf = ({ expires, isRevoked }: (typeof pseudonyms)[number]) =>
+    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(BigInt(expires))}`;
+  for (const [date, group] of Map.groupBy(pseudonyms, dateOf))
+    print(`${date}  (${group.length === 1 ? 'pseudonym' : 'pseudonyms'} ${group.map(({ index }) => index).join(', ')})`);
+  if (problem !== null) print(...[problem.what, problem.consequence, problem.remedy].map(english));
+  if (isRenewalDue) print(`The membership is due for renewal. To renew it now, run: ${commandLine('identity renew', home)}`);
 }
 
 /** Prints each company's decision on the application, if the network has several authorities. */
-function printCompanies({ needed, companies }: Admission): void {
+function printCompanies({ needed, companies }: AdmissionView): void {
   if (needed === 1) return;
   addResult({ needed, companies });
   print(`${needed} of these companies must approve:`);
@@ -169,17 +175,16 @@ function printCompanies({ needed, companies }: Admission): void {
 }
 
 /** Validates the applicant's details before a home is created. */
-function applicantOf(options: ApplicantOptions): Applicant {
-  const { name, contact } = options;
-  const applicant = { name, contact, roles: rolesOf(options.roles) };
-  const parsed = applicationRequestSchema.safeParse({ version: pkgMessagesVersion, ...applicant });
+function applicantOf({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
+  const roles = names.map(roleOf);
+  const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
   const place = parsed.error?.issues[0]?.path[0];
   if (place !== undefined) throw argumentInvalid(`--${String(place)} takes one line of visible characters, not too long and not empty`);
-  return applicant;
+  return { realName: name, contact, roles };
 }
 
-async function apply(participant: Participant, applicant: Applicant, home: string, restored = false): Promise<void> {
-  const admission = await participant.membership.apply(applicant);
+async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: string, restored = false): Promise<void> {
+  const admission = await call('identity.apply', applicant);
   const { applicationId, state } = admission;
   addResult({ applicationId, state });
   print(`application ${applicationId} is ${state}`);
@@ -190,7 +195,7 @@ async function apply(participant: Participant, applicant: Applicant, home: strin
 }
 
 /** Parses `--pseudonym`, and checks that the index belongs to an enrolled pseudonym. */
-export function ownPseudonym({ pseudonyms }: Participant, text: string): number {
+export function ownPseudonym({ pseudonyms }: Pick<ResponseOf<'identity.stored'>, 'pseudonyms'>, text: string): number {
   const index = wholeNumber(text, '--pseudonym');
   if (pseudonyms.some((pseudonym) => pseudonym.index === index)) return index;
   throw argumentInvalid(
@@ -200,8 +205,8 @@ export function ownPseudonym({ pseudonyms }: Participant, text: string): number 
   );
 }
 
-function rolesOf(names: readonly string[]): number {
-  const unknown = names.find((name) => !roleNames.some((role) => role === name));
-  if (unknown !== undefined) throw argumentInvalid(`"${unknown}" is not a role of a person; the roles are ${roleNames.join(' and ')}`);
-  return names.reduce((roles, name) => roles | entityRoles[name as (typeof roleNames)[number]], 0);
+function roleOf(name: string): RoleName {
+  const role = roleName.safeParse(name).data;
+  if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are ${roleName.options.join(' and ')}`);
+  return role;
 }

@@ -2,6 +2,7 @@
 import { Command } from 'commander';
 
 const actions = () => import('./person-actions.ts');
+const historyActions = () => import('./history-actions.ts');
 
 export function personCommands(): Command[] {
   const join = new Command('join')
@@ -28,18 +29,21 @@ export function personCommands(): Command[] {
   home(identity.command('phrase').description('show your recovery phrase of 24 words')).action(async (options) =>
     (await actions()).showPhrase(options),
   );
-  home(identity.command('show').description('show your application, your pseudonyms and their coins')).action(async (options) =>
-    (await actions()).show(options),
+  home(identity.command('show').description('show your application, your pseudonyms, their coins and when they expire')).action(
+    async (options) => (await actions()).show(options),
   );
   home(identity.command('enrol').description('enrol and record new pseudonyms'))
     .option('--count <number>', 'number of pseudonyms', '4')
     .action(async (options) => (await actions()).enrol(options));
+  home(identity.command('renew').description('renew your pseudonyms now; trading commands and `run` also do this when it is due'))
+    .option('--pseudonym <index>', 'index of one pseudonym (default: all)')
+    .action(async (options) => (await actions()).renew(options));
   home(identity.command('withdraw').description('pay out the balance of a pseudonym to any address'))
     .requiredOption('--to <address>', 'the address that receives the coins')
     .option('--pseudonym <index>', 'index of the pseudonym', '0')
     .action(async (options) => (await actions()).withdraw(options));
   const activity = home(new Command('activity').description('list all recorded events of an offer, in order'))
     .argument('<offer>', 'id of the offer')
-    .action(async (offerId, options) => (await actions()).showActivity(offerId, options));
+    .action(async (offerId, options) => (await historyActions()).showActivity(offerId, options));
   return [join, identity, activity];
 }

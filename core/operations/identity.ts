@@ -1,30 +1,69 @@
 /** A member's operations on its membership, pseudonyms and coins. */
 
 import { z } from 'zod';
-import { enrolmentBatchMax } from '../sharing/enrolment.ts';
+import { applicationStates } from '../sharing/pkg-messages.ts';
 import { query, task } from './operation.ts';
-import { address, final, line, nothing, roleName, wei } from './shapes.ts';
+import { address, applicationIdText, errorView, line, nothing, roleName, seconds, wei } from './shapes.ts';
 
+const pseudonymView = z.strictObject({ index: z.int(), address });
+/** `expires` is the last valid second of the enrolment. A field is null while the chain cannot tell it. */
+const accountView = pseudonymView.extend({
+  balance: wei.nullable(),
+  credit: wei.nullable(),
+  expires: seconds.nullable(),
+  isRevoked: z.boolean(),
+});
 export const identityView = z.strictObject({
   state: z.enum(['not-applied', 'pending', 'approved', 'refused', 'revoked', 'enrolled']),
   reason: line(500),
   /** The companies that have not yet decided on a pending application. Absent if the network has one authority. */
   undecided: z.array(line(80)).exactOptional(),
   roles: z.array(roleName),
-  pseudonyms: z.array(z.strictObject({ index: z.int(), address, balance: wei.nullable(), credit: wei.nullable() })),
+  pseudonyms: z.array(accountView),
+  /** Whether the home has no pseudonym although the chain knows one of its recovery phrase. */
+  isRestorable: z.boolean(),
+  /** Whether a pseudonym is about to expire, or has expired, and is not renewed yet. */
+  isRenewalDue: z.boolean(),
+  /** Why the last automatic enrolment or renewal failed. */
+  problem: errorView.nullable(),
 });
 export type IdentityView = z.infer<typeof identityView>;
 
+/** The authorities' decision on the application. `roles` is a bit mask. A company's `state` is null if the company did not answer. */
+const admissionView = z.object({
+  applicationId: applicationIdText,
+  state: z.enum(applicationStates),
+  roles: z.int(),
+  reason: line(500),
+  needed: z.int(),
+  companies: z.array(z.strictObject({ name: line(80), state: z.enum(applicationStates).nullable() })).readonly(),
+});
+export type AdmissionView = z.infer<typeof admissionView>;
+
 export const identityOperations = {
   'identity.get': query(nothing, identityView),
-  'identity.apply': task(
-    z.strictObject({
-      realName: line(200).trim().min(1),
-      contact: line(300).trim().min(1),
-      roles: z.array(roleName).min(1),
-    }),
-    identityView,
+  /** What the home itself knows. `roles` is a bit mask. This query needs no network. */
+  'identity.stored': query(
+    nothing,
+    z.strictObject({ applicationId: applicationIdText.nullable(), roles: z.int(), pseudonyms: z.array(pseudonymView).readonly() }),
   ),
-  'identity.enrol': task(z.strictObject({ count: z.int().min(1).max(enrolmentBatchMax) }), identityView),
-  'identity.withdraw': task(z.strictObject({ pseudonymIndex: z.int().min(0), to: address }), final, false),
+  'identity.application': query(nothing, admissionView),
+  'identity.apply': task(
+    z.strictObject({ realName: z.string().min(1), contact: z.string().min(1), roles: z.array(roleName).min(1) }),
+    admissionView,
+  ),
+  /** Returns all of the member's pseudonyms. */
+  'identity.enrol': task(z.strictObject({ count: z.int() }), z.strictObject({ pseudonyms: z.array(pseudonymView).readonly() })),
+  /** Renews one pseudonym or all. An enrolment with more than half of its time left stays as it is. */
+  'identity.renew': task(
+    z.strictObject({ pseudonymIndex: z.int().min(0).optional() }),
+    z.strictObject({ pseudonyms: z.array(pseudonymView.extend({ expires: seconds, isRevoked: z.boolean(), isRenewed: z.boolean() })) }),
+    false,
+  ),
+  /** `blockNumber` is null if there was nothing to withdraw. */
+  'identity.withdraw': task(
+    z.strictObject({ pseudonymIndex: z.int().min(0), to: address }),
+    z.strictObject({ wei, blockNumber: z.int().nullable() }),
+    false,
+  ),
 } as const;

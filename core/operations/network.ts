@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { action, query, task } from './operation.ts';
-import { address, done, line, nothing, said, seconds, secondsMax, shortName } from './shapes.ts';
+import { address, done, line, nothing, said, seconds, secondsMax } from './shapes.ts';
 
 /**
  * A contributor to the proving keys. Contributors choose their own names, so a name proves nothing.
@@ -54,16 +54,23 @@ export const ceremonyView = z.object({
   contributors: z.array(contributorView),
 });
 export type CeremonyView = z.infer<typeof ceremonyView>;
+/**
+ * `mine` has the codes (short hashes) of this profile's contributions.
+ * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
+ */
+const ceremonyStateView = z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() });
+const keysView = z.union([
+  z.strictObject({ kind: z.literal('development') }),
+  z.strictObject({ kind: z.literal('ceremony'), contributors: z.array(contributorView) }),
+]);
 
 export const networkOperations = {
   'network.status': query(nothing, networkStatusView),
   'network.dismissWarning': action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': action(nothing, done),
-  /**
-   * `mine` has the codes (short hashes) of this profile's contributions.
-   * `dropped` is true if one of these contributions is missing from the open ceremony or from the network's proving keys.
-   */
-  'ceremony.get': query(nothing, z.strictObject({ open: ceremonyView.nullable(), mine: z.array(line(80)), dropped: z.boolean() })),
-  'ceremony.contribute': task(z.strictObject({ name: shortName }), contributorView.extend({ isRehearsal: z.boolean() })),
+  'ceremony.get': query(nothing, ceremonyStateView),
+  /** Verifies the proving keys, like `network.checkKeys`, and also the files of an open ceremony. */
+  'ceremony.check': task(nothing, ceremonyStateView.extend({ keys: keysView })),
+  'ceremony.contribute': task(z.strictObject({ name: z.string() }), contributorView.extend({ isRehearsal: z.boolean() })),
 } as const;

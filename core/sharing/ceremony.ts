@@ -125,6 +125,6 @@ export function contributorsOf(ceremony: Ceremony | undefined): Contributor[] {
   return ceremony?.contributors ?? [];
 }
 
-export function usesPublicFile({ contributors }: Pick<Ceremony, 'contributors'>): boolean {
+export function usesPublicFile({ contributors }: { readonly contributors: readonly { readonly phase: number }[] }): boolean {
   return contributors.every((contributor) => contributor.phase === 2);
 }

@@ -13,6 +13,7 @@ import { TasksDrawer } from '../features/tasks/index.tsx';
 import { clearToasts, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
+import { MembershipProblem } from './membership-problem.tsx';
 import { Palette } from './palette.tsx';
 import { Rail } from './rail.tsx';
 import { operatorPath, pathOf, screenOf, screensFor } from './routes.tsx';
@@ -83,6 +84,7 @@ function Frame() {
       <main ref={main} tabIndex={-1} className={styles.main}>
         <SandboxWarning />
         <FailingServices />
+        {trader !== null && <MembershipProblem key={trader.id} />}
         <Guide>
           <div className={styles.screen}>
             <ErrorBoundary key={current?.name ?? path}>

@@ -352,6 +352,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'identity.get': {},
   'identity.apply': { realName: 'Eve', contact: 'e', roles: ['owner'] },
   'identity.enrol': { count: 1 },
+  'identity.renew': {},
   'identity.withdraw': { pseudonymIndex: 0, to: `0x${'11'.repeat(20)}` },
   'network.status': {},
   'ownNetwork.create': { name: 'x', proxies: 1, threshold: 1 },

@@ -24,7 +24,7 @@ import { ChainMemory } from './chain-memory.ts';
 import { ChainWatch } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Answers, Call, Member, MemberHost } from './member.ts';
-import { awaitAdmission } from './membership/admission.ts';
+import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export type { Call };
@@ -56,10 +56,13 @@ export async function openProgram(
   const shown = new Map<string, Shown>();
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
-  const agenda = await Agenda.open({
+  const agenda: Agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
-    run: (job, caller) => goOn(participant, job, caller),
+    run: async (job, caller) => {
+      await renewFirst(member, caller.signal);
+      return goOn(participant, job, caller);
+    },
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
     onChange: (name, view) => {
       const told = workOf(participant, name, view, shown);
@@ -91,7 +94,7 @@ export async function openProgram(
       agenda.begin();
       chainWatch.begin();
       await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
-      awaitAdmission(member).catch(fault);
+      keepMembership(member, fault);
       watched.begin();
     },
     async cancelTask(id) {
@@ -124,6 +127,7 @@ function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): 
   };
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
+    if (needsLivePseudonym(name)) await renewFirst(member, signal);
     try {
       return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
         signal,

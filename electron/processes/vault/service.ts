@@ -20,7 +20,7 @@ import { datasets } from '../../../core/services/member/datasets/datasets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import type { Member, MemberHost } from '../../../core/services/member/member.ts';
-import { enrolFirst } from '../../../core/services/member/membership/admission.ts';
+import { enrolFirst } from '../../../core/services/member/membership/upkeep.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
 import { progressShown } from '../../../core/services/member/progress.ts';
 import { inLanguage } from '../../language.ts';

@@ -7,9 +7,12 @@ import { balanceOf } from '../earnings/money.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { coinMovement, spending } from './coin-movements.ts';
 
+/** A transfer of coins causes no event, so a screen that shows a balance asks again. */
+export const balancePolling = { everyMs: 15_000 };
+
 export function Coins() {
   const t = useTexts('activity');
-  const { data: identity } = useCall('identity.get', {});
+  const { data: identity } = useCall('identity.get', {}, balancePolling);
   const { data: offers } = useCall('offer.list', {});
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   // An unknown balance means that the network is offline. The states of offers are then unknown too.

@@ -1,9 +1,10 @@
 /** The identity settings: membership application, enrolment, pseudonyms and their balances. */
 import { useState } from 'react';
 import { typedHex } from '../../../core/base/typed-text.ts';
+import { visibleText } from '../../../core/base/visible-text.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import { enrolmentBatchMax } from '../../../core/sharing/enrolment.ts';
-import { useCall, useTask } from '../../api/client.ts';
+import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -12,6 +13,7 @@ import {
   Dialog,
   ErrorPanel,
   formatCoins,
+  formatTime,
   LinkButton,
   Menu,
   NumberField,
@@ -23,13 +25,16 @@ import {
   TaskProgress,
   Text,
   TextField,
+  Time,
   toast,
+  useNow,
 } from '../../ui/index.ts';
+import { balancePolling } from '../activity/coins.tsx';
 import { balanceOf } from '../earnings/money.ts';
 import { Rows, SettingRow } from './rows.tsx';
 
 export function IdentitySettings() {
-  const identity = useCall('identity.get', {});
+  const identity = useCall('identity.get', {}, balancePolling);
   return <Query result={identity}>{(view) => <Identity view={view} />}</Query>;
 }
 
@@ -39,12 +44,14 @@ function Identity({ view }: { readonly view: IdentityView }) {
   const [count, setCount] = useState(1);
   const enrol = useTask('identity.enrol');
   const canApply = view.state === 'not-applied' || view.state === 'refused';
+  const nowSeconds = useNow() / 1000;
+  const hasEnded = view.state === 'enrolled' && view.pseudonyms.every(({ expires }) => expires !== null && expires < nowSeconds);
   const canEnrol = view.state === 'approved' || view.state === 'enrolled';
   return (
     <>
       <Rows>
-        <SettingRow title={t('identity.state')} help={view.reason === '' ? t(`identity.${view.state}`) : view.reason}>
-          <StateBadge state={view.state} />
+        <SettingRow title={t('identity.state')} help={view.reason === '' ? t(`identity.${hasEnded ? 'ended' : view.state}`) : view.reason}>
+          <StateBadge state={hasEnded ? 'expired' : view.state} />
           {canApply && (
             <Button kind="primary" onPress={() => setApplying(true)}>
               {t('identity.apply')}
@@ -52,6 +59,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
           )}
         </SettingRow>
         {view.undecided && <SettingRow title={t('identity.undecided')} help={view.undecided.join(', ')} />}
+        <Renewal view={view} />
         {canEnrol && (
           <SettingRow title={t('identity.enrol')} help={t('identity.enrol.help')}>
             <NumberField label={t('identity.count')} hideLabel value={count} onChange={setCount} min={1} max={enrolmentBatchMax} />
@@ -80,6 +88,26 @@ function Identity({ view }: { readonly view: IdentityView }) {
   );
 }
 
+function Renewal({ view: { pseudonyms, isRenewalDue } }: { readonly view: IdentityView }) {
+  const t = useTexts('settings');
+  const renew = useAction('identity.renew');
+  const ends = pseudonyms.flatMap(({ expires, isRevoked }) => (isRevoked ? [] : (expires ?? [])));
+  if (ends.length === 0) return null;
+  return (
+    <>
+      <SettingRow title={t('identity.expires')} help={t('identity.expires.help')}>
+        <Time seconds={Math.min(...ends)} />
+        {isRenewalDue && (
+          <Button busy={renew.running} onPress={() => renew.start({})}>
+            {t('identity.renew')}
+          </Button>
+        )}
+      </SettingRow>
+      <ErrorPanel error={renew.error} compact />
+    </>
+  );
+}
+
 function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudonyms'][number] }) {
   const t = useTexts('settings');
   const [to, setTo] = useState<string | null>(null);
@@ -104,6 +132,8 @@ function PseudonymRow({ pseudonym }: { readonly pseudonym: IdentityView['pseudon
         <PersonName address={pseudonym.address} />
         <Text size="small" tone="quiet">
           {t('pseudonym', { number: pseudonym.index + 1 })}
+          {pseudonym.expires !== null &&
+            ` · ${t(pseudonym.isRevoked ? 'pseudonym.revoked' : 'pseudonym.expires', { time: formatTime(1000 * pseudonym.expires, language) })}`}
         </Text>
       </Stack>
       <Row gap={4}>
@@ -150,7 +180,9 @@ function ApplyDialog({ isOpen, onClose }: { readonly isOpen: boolean; readonly o
   const roles = profile?.roles ?? [];
   const send = () => {
     // The error is in `apply.error`, which the dialog shows.
-    apply.run({ realName, contact, roles: [...roles] }).then(onClose, () => undefined);
+    apply
+      .run({ realName: visibleText(realName).trim(), contact: visibleText(contact).trim(), roles: [...roles] })
+      .then(onClose, () => undefined);
   };
   return (
     <Dialog

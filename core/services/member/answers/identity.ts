@@ -5,9 +5,10 @@ import { isAppError } from '../../../base/app-error.ts';
 import type { IdentityView } from '../../../operations/identity.ts';
 import type { RoleName } from '../../../operations/shapes.ts';
 import { entityRoles } from '../../../sharing/chain-reader.ts';
-import type { CallContext } from '../../hosting/link.ts';
+import { viewOfError } from '../../hosting/link.ts';
 import type { Answers, Member } from '../member.ts';
 import { whileOnline } from '../member.ts';
+import type { Caller } from '../progress.ts';
 
 const statusDocument = 'identity-status';
 const statusSchema = z.strictObject({
@@ -17,38 +18,48 @@ const statusSchema = z.strictObject({
   undecided: z.array(z.string()).exactOptional(),
 });
 
-/** Returns the profile's membership status and pseudonyms. */
-export async function identityGet(member: Member): Promise<IdentityView> {
-  const { participant, chain } = member;
-  const { applicationId, roles } = participant.applied;
+type Status = z.infer<typeof statusSchema>;
+
+/** A window gets what is known while the network is down. A command gets the chain's error, and asks the authorities by itself. */
+async function identityGet(member: Member, { isCommand }: Caller): Promise<IdentityView> {
+  const { participant } = member;
+  const { applied, chain, membership } = participant;
+  const ask = <Answer, Other>(question: () => Promise<Answer>, otherwise: Other) =>
+    isCommand ? question() : whileOnline(question, otherwise);
+  const terms = await ask(() => membership.terms(), []);
   const isEnrolled = participant.pseudonyms.length > 0;
-  const isRevoked = isEnrolled && (await whileOnline(() => areRevoked(member), false));
-  const status = applicationId === null ? undefined : await applicationStatus(member, isRevoked);
+  const isRevoked = terms.length > 0 && terms.every((term) => term.isRevoked);
+  const stored = await participant.documents.load(statusDocument, statusSchema);
+  const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : (status?.state ?? 'not-applied');
+  const coins = await ask(() => coinsOf(member), []);
   return {
     state,
     reason: status?.reason ?? '',
     ...(state === 'pending' && status?.undecided && { undecided: status.undecided }),
-    roles: roleNames(roles),
-    pseudonyms: await Promise.all(
-      participant.pseudonyms.map(async ({ index, address }) => ({
-        index,
-        address,
-        balance: await whileOnline(async () => String(await chain.balance(address)), null),
-        credit: await whileOnline(async () => String(await chain.credit(address)), null),
-      })),
-    ),
+    roles: roleNames(applied.roles),
+    pseudonyms: participant.pseudonyms.map(({ index, address }, position) => {
+      const term = terms.find((candidate) => candidate.index === index);
+      const held = coins[position] ?? { balance: null, credit: null };
+      return { index, address, ...held, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
+    }),
+    isRestorable: !isEnrolled && (await ask(() => chain.entity(participant.keysOf(0).account.address), null)) !== null,
+    isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
+    problem: membership.problem === undefined ? null : viewOfError(membership.problem.error),
   };
 }
 
-/** Whether all of the profile's pseudonyms are revoked on the chain. */
-async function areRevoked({ participant, chain }: Member): Promise<boolean> {
-  return (await Promise.all(participant.pseudonyms.map(({ address }) => chain.isRevoked(address)))).every(Boolean);
+function coinsOf({ participant }: Member): Promise<{ balance: string; credit: string }[]> {
+  return Promise.all(
+    participant.pseudonyms.map(async ({ address }) => ({
+      balance: String(await participant.market.balance(address)),
+      credit: String(await participant.credit(address)),
+    })),
+  );
 }
 
 /** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */
-async function applicationStatus({ participant }: Member, isRevoked: boolean): Promise<z.infer<typeof statusSchema>> {
-  const known = await participant.documents.load(statusDocument, statusSchema);
+async function applicationStatus({ participant }: Member, known: Status | undefined, isRevoked: boolean): Promise<Status> {
   // Once a profile is enrolled, the chain shows whether the profile is revoked. So the program needs the PKG only to learn the reason for a
   // revocation.
   const isSettled = participant.pseudonyms.length > 0 && (!isRevoked || known?.state === 'revoked');
@@ -65,39 +76,45 @@ async function applicationStatus({ participant }: Member, isRevoked: boolean): P
   }
 }
 
-/** Applies for membership. Only the PKG's operator sees the real name. */
-export async function identityApply(
-  member: Member,
-  { realName, contact, roles }: { readonly realName: string; readonly contact: string; readonly roles: readonly RoleName[] },
-): Promise<IdentityView> {
-  await member.participant.membership.apply({ name: realName, contact, roles: roles.reduce((bits, role) => bits | entityRoles[role], 0) });
-  member.changed('identity');
-  return identityGet(member);
-}
-
-export async function identityEnrol(member: Member, count: number, { onProgress }: CallContext): Promise<IdentityView> {
-  onProgress({ step: 'enrol', fraction: null });
-  await member.participant.membership.enrol(count);
-  member.changed('identity', 'people');
-  return identityGet(member);
-}
-
-/** Withdraws the coins that the market contract holds for a pseudonym, and sends them to the address `to`. */
-export async function identityWithdraw({ participant }: Member, index: number, to: string): Promise<{ blockNumber: number }> {
-  const { blockNumber } = await participant.withdraw(participant.keysOf(index).account, to);
-  return { blockNumber };
-}
-
 /** Converts a bit set of roles to a list of role names. Omits roles that the window does not show. */
 export function roleNames(roles: number): RoleName[] {
   return (['owner', 'consumer'] as const).filter((role) => (roles & entityRoles[role]) !== 0);
 }
 
 export function identityAnswers(member: Member): Answers<'identity.'> {
+  const { participant, changed } = member;
+  const { membership } = participant;
   return {
-    'identity.get': () => identityGet(member),
-    'identity.apply': (request) => identityApply(member, request),
-    'identity.enrol': ({ count }, context) => identityEnrol(member, count, context),
-    'identity.withdraw': ({ pseudonymIndex, to }) => identityWithdraw(member, pseudonymIndex, to),
+    'identity.get': (_, context) => identityGet(member, context),
+    'identity.stored': () => ({ ...participant.applied, pseudonyms: participant.pseudonyms }),
+    'identity.application': () => membership.application(),
+    'identity.apply': async ({ realName, contact, roles }) => {
+      const admission = await membership.apply({
+        name: realName,
+        contact,
+        roles: roles.reduce((bits, role) => bits | entityRoles[role], 0),
+      });
+      changed('identity');
+      return admission;
+    },
+    'identity.enrol': async ({ count }, { onProgress }) => {
+      onProgress({ step: 'enrol', fraction: null });
+      await membership.enrol(count).finally(() => changed('identity', 'people'));
+      return { pseudonyms: participant.pseudonyms };
+    },
+    'identity.renew': async ({ pseudonymIndex }, { onProgress }) => {
+      onProgress({ step: 'enrol', fraction: null });
+      const indices = participant.pseudonyms.map(({ index }) => index).filter((index) => index === (pseudonymIndex ?? index));
+      const renewed = await membership.renew(indices).finally(() => changed('identity', 'catalogue'));
+      const terms = (await membership.terms()).filter(({ index }) => indices.includes(index));
+      return { pseudonyms: terms.map((term) => ({ ...term, isRenewed: renewed.includes(term.index) })) };
+    },
+    'identity.withdraw': async ({ pseudonymIndex, to }, { onProgress }) => {
+      const { account } = participant.keysOf(pseudonymIndex);
+      const wei = String(await participant.credit(account.address));
+      if (wei === '0') return { wei, blockNumber: null };
+      onProgress({ step: 'withdraw', fraction: null, note: { wei } });
+      return { wei, blockNumber: (await participant.withdraw(account, to)).blockNumber };
+    },
   };
 }

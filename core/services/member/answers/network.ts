@@ -1,8 +1,8 @@
-/** Handles a program's calls about the ceremony, and keeps the program's warnings about authorities. */
+/** Answers the operations on the network and the ceremony, and keeps the warnings about authorities. */
 
 import type { Sentence } from '../../../base/sentence.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
-import { ceremonyState, contribute } from '../../ceremony/member.ts';
+import { ceremonyState, checkOpenCeremony, contribute } from '../../ceremony/member.ts';
 import type { Answers, Member, MemberHost } from '../member.ts';
 import { networkStatus } from './network-status.ts';
 
@@ -28,6 +28,14 @@ export function networkAnswers(member: Member): Answers<'network.' | 'ceremony.'
       return {};
     },
     'ceremony.get': () => ceremonyState(participant),
+    'ceremony.check': async (_, context) => {
+      const watch = ceremonyWatch(context, closing);
+      await participant.checkNetwork();
+      const keys = await participant.checkKeys(watch);
+      const state = await ceremonyState(participant);
+      if (state.open !== null) await checkOpenCeremony(participant, state.open, watch);
+      return { ...state, keys };
+    },
     'ceremony.contribute': ({ name }, context) =>
       contribute(participant, name, ceremonyWatch(context, closing)).finally(() => changed('ceremony')),
   };

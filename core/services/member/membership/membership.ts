@@ -2,21 +2,34 @@
  * A person's membership in one network: the application, and the enrolments of the person's pseudonyms.
  * Invariant: the home lists a pseudonym only after its enrolment is final on the chain.
  */
-import { AppError } from '../../../base/app-error.ts';
+import { z } from 'zod';
+import { ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import type { Clock } from '../../../base/ports.ts';
-import { say } from '../../../base/sentence.ts';
 import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
+import { secondsMax } from '../../../operations/shapes.ts';
 import type { Admission } from '../../../sharing/authorities/admission.ts';
 import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
 import type { Documents } from '../../../sharing/documents.ts';
-import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
+import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import { bring } from '../../../sharing/workflow.ts';
 import type { MemberAuthorities } from '../home/member-authorities.ts';
 import { type Identity, identityDocument, identitySchema } from '../home/person-home.ts';
+import {
+  batchInvalid,
+  clocksDiffer,
+  enrolmentUnfunded,
+  membershipRevoked,
+  notApplied,
+  notLive,
+  notRenewed,
+  renewalUnfunded,
+} from './errors.ts';
+import { renewalSeconds } from './renewal-time.ts';
 
 interface MembershipParts {
   readonly documents: Documents;
@@ -31,13 +44,26 @@ interface MembershipParts {
 /** The default number of pseudonyms to enrol at once. */
 const ENROLMENT_BATCH = 4;
 
-const roleWords = { owner: say`owner`, consumer: say`buyer` };
+const nextDocument = 'next-renewal';
+/** The time of the first renewal among the first `count` pseudonyms. An enrolment's date never moves back, so this time stays safe. */
+const nextSchema = z.strictObject({ version: z.literal(1), count: z.int(), seconds: z.int() });
+
+/** A pseudonym's enrolment on the chain. */
+export interface Term {
+  readonly index: number;
+  readonly address: Hex;
+  /** The last valid second, in Unix time. */
+  readonly expires: number;
+  readonly isRevoked: boolean;
+}
 
 export class Membership {
   readonly #parts: MembershipParts;
   /** Enrolments run one at a time, because concurrent enrolments would derive the same keys. */
   readonly #enrolling = takeTurns();
   #identity: Identity;
+  /** Why the last automatic enrolment or renewal failed (upkeep.ts). An enrolment or renewal that succeeds clears it. */
+  problem: { readonly error: AppError; readonly atMs: number } | undefined;
 
   constructor(parts: MembershipParts, identity: Identity) {
     this.#parts = parts;
@@ -98,54 +124,141 @@ export class Membership {
   }
 
   async #enrol(count: number): Promise<void> {
-    if (count < 1 || count > enrolmentBatchMax)
-      throw new AppError(
-        'IDENTITY_BATCH_INVALID',
-        {
-          what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
-          consequence: 'No pseudonym was enrolled.',
-          remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
-        },
-        { data: { count } },
-      );
-    const first = this.#identity.pseudonyms.length;
+    if (count < 1 || count > enrolmentBatchMax) throw batchInvalid(count);
+    const first = (this.#identity.pseudonyms.at(-1)?.index ?? -1) + 1;
     const keys = Array.from({ length: count }, (_, offset) => this.#parts.keysOf(first + offset));
     const enrolments = await this.#parts.pkg.enrol(this.#applicationId(), keys);
-    for (const [position, { enrolment, signature }] of enrolments.entries()) {
-      const { account, index } = keys[position] as PseudonymKeys;
-      // Skip the transaction if the pseudonym is already enrolled. This happens after a restore from the recovery phrase.
-      await bring(
-        async () => ((await this.#parts.chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
-        () =>
-          this.#parts.outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, {
-            contract: 'entityRegistry',
-            method: 'enrol',
-            arguments: [enrolment, signature],
-          }),
-      );
-      await this.#add([{ index, address: account.address }]);
+    for (const [position, pseudonym] of keys.entries()) {
+      try {
+        await this.#record(pseudonym, enrolments[position] as SignedEnrolment);
+      } catch (error) {
+        if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+        // Stop here, because the list of pseudonyms must have no gap.
+        throw enrolmentUnfunded(await this.#poorest(keys.slice(position)), count - position);
+      }
+      await this.#add([{ index: pseudonym.index, address: pseudonym.account.address }]);
+      if (pseudonym.index === 0) this.problem = undefined;
     }
+    // This stores the time of the first renewal, so that work without a network need not ask for it.
+    await this.due();
+  }
+
+  /** Returns the first address, and each further one that has no more coins than the first. */
+  async #poorest(pseudonyms: readonly PseudonymKeys[]): Promise<Hex[]> {
+    const addresses = pseudonyms.map(({ account }) => account.address);
+    const coins = await Promise.all(addresses.map((address) => this.#parts.market.balance(address)));
+    return addresses.filter((_, position) => (coins[position] as bigint) <= (coins[0] as bigint));
+  }
+
+  /** Sends an enrolment to the chain. The pseudonym pays its own fee, because a payment by another pseudonym would link the two. */
+  async #record({ account, index }: PseudonymKeys, { enrolment, signature }: SignedEnrolment): Promise<void> {
+    const { chain, outbox } = this.#parts;
+    // The chain may have the enrolment already, after a crash or a restore from the recovery phrase.
+    await bring(
+      async () => ((await chain.entity(account.address))?.expiry ?? 0n) >= BigInt(enrolment.expiry),
+      () =>
+        outbox.perform(`enrol-${index}-${enrolment.expiry}`, account, {
+          contract: 'entityRegistry',
+          method: 'enrol',
+          arguments: [enrolment, signature],
+        }),
+    );
+  }
+
+  /** Returns the enrolment of each pseudonym, as the chain has it. */
+  async terms(): Promise<Term[]> {
+    const terms = await Promise.all(
+      this.#identity.pseudonyms.map(async ({ index, address }) => {
+        const entity = await this.#parts.chain.entity(address);
+        return entity === null ? [] : [{ index, address, expires: Math.min(Number(entity.expiry), secondsMax), isRevoked: entity.revoked }];
+      }),
+    );
+    return terms.flat();
+  }
+
+  /** Returns the enrolments whose time for a renewal has come. Before the first of these times, the chain is not asked again. */
+  async due(): Promise<Term[]> {
+    const { clock, documents, keysOf } = this.#parts;
+    const [nowSeconds, count] = [clock.nowMs() / 1000, this.#identity.pseudonyms.length];
+    const next = await documents.load(nextDocument, nextSchema);
+    if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
+    const timeOf = ({ index, expires }: Term) => renewalSeconds(keysOf(index).account.privateKey, expires);
+    const terms = await this.terms();
+    const live = terms.filter(({ isRevoked }) => !isRevoked);
+    const seconds = Math.min(secondsMax, ...live.map(timeOf));
+    // A lagging node may not know the newest pseudonym yet.
+    if (terms.length === count && (next?.count !== count || next.seconds !== seconds))
+      await ifWritable(() => documents.save(nextDocument, nextSchema, { version: 1, count, seconds }));
+    return live.filter((term) => nowSeconds >= timeOf(term));
   }
 
   /**
-   * Checks that the pseudonym has a valid enrolment for `role`.
+   * Renews the enrolments that are due, or those of the given pseudonyms. Returns the indices of the renewed pseudonyms.
+   * The authorities leave an enrolment as it is while more than half of its time is left.
+   * @throws AppError `IDENTITY_NOT_RENEWED`, `CHAIN_UNREACHABLE`
+   */
+  renew(indices?: readonly number[]): Promise<number[]> {
+    return this.#enrolling(async () => {
+      const terms = indices === undefined ? await this.due() : (await this.terms()).filter(({ index }) => indices.includes(index));
+      const live = terms.filter(({ isRevoked }) => !isRevoked);
+      const isAsked = ({ index }: Term) => live.some((term) => term.index === index);
+      try {
+        if (live.length === 0 && terms.length > 0) throw membershipRevoked();
+        const renewed = await this.#renew(live);
+        const due = await this.due();
+        if (due.some(isAsked)) throw clocksDiffer();
+        if (due.length === 0) this.problem = undefined;
+        return renewed;
+      } catch (error) {
+        if (!isAppError(error) || error.code === 'CHAIN_UNREACHABLE') throw error;
+        const ends = (await this.terms()).filter(isAsked).map(({ expires }) => expires);
+        throw notRenewed(error, ends, this.#parts.clock.nowMs());
+      }
+    });
+  }
+
+  /** A pseudonym without coins does not hold up the others. */
+  async #renew(terms: readonly Term[]): Promise<number[]> {
+    const renewed: number[] = [];
+    const unfunded: Hex[] = [];
+    // Full batches keep a member with many pseudonyms within the authorities' rate limits.
+    for (let first = 0; first < terms.length; first += enrolmentBatchMax) {
+      const batch = terms.slice(first, first + enrolmentBatchMax).map((term) => ({ ...term, keys: this.#parts.keysOf(term.index) }));
+      const enrolments = await this.#parts.pkg.enrol(
+        this.#applicationId(),
+        batch.map(({ keys }) => keys),
+      );
+      for (const [position, { keys, index, address, expires }] of batch.entries()) {
+        const signed = enrolments[position] as SignedEnrolment;
+        if (signed.enrolment.expiry <= expires) continue;
+        try {
+          await this.#record(keys, signed);
+          renewed.push(index);
+        } catch (error) {
+          if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+          unfunded.push(address);
+        }
+      }
+    }
+    if (unfunded.length > 0) throw renewalUnfunded(unfunded);
+    return renewed;
+  }
+
+  /**
+   * Checks that the pseudonym has a valid enrolment for `role`, and renews an enrolment that has ended.
    * Call this method before proving, to avoid making a proof that the contracts would refuse.
    * @throws AppError `IDENTITY_NOT_LIVE`
    */
   async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
-    const { address } = this.#parts.keysOf(pseudonymIndex).account;
-    const entity = await this.#parts.chain.entity(address);
-    const live = entity !== null && !entity.revoked && entity.expiry >= (await this.#parts.market.timeSeconds());
-    if (live && (entity.roles & entityRoles[role]) !== 0) return;
-    throw new AppError(
-      'IDENTITY_NOT_LIVE',
-      {
-        what: say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
-        consequence: 'Nothing was proved and nothing was sent.',
-        remedy: say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
-      },
-      { data: { pseudonym: address, role } },
-    );
+    const { chain, keysOf, market } = this.#parts;
+    const { address } = keysOf(pseudonymIndex).account;
+    const entity = await chain.entity(address);
+    if (entity === null || entity.revoked || (entity.roles & entityRoles[role]) === 0) throw notLive(address, role);
+    if (entity.expiry >= (await market.timeSeconds())) return;
+    const renewed = await this.renew([pseudonymIndex]).catch((error: unknown) => {
+      throw isAppError(error, 'IDENTITY_NOT_RENEWED') ? notLive(address, role, error) : error;
+    });
+    if (renewed.length === 0 && (await chain.entity(address))?.expiry === entity.expiry) throw notLive(address, role, clocksDiffer());
   }
 
   #add(found: Identity['pseudonyms']): Promise<void> {
@@ -156,11 +269,7 @@ export class Membership {
   #applicationId(): Hex {
     const { applicationId } = this.#identity;
     if (applicationId !== null) return applicationId;
-    throw new AppError('IDENTITY_NOT_APPLIED', {
-      what: 'This home has not applied at the PKG yet.',
-      consequence: 'Without an application, no pseudonym can be enrolled.',
-      remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
-    });
+    throw notApplied();
   }
 
   async #saveIdentity(identity: Identity): Promise<void> {

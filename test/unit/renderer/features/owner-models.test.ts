@@ -222,7 +222,7 @@ describe('an offer of the owner', () => {
 
 describe('money', () => {
   test('the balance includes the coins that the market owes, and is unknown while the network is offline', () => {
-    const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5' };
+    const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5', expires: null, isRevoked: false };
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
   });
@@ -253,7 +253,11 @@ describe('outside the sample network, the first-trade guide', () => {
 
   test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
     const datasets = [{ state: 'ready' } as DatasetView];
-    expect(next('owner', { identity: { state: 'pending', reason: '', roles: [], pseudonyms: [] } })).toBe('join');
+    expect(
+      next('owner', {
+        identity: { state: 'pending', reason: '', roles: [], pseudonyms: [], isRestorable: false, isRenewalDue: false, problem: null },
+      }),
+    ).toBe('join');
     expect(next('owner', {})).toBe('import');
     expect(next('owner', { datasets: [{ state: 'imported' } as DatasetView] })).toBe('record');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');

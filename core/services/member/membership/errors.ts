@@ -1,0 +1,99 @@
+/** The errors of enrolments and renewals. */
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import { enrolmentBatchMax } from '../../../sharing/enrolment.ts';
+
+const roleWords = { owner: say`owner`, consumer: say`buyer` };
+
+export function notApplied(): AppError {
+  return new AppError('IDENTITY_NOT_APPLIED', {
+    what: 'This home has not applied at the PKG yet.',
+    consequence: 'Without an application, no pseudonym can be enrolled.',
+    remedy: 'First apply for membership under your name. The operator has to approve the application only once.',
+  });
+}
+
+export function batchInvalid(count: number): AppError {
+  return new AppError(
+    'IDENTITY_BATCH_INVALID',
+    {
+      what: say`The PKG enrols 1 to ${enrolmentBatchMax} pseudonyms at a time, not ${count}.`,
+      consequence: 'No pseudonym was enrolled.',
+      remedy: 'Ask for fewer pseudonyms at a time, and repeat the step for the rest.',
+    },
+    { data: { count } },
+  );
+}
+
+/** `cause` says why an enrolment that has ended was not renewed. */
+export function notLive(address: Hex, role: keyof typeof roleWords, cause?: AppError): AppError {
+  return new AppError(
+    'IDENTITY_NOT_LIVE',
+    {
+      what: cause?.sentences.what ?? say`The pseudonym ${address} is not enrolled as ${roleWords[role]}, or its enrolment has ended.`,
+      consequence: 'Nothing was proved and nothing was sent.',
+      remedy:
+        cause?.sentences.remedy ?? say`Use a pseudonym that is enrolled as ${roleWords[role]}, or ask the operator to approve this role.`,
+    },
+    { data: { pseudonym: address, role }, cause },
+  );
+}
+
+/** `left` is the number of pseudonyms that were asked for and are not enrolled. */
+export function enrolmentUnfunded(addresses: readonly Hex[], left: number): AppError {
+  return unfunded(addresses, say`Pseudonyms that are not enrolled yet: ${left}.`, { left });
+}
+
+export function renewalUnfunded(addresses: readonly Hex[]): AppError {
+  return unfunded(addresses, say`Nothing was sent.`, {});
+}
+
+function unfunded(addresses: readonly Hex[], consequence: Sentence, data: { readonly left?: number }): AppError {
+  return new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`Each pseudonym pays its own fee on this chain. These addresses need coins: ${addresses.join(', ')}.`,
+      consequence,
+      remedy:
+        'Ask the operator to send coins to each address, then repeat the step. Coins from one of your other pseudonyms would show that both are yours.',
+    },
+    { data: { account: addresses[0] ?? null, accounts: addresses.join(' '), ...data } },
+  );
+}
+
+export function membershipRevoked(): AppError {
+  return new AppError('REQUEST_ENROLMENT_REVOKED', {
+    what: 'The enrolment of this pseudonym was revoked.',
+    consequence: 'Nothing was sent.',
+    remedy: "Ask the PKG's operator for the reason.",
+  });
+}
+
+export function clocksDiffer(): AppError {
+  return new AppError('PKG_ENROLMENT_INVALID', {
+    what: 'The PKG gave no later date. Its clock differs from the clock of this computer or of the chain.',
+    consequence: 'Nothing was sent.',
+    remedy: "Check this computer's date. If it is right, tell the operator of the network.",
+  });
+}
+
+/** `ends` holds the last valid second of each enrolment. It is empty for a revoked member. */
+export function notRenewed(cause: AppError, ends: readonly number[], nowMs: number): AppError {
+  return new AppError(
+    'IDENTITY_NOT_RENEWED',
+    {
+      what: say`Your membership was not renewed. ${cause.sentences.what}`,
+      consequence: ends.length === 0 ? 'You cannot start trades. Your data and coins stay yours.' : ending(1000 * Math.min(...ends), nowMs),
+      remedy: cause.sentences.remedy,
+    },
+    { data: { ...cause.data, reason: cause.code }, cause },
+  );
+}
+
+function ending(endMs: number, nowMs: number): Sentence {
+  const day = new Date(endMs).toISOString().slice(0, 10);
+  return endMs < nowMs
+    ? say`It ended on ${day}. Until it is renewed, you cannot start trades and your listings are hidden. Your data and coins stay yours.`
+    : say`It ends on ${day}. After that day you cannot start trades, and your listings are hidden.`;
+}

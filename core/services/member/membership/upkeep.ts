@@ -1,0 +1,114 @@
+/** Keeps a membership going without the user: enrols the member after the approval, and renews the pseudonyms. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { aborted } from 'node:util';
+import { keepDoing } from '../../../adapters/system/polling.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import { type OperationName, operations } from '../../../operations/table.ts';
+import type { Member } from '../member.ts';
+
+const LOOK_MS = 5_000;
+/** The pause after a refusal or a failed renewal, and between two looks at the dates. */
+const SLOW_MS = 60_000;
+/** The pause between two attempts to renew in the background. */
+const RETRY_MS = 10 * 60_000;
+
+const about = { kind: 'membership', id: '', side: 'owner' } as const;
+
+/** Starts the background work, which ends when the program closes. `onFault` receives unexpected errors. */
+export function keepMembership(member: Member, onFault: (error: unknown) => void): void {
+  const { participant, closing: signal } = member;
+  // Closing the home interrupts a step. The next start repeats it.
+  const report = (error: unknown) => void (signal.aborted || onFault(error));
+  (participant.pseudonyms.length > 0 ? applyToNewAuthorities(member) : awaitAdmission(member)).catch(report);
+  keepDoing(() => renewIfDue(member, RETRY_MS), report, { everyMs: SLOW_MS, signal }).catch(report);
+}
+
+/** Whether an operation may need a live pseudonym. Work on datasets needs one only in its jobs. */
+export function needsLivePseudonym(name: OperationName): boolean {
+  return operations[name].kind === 'action' && /^(?:catalogue|ceremony|offer|purchase|requirement|terms)\./.test(name);
+}
+
+/** Renews what is due before other work begins. `signal` ends the wait, but not the renewal. */
+export async function renewFirst(member: Member, signal: AbortSignal): Promise<void> {
+  await Promise.race([renewIfDue(member, SLOW_MS), aborted(signal, member)]);
+  signal.throwIfAborted();
+}
+
+/**
+ * Renews the pseudonyms that are due, unless an attempt failed within the last `pauseMs`.
+ * The user is told of a failure. It is not thrown, because the work that follows may need no live pseudonym.
+ */
+export async function renewIfDue(member: Member, pauseMs: number): Promise<void> {
+  const { participant, changed } = member;
+  const { membership, clock } = participant;
+  if (Math.abs(clock.nowMs() - (membership.problem?.atMs ?? 0)) < pauseMs) return;
+  try {
+    if ((await membership.due()).length === 0) {
+      // Another installation may have renewed the pseudonyms, or the operator may have revoked them.
+      if (membership.problem?.error.code !== 'IDENTITY_NOT_RENEWED') return;
+      membership.problem = undefined;
+    } else await membership.renew();
+    changed('identity', 'catalogue');
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    // Screens and commands report a chain that cannot be read.
+    if (error.code === 'IDENTITY_NOT_RENEWED') tellProblem(member, say`Your membership was not renewed`, error);
+  }
+}
+
+/** Keeps the error for the screens. Only a new error causes a notification and a line in the log. */
+function tellProblem({ participant: { membership, clock }, host, changed }: Member, title: Sentence, error: AppError): void {
+  const isNew = membership.problem?.error.message !== error.message;
+  membership.problem = { error, atMs: clock.nowMs() };
+  changed('identity');
+  if (!isNew) return;
+  host.log(`${error.code} ${error.message}`);
+  host.tell('notice', { about, title, body: listed([error.sentences.consequence, error.sentences.remedy], ' ') });
+}
+
+/** Enrols the first pseudonyms of an approved member. Returns false if the member already has pseudonyms. */
+export function enrolFirst({ participant, changed }: Member): Promise<boolean> {
+  return participant.membership.enrolFirst().finally(() => changed('identity', 'people'));
+}
+
+/** Polls the application's status until the member has pseudonyms. */
+async function awaitAdmission(member: Member): Promise<void> {
+  const { participant, host, closing: signal } = member;
+  let [known, lastFailure] = ['pending', ''];
+  while (participant.pseudonyms.length === 0) {
+    await delay(known === 'pending' || known === 'approved' ? LOOK_MS : SLOW_MS, undefined, { signal });
+    if (participant.applied.applicationId === null) continue;
+    let isNew = false;
+    try {
+      const { state, companies } = await participant.membership.application();
+      if (state !== known || companies.length > 1) member.changed('identity');
+      known = state;
+      isNew = state === 'approved' && (await enrolFirst(member));
+    } catch (error) {
+      if (!isAppError(error)) throw error;
+      // One pseudonym with coins is enough to trade.
+      isNew = participant.pseudonyms.length > 0;
+      if (error.code === 'CHAIN_INSUFFICIENT_FUNDS' && !isNew) tellProblem(member, say`Your pseudonyms need coins`, error);
+      else if (error.code !== lastFailure) host.log(`enrolment failed: ${error.code} ${error.text.what}`);
+      lastFailure = error.code;
+    }
+    if (isNew)
+      host.tell('notice', {
+        about,
+        title: say`You are a member`,
+        body: say`Your application to ${participant.network.name} is approved. You can trade now.`,
+      });
+  }
+}
+
+/** Sends the application to authorities that joined the network later. Asking for the application's status does that. */
+async function applyToNewAuthorities({ participant, host, closing: signal }: Member): Promise<void> {
+  if (participant.network.serial === 1 || participant.applied.applicationId === null) return;
+  // A new authority needs a moment before it answers requests.
+  await delay(LOOK_MS, undefined, { signal });
+  await participant.membership.application().catch((error: unknown) => {
+    if (!isAppError(error)) throw error;
+    host.log(`applying to new authorities failed, retrying at the next start: ${error.code} ${error.text.what}`);
+  });
+}
