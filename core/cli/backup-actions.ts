@@ -2,10 +2,9 @@
 import { basename, dirname, resolve } from 'node:path';
 import { readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../services/backup/backup.ts';
-import { restoreHome } from '../services/member/restore/restore.ts';
 import { addResult, print, printFields, tell } from './output.ts';
 import { command as commandLine, shellWord } from './turns.ts';
-import { type HomeOptions, lockOf, newLockOf, secretFrom } from './unlock.ts';
+import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from './unlock.ts';
 
 interface BackupOptions {
   readonly backupPassphraseFd?: string;
@@ -67,13 +66,15 @@ export async function restore(file: string, options: HomeOptions & BackupOptions
 
 /** Restores a home's pseudonyms, datasets and trades from the network, using the recovery phrase. */
 export async function restoreIdentity(options: HomeOptions): Promise<void> {
-  const { participant, report } = await restoreHome({ home: options.home, lock: await lockOf(options) });
-  await participant.close();
+  const { report, hasPseudonyms } = await servedOrAlone(
+    options,
+    (running) => running.restore(),
+    async (lock) => (await import('../services/member/running/kept-program.ts')).restored({ home: options.home, lock }),
+  );
   addResult({ restored: report.restored, missing: report.missing });
   for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
   for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
-  if (participant.pseudonyms.length === 0)
-    print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
+  if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
 }
 
 function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {

@@ -16,6 +16,7 @@ import { networkCommand } from './network-commands.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
 import { ownerCommands } from './owner-commands.ts';
 import { personCommands } from './person-commands.ts';
+import { runCommand } from './run-command.ts';
 import { serviceCommands } from './service-commands.ts';
 import { verifyCommand } from './verify-command.ts';
 
@@ -39,6 +40,7 @@ export function commandLine(): Command {
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
   program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
+  program.addCommand(runCommand());
   program.addCommand(completionCommand(program));
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {

@@ -1,11 +1,11 @@
 /** Reads passphrases and unlocks homes for commands. */
 
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
-import { isAppError } from '../base/app-error.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import type { Participant, ParticipantConfig } from '../services/member/home/participant.ts';
-import type { Call, MemberHost } from '../services/member/member.ts';
+import type { Call } from '../services/member/member.ts';
+import type { RunningHome } from '../services/member/running/client.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
@@ -36,23 +36,46 @@ export function secretFrom(fd: string | undefined, option: string, prompt: strin
   return { fd: Number(fd) };
 }
 
+/** Runs `served` if `vouchsafe run` holds the home, and `alone` otherwise. */
+export async function servedOrAlone<Result>(
+  options: HomeOptions,
+  served: (running: RunningHome) => Promise<Result>,
+  alone: (lock: DocumentLock) => Promise<Result>,
+): Promise<Result> {
+  const lock = await lockOf(options);
+  const { reachRunning } = await import('../services/member/running/client.ts');
+  const running = await reachRunning(options.home, lock, (warning) => (typeof warning === 'string' ? warn(warning) : printError(warning)));
+  return running === null ? alone(lock) : served(running).finally(running.close);
+}
+
 /** Runs `work` on a home's documents, without loading the chain and proof modules. */
-export async function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
-  const [{ HomeStore }, { readHome }] = await Promise.all([
-    import('../adapters/home/home-store.ts'),
-    import('../services/member/home/person-home.ts'),
-  ]);
-  const store = await HomeStore.open(options.home, await lockOf(options));
-  try {
-    return await work((await readHome(store)).documents);
-  } finally {
-    await store.close();
-  }
+export function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
+  return servedOrAlone(
+    options,
+    ({ documents }) => work(documents),
+    async (lock) => {
+      const { HomeStore } = await import('../adapters/home/home-store.ts');
+      const { readHome } = await import('../services/member/home/person-home.ts');
+      const store = await HomeStore.open(options.home, lock);
+      try {
+        return await work((await readHome(store)).documents);
+      } finally {
+        await store.close();
+      }
+    },
+  );
 }
 
 /** Lets `work` call the operations of the home's program. */
 export function withMember<Result>(options: HomeOptions, work: (call: Call) => Promise<Result>): Promise<Result> {
-  return withParticipant(options, (_, call) => work(call));
+  return servedOrAlone(
+    options,
+    async (running) => {
+      await running.prepare();
+      return work(running.call);
+    },
+    () => withParticipant(options, (_, call) => work(call)),
+  );
 }
 
 /** Opens the home, runs `work`, and always closes the home. */
@@ -60,36 +83,21 @@ export async function withParticipant<Result>(
   options: HomeOptions,
   work: (participant: Participant, call: Call) => Promise<Result>,
 ): Promise<Result> {
-  const { openParticipant } = await import('../services/member/home/participant-home.ts');
+  const { openParticipant, withLatestNetwork } = await import('../services/member/home/participant-home.ts');
+  const { openProgram, prepareForCommand } = await import('../services/member/program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
   const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
-  const participant = await withCurrentNetwork(await openParticipant(config), config);
-  const host: MemberHost = { tell: () => undefined, log: warn, translate: english };
-  const program = await (await import('../services/member/program.ts')).openProgram(participant, host);
+  const participant = await withLatestNetwork(await openParticipant(config), config, printError);
+  const program = await openProgram(participant, { tell: () => undefined, log: warn, translate: english });
   try {
-    const { isDroppedFromKeys } = await import('../services/ceremony/member.ts');
-    if (await isDroppedFromKeys(participant))
-      warn("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
-    await participant.membership.reportPseudonyms();
+    await prepareForCommand(program.member);
     return await work(participant, (name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
   } finally {
     await program.close();
   }
 }
 
-/**
- * Returns a participant that uses the latest network file.
- * If a newer network file exists, the function closes `participant` and opens the home again.
- */
+/** Returns a participant that uses the latest network file. It may close `participant` and open the home again. */
 export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
-  const isRenewed = await participant.renewNetwork().catch((error: unknown) => {
-    if (!isAppError(error)) throw error;
-    // If the new network file is unusable, continue with the old file.
-    // The user may have money in the markets that the old file lists, and must still be able to withdraw it.
-    printError(error);
-    return false;
-  });
-  if (!isRenewed) return participant;
-  await participant.close();
-  return (await import('../services/member/home/participant-home.ts')).openParticipant(config);
+  return (await import('../services/member/home/participant-home.ts')).withLatestNetwork(participant, config, printError);
 }

@@ -4,7 +4,7 @@ import { say } from '../../base/sentence.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { type HomeStore, placesOf } from './home-store.ts';
 
-export function homeDocuments(home: HomeStore): Documents {
+export function homeDocuments(home: Pick<HomeStore, 'read' | 'write' | 'remove' | 'list'>): Documents {
   return {
     load: async (name, schema) => (await home.read(name, schema)) ?? undefined,
     async save(name, schema, value) {

@@ -47,6 +47,8 @@ export interface HomeAccess {
   readonly key: Uint8Array;
 }
 
+const noLock: HomeLock = { release: () => undefined };
+
 /** An open home. Close it when done. Nothing is buffered, so exiting without closing loses no data. */
 export class HomeStore {
   readonly folder: string;
@@ -54,7 +56,7 @@ export class HomeStore {
   readonly #lock: HomeLock;
   readonly #key: Uint8Array;
   /** Writes run one after another, so the last write to a document wins. */
-  readonly #inTurn = takeTurns();
+  #inTurn = takeTurns();
   #memory: DocumentMemory | undefined;
   #closed = false;
 
@@ -119,6 +121,12 @@ export class HomeStore {
     return { folder, snapshot: async () => ({ key: key.slice(), documents: await documentsOfOneMoment(folder) }) };
   }
 
+  /** Opens a home that another process holds. The caller must not write to it. @throws the errors of {@link HomeStore.openForBackup} */
+  static async openToRead(folder: string, lock: DocumentLock): Promise<HomeStore> {
+    await requireHome(folder);
+    return new HomeStore(folder, systemSealing, noLock, await readHomeKey(folder, systemSealing, lock));
+  }
+
   /**
    * Turns a folder of restored documents into a home. `key` is the home key of those documents.
    * This method seals the home key with `lock`, which is a passphrase or another key.
@@ -165,6 +173,15 @@ export class HomeStore {
   /** From now on, reads each document and the list of names only once. No other process may write to the home afterwards. */
   keepInMemory(): void {
     this.#memory ??= new DocumentMemory(() => documentNames(this.folder));
+  }
+
+  /** Returns a second handle for this store. Closing that handle leaves this store open and locked. */
+  lend(): HomeStore {
+    this.keepInMemory();
+    const lent = new HomeStore(this.folder, this.#ports, noLock, this.#key.slice());
+    lent.#inTurn = this.#inTurn;
+    lent.#memory = this.#memory;
+    return lent;
   }
 
   /** Saves a document durably. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`, `SEALED_TOO_LARGE` */

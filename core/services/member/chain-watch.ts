@@ -3,6 +3,7 @@ import { isAppError } from '../../base/app-error.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { underWay } from './agenda/under-way.ts';
 import type { Participant } from './home/participant.ts';
+import { isRenewed } from './home/participant-home.ts';
 import type { Member, MemberHost } from './member.ts';
 import { Notices } from './notices.ts';
 import { withRepeats } from './repeats.ts';
@@ -95,22 +96,12 @@ export class ChainWatch {
   }
 }
 
-/** Looks for a newer network file. Returns true if there is one. The caller must then reopen the home. */
-export async function renewed(participant: Participant, log: (line: string) => void): Promise<boolean> {
-  try {
-    return await participant.renewNetwork();
-  } catch (error) {
-    if (!isAppError(error)) throw error;
-    log(`the new file of the network is not used: ${error.code} ${error.text.what}`);
-    return false;
-  }
-}
-
 /**
  * Looks for a newer network file. After a new block, call this function repeatedly.
  * One call is not enough, because the authorities may need some seconds before they serve a newly approved file.
  */
 async function followNetwork(participant: Participant, host: MemberHost): Promise<void> {
-  if (await renewed(participant, host.log)) host.tell('renewed', {});
+  if (await isRenewed(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
+    host.tell('renewed', {});
   else await participant.membership.reportPseudonyms();
 }

@@ -7,6 +7,7 @@ import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
+import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
 import { type CallContext, faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
@@ -110,6 +111,13 @@ export async function openProgram(
       await participant.close();
     },
   };
+}
+
+/** Does what a command does before its first call. The background work does the same for a window. */
+export async function prepareForCommand({ participant, host }: Member): Promise<void> {
+  if (await isDroppedFromKeys(participant))
+    host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
+  await participant.membership.reportPseudonyms();
 }
 
 /** After one of these operations, the windows reload their data, even if the operation failed. */

@@ -15,10 +15,9 @@ import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
 import { warnOfAuthority } from '../../../core/services/member/answers/network.ts';
-import { renewed } from '../../../core/services/member/chain-watch.ts';
 import { datasets } from '../../../core/services/member/datasets/datasets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
-import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import type { Member, MemberHost } from '../../../core/services/member/member.ts';
 import { enrolFirst } from '../../../core/services/member/membership/upkeep.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
@@ -45,19 +44,17 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
   const host: MemberHost = { tell: (event, value) => main.tell(event, value), log, translate: inLanguage };
   onSlowService((notice) => log(english(notice)));
   const warnings: Member['warnings'] = new Map();
+  const logError = ({ code, text }: AppError) => log(`${code} ${text.what}`);
   const place = {
     home,
     lock: { key },
     artifactFolder,
     workplace: remoteWorkplace((kind) => connected(surroundings, kind)),
     onFaultyAuthority: warnOfAuthority(warnings, host),
-    onUnreadable: ({ code, text }: AppError) => log(`${code} ${text.what}`),
+    onUnreadable: logError,
   };
-  let participant = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
-  if (await renewed(participant, log)) {
-    await participant.close();
-    participant = await openParticipant(place);
-  }
+  const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
+  const participant = await withLatestNetwork(opened, place, logError);
   try {
     return await serve(await openProgram(participant, host, warnings), surroundings);
   } catch (error) {

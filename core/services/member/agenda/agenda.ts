@@ -80,7 +80,7 @@ export class Agenda {
 
   /** Whether any job can go on without the user. */
   get hasWork(): boolean {
-    return [...this.#items.values()].some(({ job, rest }) => !job.paused && rest.state !== 'failed');
+    return [...this.#items.values()].some(({ job, rest }) => !job.paused && (rest.state !== 'failed' || rest.againMs !== null));
   }
 
   view(name: JobName): JobView | undefined {

@@ -11,6 +11,8 @@ const RETRY_MS = { first: 2000, most: 60_000 };
 const REPETITIONS_MAX = 3;
 /** These errors mean that a helper process crashed. The process restarts automatically, so a retry can succeed. */
 const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
+/** These obstacles can end without the user, such as high fees. The job shows the error, and keeps trying. */
+const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE'];
 
 /** A failed job runs again when the user retries it or the program restarts. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
@@ -33,7 +35,8 @@ export function verdictOf(end: RunEnd, tries: number): Verdict {
   const againMs = Math.min(RETRY_MS.first * 2 ** Math.min(tries, 10), RETRY_MS.most);
   // Without a retry, an offer could miss its deadline, and the owner would lose the deposit.
   if (isAppError(end.error) && passingErrors.includes(end.error.code)) return { state: 'waiting-for-network', againMs };
-  const isRepeated = isAppError(end.error) && processErrors.includes(end.error.code) && tries < REPETITIONS_MAX;
+  const code = isAppError(end.error) ? end.error.code : '';
+  const isRepeated = changingErrors.includes(code) || (processErrors.includes(code) && tries < REPETITIONS_MAX);
   return { state: 'failed', againMs: isRepeated ? againMs : null };
 }
 

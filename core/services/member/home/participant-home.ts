@@ -18,6 +18,11 @@ import { readNetworkFile } from '../../../sharing/network-file.ts';
 import { Participant, type ParticipantConfig } from './participant.ts';
 import { type Identity, identityDocument, identitySchema, networkFileName, readHome } from './person-home.ts';
 
+export interface HomeConfig extends ParticipantConfig {
+  /** The home's store, if the caller keeps it open. */
+  readonly store?: HomeStore;
+}
+
 interface JoiningConfig extends ParticipantConfig {
   readonly networkFile: string;
   /** An existing recovery phrase. If it is absent, a new phrase is generated. */
@@ -64,14 +69,39 @@ export async function createParticipant(config: JoiningConfig): Promise<{ partic
 }
 
 /** Opens a home made by {@link createParticipant}. */
-export async function openParticipant(config: ParticipantConfig): Promise<Participant> {
-  const store = await HomeStore.open(config.home, config.lock);
+export async function openParticipant(config: HomeConfig): Promise<Participant> {
+  const store = config.store?.lend() ?? (await HomeStore.open(config.home, config.lock));
   try {
     return await assemble(config, store);
   } catch (error) {
     await store.close();
     throw error;
   }
+}
+
+/**
+ * Looks for a newer network file. If the result is true, the caller must reopen the home.
+ * An unusable file is only reported, because the user must still be able to withdraw money from the markets of the old file.
+ */
+export async function isRenewed(participant: Participant, onUnusable: (error: AppError) => void): Promise<boolean> {
+  try {
+    return await participant.renewNetwork();
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    onUnusable(error);
+    return false;
+  }
+}
+
+/** Returns `participant` if it has the latest network file. Otherwise closes it, and opens the home again. */
+export async function withLatestNetwork(
+  participant: Participant,
+  config: HomeConfig,
+  onUnusable: (error: AppError) => void,
+): Promise<Participant> {
+  if (!(await isRenewed(participant, onUnusable))) return participant;
+  await participant.close();
+  return openParticipant(config);
 }
 
 async function assemble(config: ParticipantConfig, store: HomeStore): Promise<Participant> {

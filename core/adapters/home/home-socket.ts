@@ -1,0 +1,98 @@
+/** The local socket at which `vouchsafe run` answers the commands of its home. On Windows, it is a named pipe. */
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { chmod, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
+import { createConnection, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { AppError } from '../../base/app-error.ts';
+import { say } from '../../base/sentence.ts';
+
+const socketName = 'run.sock';
+/** The longest socket path on macOS. Linux allows 107 bytes. */
+const pathBytesMax = 103;
+const connectionsMax = 256;
+const isWindows = process.platform === 'win32';
+
+/**
+ * Listens until the returned `close` is called, which also ends all connections.
+ * The caller must hold the home's lock, so an existing socket is the leftover of a crash. @throws AppError `RUN_SOCKET_FAILED`
+ */
+export async function listenInHome(home: string, onSocket: (socket: Socket) => void): Promise<{ address: string; close(): Promise<void> }> {
+  const sockets = new Set<Socket>();
+  const server = createServer((socket) => {
+    sockets.add(quiet(socket).once('close', () => sockets.delete(socket)));
+    onSocket(socket);
+  });
+  server.maxConnections = connectionsMax;
+  const file = resolve(home, socketName);
+  const close = async () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+    await rm(file, { force: true });
+  };
+  try {
+    await rm(file, { force: true });
+    await atAddress(home, (address) => once(server.listen(address), 'listening'));
+    if (!isWindows) await chmod(file, 0o600);
+    return { address: isWindows ? await pipeOf(home) : file, close };
+  } catch (cause) {
+    server.close();
+    throw socketFailed(home, cause);
+  }
+}
+
+/** Returns null if nothing listens in this home. @throws AppError `RUN_SOCKET_FAILED` */
+export async function connectToHome(home: string): Promise<Socket | null> {
+  if (!existsSync(isWindows ? home : join(home, socketName))) return null;
+  try {
+    return await atAddress(home, async (address) => {
+      const socket = quiet(createConnection(address));
+      await once(socket, 'connect');
+      return socket;
+    });
+  } catch (cause) {
+    // A leftover socket refuses the connection. If access is denied, the caller finds out why when it opens the home itself.
+    const isUnused = ['ENOENT', 'ECONNREFUSED', 'ENOTSOCK', 'EACCES', 'EROFS'].includes((cause as NodeJS.ErrnoException).code ?? '');
+    if (isUnused) return null;
+    throw socketFailed(home, cause);
+  }
+}
+
+/** The reader of a socket sees an error as the end of the connection. Without a listener, the error would end the process. */
+function quiet(socket: Socket): Socket {
+  return socket.on('error', () => socket.destroy());
+}
+
+/** Calls `use` with the socket's address. A path that is too long is reached through a short link, which exists only during the call. */
+async function atAddress<Result>(home: string, use: (address: string) => Promise<Result>): Promise<Result> {
+  if (isWindows) return use(await pipeOf(home));
+  const fits = (path: string) => Buffer.byteLength(path) <= pathBytesMax;
+  if (fits(resolve(home, socketName))) return use(resolve(home, socketName));
+  const folder = await mkdtemp(join(fits(join(tmpdir(), 'vouchsafe-XXXXXX', 'home', socketName)) ? tmpdir() : '/tmp', 'vouchsafe-'));
+  try {
+    await symlink(resolve(home), join(folder, 'home'));
+    return await use(join(folder, 'home', socketName));
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function pipeOf(home: string): Promise<string> {
+  const path = (await realpath(home)).toLowerCase();
+  return `\\\\.\\pipe\\vouchsafe-${createHash('sha256').update(path).digest('hex')}`;
+}
+
+function socketFailed(home: string, cause: unknown): AppError {
+  const reason = (cause as NodeJS.ErrnoException).code ?? 'unknown';
+  return new AppError(
+    'RUN_SOCKET_FAILED',
+    {
+      what: say`The socket of \`vouchsafe run\` in ${home} cannot be used (${reason}).`,
+      consequence: 'Nothing was changed.',
+      remedy: 'Try again. If this repeats, move the home to a local disk that you may write to.',
+    },
+    { data: { home, reason }, cause },
+  );
+}

@@ -1,0 +1,107 @@
+/**
+ * An encrypted channel between two processes that both know a home's key (docs/formats-files.md, "The socket of a running home").
+ * Each side adds a fresh nonce to the keys of a connection, so a recorded connection is useless later.
+ * Invariant: until the other side has proved that it knows the key, this side reads only a fixed number of bytes and decodes none.
+ */
+import { hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { deserialize, serialize } from 'node:v8';
+import { aeadNonceBytes, aeadTagBytes } from '../../crypto/aead.ts';
+import { nodeAead } from '../system/node-aead.ts';
+
+const greeting = Buffer.from('vouchrun1');
+const secretBytes = 32;
+const lengthBytes = 4;
+/** The largest message that each side accepts. A request holds at most one document, and an answer may list all trades. */
+const messageBytesMax = { server: 32 << 20, client: 1 << 30 };
+const HANDSHAKE_MS = 60_000;
+
+type Side = 'client' | 'server';
+
+export interface Channel {
+  /** Does nothing once the connection has ended. */
+  send(message: unknown): void;
+  /** Passes on each message. Resolves when the connection ends, or when a message is too large or not authentic. */
+  receive(onMessage: (message: unknown) => void): Promise<void>;
+  close(): void;
+}
+
+/** Runs the handshake. Returns `silent` if the other side leaves or stalls, and `stranger` if its proof is wrong. */
+export async function openChannel(socket: Socket, side: Side, homeKey: Uint8Array): Promise<Channel | 'silent' | 'stranger'> {
+  const read = readerOf(socket);
+  const timer = setTimeout(() => socket.destroy(), HANDSHAKE_MS);
+  const agreed = await shakeHands(socket, read, side, homeKey).finally(() => clearTimeout(timer));
+  if (typeof agreed === 'string') {
+    socket.destroy();
+    return agreed;
+  }
+  const [sending, receiving] = [nodeAead.key(agreed.own), nodeAead.key(agreed.other)];
+  let [sent, received] = [0n, 0n];
+  return {
+    send(message) {
+      if (!socket.writable) return;
+      const plaintext = serialize(message);
+      const frame = Buffer.alloc(lengthBytes + plaintext.length + aeadTagBytes);
+      frame.writeUInt32BE(plaintext.length);
+      sending.sealInto(frame.subarray(lengthBytes), nonceOf(sent++), frame.subarray(0, lengthBytes), plaintext);
+      socket.write(frame);
+    },
+    async receive(onMessage) {
+      try {
+        for (;;) {
+          const header = await read(lengthBytes);
+          if (header === null || header.readUInt32BE() > messageBytesMax[side]) return;
+          const sealed = await read(header.readUInt32BE() + aeadTagBytes);
+          if (sealed === null) return;
+          const plaintext = Buffer.alloc(header.readUInt32BE());
+          if (!receiving.openInto(plaintext, nonceOf(received++), header, sealed)) return;
+          onMessage(deserialize(plaintext));
+        }
+      } finally {
+        socket.destroy();
+      }
+    },
+    close: () => void socket.destroy(),
+  };
+}
+
+type Read = (length: number) => Promise<Buffer | null>;
+
+async function shakeHands(socket: Socket, read: Read, side: Side, homeKey: Uint8Array) {
+  const own = Buffer.concat([greeting, randomBytes(secretBytes)]);
+  socket.write(own);
+  const other = await read(own.length);
+  if (other === null) return 'silent';
+  if (!other.subarray(0, greeting.length).equals(greeting)) return 'stranger';
+  const salt = Buffer.concat(side === 'client' ? [own, other] : [other, own]);
+  const otherSide = side === 'client' ? 'server' : 'client';
+  const derive = (of: Side, use: string) => Buffer.from(hkdfSync('sha256', homeKey, salt, `vouchsafe:1:run:${of}:${use}`, secretBytes));
+  socket.write(derive(side, 'proof'));
+  const proof = await read(secretBytes);
+  if (proof === null) return 'silent';
+  return timingSafeEqual(proof, derive(otherSide, 'proof')) ? { own: derive(side, 'key'), other: derive(otherSide, 'key') } : 'stranger';
+}
+
+function nonceOf(count: bigint): Buffer {
+  const nonce = Buffer.alloc(aeadNonceBytes);
+  nonce.writeBigUInt64BE(count, aeadNonceBytes - 8);
+  return nonce;
+}
+
+/** Returns a function that reads exactly `length` bytes, or null if the connection ends or breaks first. */
+function readerOf(socket: Socket): Read {
+  const pieces: AsyncIterator<Buffer> = socket[Symbol.asyncIterator]();
+  let rest: Buffer = Buffer.alloc(0);
+  return async (length) => {
+    const held = [rest];
+    for (let bytes = rest.length; bytes < length; ) {
+      const next = await pieces.next().catch(() => null);
+      if (next === null || next.done) return null;
+      held.push(next.value);
+      bytes += next.value.length;
+    }
+    const all = held.length === 1 ? rest : Buffer.concat(held);
+    rest = all.subarray(length);
+    return all.subarray(0, length);
+  };
+}

@@ -1,0 +1,10 @@
+/** Defines `vouchsafe run`. */
+import { Command } from 'commander';
+
+export function runCommand(): Command {
+  return new Command('run')
+    .description('keep your trades, watched folder and membership going without a window; other commands still work')
+    .requiredOption('--home <folder>', 'your home')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./run-action.ts')).run(options));
+}

@@ -1,0 +1,98 @@
+/** Keeps a member's program going on an open home, and reopens the program when the network has a newer file. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { takeTurns } from '../../../base/in-turn.ts';
+import type { ParticipantConfig } from '../home/participant.ts';
+import { type HomeConfig, openParticipant } from '../home/participant-home.ts';
+import type { Member, MemberHost } from '../member.ts';
+import { type MemberProgram, openProgram } from '../program.ts';
+import { type RestoreReport, restoreHome } from '../restore/restore.ts';
+import { runEnded } from './messages.ts';
+
+/** How long a stop waits for calls that do not react to being cancelled. Every step is safe to repeat after it is cut off. */
+const STOP_MS = 5000;
+
+export interface Restored {
+  readonly report: RestoreReport;
+  readonly hasPseudonyms: boolean;
+}
+
+/** Fetches a home's pseudonyms, datasets and trades from the network. */
+export async function restored(config: ParticipantConfig, signal?: AbortSignal): Promise<Restored> {
+  const { participant, report } = await restoreHome(config, signal ? { signal } : {});
+  await participant.close();
+  return { report, hasPseudonyms: participant.pseudonyms.length > 0 };
+}
+
+export class KeptProgram {
+  readonly #config: HomeConfig;
+  readonly #host: MemberHost;
+  readonly #warnings: Member['warnings'];
+  readonly #onFailure: (error: unknown) => void;
+  /** A call passes this gate to get the program. A reopening holds the gate shut. */
+  readonly #gate = takeTurns();
+  readonly #calls = takeTurns(Number.POSITIVE_INFINITY);
+  #program: MemberProgram | undefined;
+  #isStopping = false;
+
+  /** `onFailure` gets the error if the program cannot be opened. */
+  constructor(config: HomeConfig, host: MemberHost, warnings: Member['warnings'], onFailure: (error: unknown) => void) {
+    this.#config = config;
+    this.#host = host;
+    this.#warnings = warnings;
+    this.#onFailure = onFailure;
+  }
+
+  async use<Result>(work: (program: MemberProgram) => Promise<Result>): Promise<Result> {
+    const { result } = await this.#gate(async () => {
+      const program = this.#program;
+      if (program === undefined || this.#isStopping) throw runEnded();
+      return { result: this.#calls(() => work(program)) };
+    });
+    return result;
+  }
+
+  /** Opens the program, in the place of `old`. Does nothing if `old` is replaced already. */
+  open(old?: MemberProgram): Promise<void> {
+    return this.#gate(async () => (this.#program === old ? this.#reopenAfter(async () => undefined) : undefined));
+  }
+
+  restore(signal: AbortSignal): Promise<Restored> {
+    return this.#gate(() => this.#reopenAfter(() => restored(this.#config, signal)));
+  }
+
+  /** Stops the jobs first, so that they stay on the agenda. `cancelCalls` must then cancel all calls. */
+  async stop(cancelCalls: () => Promise<void>): Promise<void> {
+    this.#isStopping = true;
+    const jobs = this.#program?.member.agenda.close();
+    await cancelCalls();
+    const ended = Promise.all([jobs, this.#calls.idle(), this.#gate.idle()]);
+    await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
+    await this.#close();
+  }
+
+  async #reopenAfter<Result>(work: () => Promise<Result>): Promise<Result> {
+    await this.#calls.idle();
+    await this.#close();
+    try {
+      return await work();
+    } finally {
+      if (!this.#isStopping) await this.#open().catch(this.#onFailure);
+    }
+  }
+
+  async #open(): Promise<void> {
+    const tell: MemberHost['tell'] = (event, value) => {
+      if (event === 'renewed') this.open(program).catch(this.#onFailure);
+      this.#host.tell(event, value);
+    };
+    const program = await openProgram(await openParticipant(this.#config), { ...this.#host, tell }, this.#warnings);
+    this.#program = program;
+    await program.begin();
+  }
+
+  async #close(): Promise<void> {
+    const program = this.#program;
+    this.#program = undefined;
+    await program?.close();
+  }
+}

@@ -1,0 +1,22 @@
+/** Turns the events of a member's program into the log of `vouchsafe run` (docs/running.md, "The log"). */
+import { english } from '../../../base/sentence.ts';
+import type { MemberEvents, MemberHost } from '../member.ts';
+
+export type Log = (event: string, data: object) => void;
+
+export function loggingHost(log: Log, warn: (line: string) => void): MemberHost {
+  /** The last entry of each unfinished task. Progress within a step and repeated failures are not logged. */
+  const logged = new Map<string, string>();
+  const listeners: { readonly [Name in keyof MemberEvents]?: (value: MemberEvents[Name]) => void } = {
+    notice: ({ about, title }) => log('notice', { kind: about.kind, id: about.id, text: english(title) }),
+    renewed: () => log('network-renewed', {}),
+    work: ({ id, kind, subject, state, progress, error }) => {
+      const data = { kind, subject, state, step: progress?.step, error: error?.code, text: error ? english(error.what) : undefined };
+      const text = JSON.stringify(data);
+      if (logged.get(id) !== text) log('job', data);
+      if (state === 'running' || state === 'waiting-for-network') logged.set(id, text);
+      else logged.delete(id);
+    },
+  };
+  return { tell: (event, value) => listeners[event]?.(value), log: warn, translate: english };
+}
