@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { z } from 'zod';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { readNetworkFile } from '../../core/sharing/network-file.ts';
@@ -212,4 +212,41 @@ test("a relative path is resolved from the current folder of the user's shell", 
     });
     expect(await text(child.stdout)).toContain('column 2 "value"');
   }
+});
+
+describe('`vouchsafe run`', () => {
+  async function running() {
+    const service = begin(['run', '--home', home], { passphrase });
+    onTestFinished(() => service.end('SIGKILL'));
+    await service.says('ready: ');
+    return service;
+  }
+
+  test('serves the commands of its home, refuses a wrong passphrase and a second `run`, and stops cleanly', async () => {
+    const phrase = await does(['identity', 'phrase', '--home', home]);
+    const alone = await run(['identity', 'apply', '--home', home, '--name', 'Ada']);
+    const service = await running();
+    const [served, wrong, second] = await Promise.all([
+      run(['identity', 'apply', '--home', home, '--name', 'Ada']),
+      run(['identity', 'phrase', '--home', home], { passphrase: 'another passphrase' }),
+      run(['run', '--home', home]),
+    ]);
+    expect(served).toEqual(alone);
+    expect(served).toMatchObject({ code: 1, errors: expect.stringContaining('SERVICE_UNREACHABLE') });
+    expect(wrong).toMatchObject({ code: 1, output: '', errors: expect.stringContaining('SEALED_WRONG_PASSPHRASE') });
+    expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(`HOME_IN_USE\n  Process ${service.pid} `) });
+    expect(await does(['identity', 'phrase', '--home', home])).toBe(phrase);
+    await service.end('SIGTERM');
+    expect(service.exitCode()).toBe(0);
+    expect(service.said()).not.toContain(phrase.slice(0, 20));
+    expect(readdirSync(home)).not.toContain('run.sock');
+  });
+
+  test('leaves a socket after kill -9 that hinders neither a command nor the next `run`', async () => {
+    await (await running()).end('SIGKILL');
+    expect(readdirSync(home)).toContain('run.sock');
+    await does(['dataset', 'list', '--home', home]);
+    await running();
+    await does(['dataset', 'list', '--home', home]);
+  });
 });
