@@ -8,6 +8,7 @@
 import { z } from 'zod';
 import { authoritiesMax, networkNameMax, proxiesMax } from '../core/base/limits.ts';
 import { readingAnswers } from '../core/dataset/import/answers.ts';
+import { datasetView } from '../core/operations/datasets.ts';
 import { ceremonyView } from '../core/operations/network.ts';
 import { dryRunView, requirementWordsView } from '../core/operations/requests.ts';
 import {
@@ -104,6 +105,7 @@ function withoutPath<Name extends OperationName, Request extends z.ZodType>(
 }
 
 const name = shortName;
+const datasetName = line(200).trim().min(1);
 const token = localId;
 /**
  * Further files to import. The import joins these files with the first file into one table.
@@ -224,6 +226,7 @@ export const contract = {
   // The active profile
   ...ofMember(
     'dataset.list',
+    'dataset.summary',
     'dataset.get',
     'dataset.copyWithUnits',
     'preset.list',
@@ -286,10 +289,19 @@ export const contract = {
     'ceremony.contribute',
   ),
   // The main process adds the path to these calls. The path comes from a dialog, or from the token of a file that the user chose.
-  'dataset.import': withoutPath(
-    'dataset.import',
-    operations['dataset.import'].request.omit({ path: true, morePaths: true }).extend({ file: token, more: moreFiles }),
-  ),
+  'dataset.import': {
+    ...withoutPath(
+      'dataset.import',
+      operations['dataset.import'].request.pick({ columns: true, answers: true, pseudonymIndex: true }).extend({
+        file: token,
+        more: moreFiles,
+        name: datasetName,
+        savePreset: operations['dataset.import'].request.shape.savePreset.unwrap().extend({ name: datasetName }).optional(),
+      }),
+    ),
+    // The window has inspected the files before, so the report is dropped.
+    response: z.object(datasetView.shape),
+  },
   'watch.begin': withoutPath('watch.begin', operations['watch.begin'].request.omit({ path: true })),
   'received.save': withoutPath('received.save', operations['received.save'].request.omit({ path: true })),
   'received.export': withoutPath('received.export', operations['received.export'].request.omit({ path: true })),

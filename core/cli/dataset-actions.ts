@@ -1,77 +1,123 @@
-/** Implements `vouchsafe dataset ...`. */
-import type { Inputs } from '../adapters/import/input-file.ts';
-import { inspectTable } from '../adapters/import/inspect.ts';
-import { withAnswer, withExpectedUnits } from '../dataset/import/answers.ts';
-import { confirmUnits, removeDataset } from '../services/member/datasets/datasets.ts';
-import { argumentInvalid, id32 } from './arguments.ts';
-import { withFiles } from './input-files.ts';
-import { addResult, print, printFields } from './output.ts';
-import { findPreset, presetHint } from './preset-actions.ts';
-import { type AnswerOptions, answersIn, readingLines, readingView } from './reading-answers.ts';
-import type { TableOptions } from './table-actions.ts';
-import { trading } from './trade-words.ts';
-import { type HomeOptions, withDocuments, withParticipant } from './unlock.ts';
+/** Implements the commands that act on one dataset: `vouchsafe dataset show|publish|pause|copy|confirm-units|remove`. */
 
-const version2 = () => import('./table-actions.ts');
+import type { Hex } from '../base/bytes.ts';
+import { english } from '../base/sentence.ts';
+import { unitForPeople } from '../dataset/units/for-people.ts';
+import type { DatasetView } from '../operations/datasets.ts';
+import { errorOf } from '../services/hosting/link.ts';
+import type { Call } from '../services/member/program.ts';
+import type { Progress } from '../services/member/progress.ts';
+import { id32 } from './arguments.ts';
+import { errorView, isoTime } from './json-views.ts';
+import { warnOfMisreadUnits } from './misread-words.ts';
+import { addResult, formatSeconds, print, printFields, tell } from './output.ts';
+import { tellProgress } from './progress.ts';
+import { command } from './turns.ts';
+import { type HomeOptions, withMember } from './unlock.ts';
 
-interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
-  readonly home?: string;
-  readonly preset?: string;
+/** Shows what a dataset holds, and how far it is published. */
+export async function show(text: string, options: HomeOptions): Promise<void> {
+  const dataset = await withMember(options, (call) => call('dataset.get', { datasetId: id32(text, 'dataset') }));
+  const { datasetId, name, state, publishing, owner, rows, offers, datasetRoot, recordedInBlock: block } = dataset;
+  const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
+  const seconds = Math.floor(dataset.createdAtMs / 1000);
+  const obstacle = dataset.obstacle && errorOf(dataset.obstacle);
+  const warnings = dataset.misreadUnits.map(english);
+  addResult({ datasetId, name, state, publishing, owner, importedAt: isoTime(seconds), file, rows, columns: columnsOf(dataset) });
+  addResult({ block, datasetRoot, offers, warnings, obstacle: obstacle && errorView(obstacle) });
+  printFields({
+    ...{ dataset: datasetId, name, state, owner, imported: formatSeconds(BigInt(seconds)) },
+    ...(file.name === '' ? {} : { file: `${file.name}, ${file.bytes} bytes`, rows }),
+    ...(block === null ? {} : { recorded: `in block ${block}` }),
+    offers,
+  });
+  printColumns(dataset);
+  print(...warnings.map((warning) => `! ${warning}`));
+  if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
+  if (state === 'ready') return;
+  const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
+  print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
-/** Shows the contents of a file. If several files are given, they are read together as one table. */
-export async function inspect(paths: readonly string[], options: InspectOptions): Promise<void> {
-  await withFiles(paths, (files, signal) => inspectFiles(files, options, signal));
+function columnsOf({ columns }: DatasetView) {
+  return columns.map(({ name, type, unit }) => ({ title: name, kind: type, unit }));
 }
 
-async function inspectFiles(files: Inputs, options: InspectOptions, signal: AbortSignal): Promise<void> {
-  const { home, preset } = options;
-  if (home === undefined && preset !== undefined) throw argumentInvalid('--preset needs --home, because presets are stored there');
-  const { chosen, suggested } =
-    home === undefined
-      ? {}
-      : await withDocuments({ ...options, home }, (documents) => findPreset(documents, files, preset, answersIn(options)));
-  const answers = withExpectedUnits(withAnswer(chosen?.answers ?? {}, answersIn(options)), Object.entries(chosen?.units ?? {}));
-  const reading = await inspectTable(files, { signal }, answers);
-  const { rows, columns, time, series } = reading;
-  const known = home === undefined ? {} : { preset: suggested ?? null };
-  addResult({ rows, columns, time, series, ...readingView(reading), ...known });
-  printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
-  for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
-    print(
-      `column ${place + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
-    );
-  for (const { name, rows: count } of series) print(`series "${name}": ${count} rows`);
-  for (const line of readingLines(reading)) print(line);
-  if (suggested !== undefined) print(presetHint(suggested));
+function printColumns({ columns }: DatasetView): void {
+  for (const [place, { name, type, unit }] of columns.entries())
+    print(`column ${place + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
 }
 
-/** Imports one or more files into a single dataset. */
-export async function importFile(paths: readonly string[], options: TableOptions): Promise<void> {
-  await withParticipant(options, (participant) =>
-    withFiles(paths, async (files, signal) => (await version2()).importFiles(participant, files, options, signal)),
-  );
+/** Returns the dataset's id for new trades, and warns of doubtful units. A version 1 dataset is imported again, and gets a new id. */
+export async function currentId(call: Call, text: string, home: string): Promise<Hex> {
+  const asked = id32(text, 'dataset');
+  const dataset = await call('dataset.current', { datasetId: asked });
+  warnOfMisreadUnits(home, dataset);
+  if (dataset.datasetId !== asked) tell(`dataset ${dataset.datasetId}`, 'This is the same data, imported again for version 2.');
+  return dataset.datasetId as Hex;
 }
+
+const proverWords = {
+  webassembly: 'The fast prover made the proofs.',
+  snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
+} as const;
 
 /** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
-export async function publish(datasetId: string, options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await version2()).publish(participant, datasetId, options.home));
+export async function publish(text: string, options: HomeOptions): Promise<void> {
+  const { engine } = await withMember(options, async (call) =>
+    call('dataset.publish', { datasetId: await currentId(call, text, options.home) }, { onProgress: tellPublishing }),
+  );
+  if (engine !== undefined) print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
+  print(`To list the open requests, run: ${command('requirement open', options.home)}`);
+}
+
+interface Recorded {
+  readonly datasetId: string;
+  readonly block: number | null;
+  readonly datasetRoot: string;
+}
+
+/** Reports the record as soon as it exists, because the proofs that follow take long and may fail. */
+function tellPublishing(progress: Progress): void {
+  tellProgress(progress);
+  const { recorded } = (progress.note ?? {}) as { readonly recorded?: Recorded };
+  if (recorded === undefined) return;
+  const { datasetId, block, datasetRoot } = recorded;
+  addResult({ datasetId, state: 'ready', block, datasetRoot });
+  const place = block === null ? '' : ` in block ${block}`;
+  print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${place}; dataset root ${datasetRoot}`);
+}
+
+/** Stops the publishing of a dataset after its current step. */
+export async function pause(text: string, options: HomeOptions): Promise<void> {
+  const { datasetId, state } = await withMember(options, (call) => call('dataset.pause', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId, state });
+  print(`No further step is taken for this dataset. Its state is: ${state}.`);
+  print(`To take the steps that are left, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** Copies a dataset. The copy has the units of a request where the dataset has none. */
+export async function copy(text: string, options: HomeOptions & { readonly for: string }): Promise<void> {
+  const dataset = await withMember(options, (call) =>
+    call('dataset.copyWithUnits', { datasetId: id32(text, 'dataset'), requestId: id32(options.for, 'request') }),
+  );
+  const { datasetId, name, rows } = dataset;
+  addResult({ datasetId, name, rows, columns: columnsOf(dataset) });
+  print(`dataset ${datasetId}`);
+  printColumns(dataset);
+  print(`The copy is named "${name}". Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
 }
 
 /** Ends the warnings about a dataset's units. */
-export async function confirm(datasetId: string, options: HomeOptions): Promise<void> {
-  await withParticipant(options, async (participant) => {
-    await confirmUnits(participant, id32(datasetId, 'dataset'));
-    addResult({ datasetId: id32(datasetId, 'dataset'), confirmed: true });
-    print('The recorded units count as right. The dataset is unchanged.');
-  });
+export async function confirm(text: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId: id32(text, 'dataset'), confirmed: true });
+  print('The recorded units count as right. The dataset is unchanged.');
 }
 
 /** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
-export async function remove(datasetId: string, options: HomeOptions): Promise<void> {
-  await withParticipant(options, async (participant) => {
-    await removeDataset(participant, id32(datasetId, 'dataset'));
-    addResult({ datasetId: id32(datasetId, 'dataset'), removed: true });
-    print('The dataset was removed from this home.');
-  });
+export async function remove(text: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('dataset.remove', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId: id32(text, 'dataset'), removed: true });
+  print('The dataset was removed from this home.');
 }

@@ -4,6 +4,8 @@ import { Command } from 'commander';
 import { homeCommand } from './home-command.ts';
 
 const datasetActions = () => import('./dataset-actions.ts');
+const importActions = () => import('./import-actions.ts');
+const watchActions = () => import('./watch-actions.ts');
 
 /** Adds the options that control how a file is parsed. */
 function readAs(command: Command): Command {
@@ -40,7 +42,7 @@ export function datasetCommand(): Command {
     .option('--home <folder>', 'your home, to find a preset for the file')
     .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
     .option('--preset <name>', 'read the file with the settings of this preset')
-    .action(async (files, options) => (await datasetActions()).inspect(files, options));
+    .action(async (files, options) => (await importActions()).inspect(files, options));
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--columns <names...>', 'import only these columns and the time column')
@@ -52,10 +54,17 @@ export function datasetCommand(): Command {
     .option('--keyword <words...>', 'has no effect')
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
-    .action(async (files, options) => (await datasetActions()).importFile(files, options));
+    .action(async (files, options) => (await importActions()).importFiles(files, options));
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
+  homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
+  homeCommand(dataset, 'copy', 'copy a dataset, and give its columns without a unit the units of a request')
+    .argument('<dataset>', 'id of the dataset')
+    .requiredOption('--for <requirement>', 'id of the request')
+    .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
   homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
@@ -64,6 +73,20 @@ export function datasetCommand(): Command {
     .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
   homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
     (await import('./dataset-list-action.ts')).listDatasets(options),
+  );
+  homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));
+  const watch = dataset.command('watch').description('a folder whose new files "vouchsafe run" imports and publishes');
+  homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
+    .argument('<folder>', 'the folder to watch')
+    .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (at first: 60)')
+    .action(async (folder, options) => (await watchActions()).start(folder, options));
+  homeCommand(watch, 'show', 'show the folder and what became of its files').action(async (options) =>
+    (await watchActions()).show(options),
+  );
+  homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(async (options) =>
+    (await watchActions()).stop(options),
   );
   const preset = dataset.command('preset').description('saved import choices for files with the same header');
   homeCommand(preset, 'list', 'list your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));

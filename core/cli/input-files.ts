@@ -14,6 +14,8 @@ import { cancelled } from '../dataset/import/refusals.ts';
 import { stopSignals } from './service-processes.ts';
 
 const STANDARD_INPUT = '-';
+/** Such a path names another file in every process, and `vouchsafe run` may be the process that imports it. */
+const OWN_DESCRIPTOR = /^\/(dev\/stdin$|dev\/fd\/|proc\/self\/)/;
 /** How long the process waits to be terminated after it has sent a signal to itself. */
 const SIGNAL_MS = 1000;
 
@@ -53,7 +55,7 @@ export async function withFiles<Result>(
 async function throughPipe(path: string, place: string, signal: AbortSignal): Promise<string | InputFile> {
   if (path !== STANDARD_INPUT) {
     const found = await stat(path).catch(() => null); // a missing file is reported when it is read
-    if (found === null || found.isFile() || found.isDirectory()) return path;
+    if (found === null || found.isDirectory() || (found.isFile() && !OWN_DESCRIPTOR.test(path))) return path;
   }
   const key = randomBytes(32);
   const file = await KeyedFile.create(place, key);

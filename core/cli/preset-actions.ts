@@ -4,15 +4,15 @@ import type { Inputs } from '../adapters/import/input-file.ts';
 import { readHeader } from '../adapters/import/inspect.ts';
 import type { ReadingAnswers } from '../dataset/import/answers.ts';
 import { type Preset, presetFor } from '../dataset/import/preset.ts';
-import { importPresets, presetNamed, removePreset } from '../services/member/datasets/import-presets.ts';
-import type { Documents } from '../sharing/documents.ts';
+import { presetNamed } from '../services/member/datasets/import-presets.ts';
 import { addEntries, addResult, print } from './output.ts';
+import { withStored } from './stored-answers.ts';
 import { command, shellWord } from './turns.ts';
-import { type HomeOptions, withDocuments } from './unlock.ts';
+import type { HomeOptions } from './unlock.ts';
 
 /** Lists the presets that are stored in this home. A preset is a saved set of import settings. */
 export async function listPresets(options: HomeOptions): Promise<void> {
-  const all = await withDocuments(options, importPresets);
+  const all = await withStored(options, (answers) => answers['preset.list']());
   addEntries(all.map(({ name, header, units, columns }) => ({ name, header, units, columns })));
   if (all.length === 0) print(`No preset yet. Save one with: ${command('dataset import FILE --save-preset NAME', options.home)}`);
   for (const { name, header } of all) print(`${name}  for files with the columns ${header.join(', ').slice(0, 100)}`);
@@ -20,20 +20,19 @@ export async function listPresets(options: HomeOptions): Promise<void> {
 
 /** Removes a preset. */
 export async function removeNamed(name: string, options: HomeOptions): Promise<void> {
-  await withDocuments(options, (documents) => removePreset(documents, name));
+  await withStored(options, (answers) => answers['preset.remove']({ name }));
   addResult({ name, removed: true });
   print('The preset was removed. Datasets that were imported with it stay.');
 }
 
 /** Looks up a preset by its name (`named`). If no name is given, suggests a preset that matches the column names in `files`. */
 export async function findPreset(
-  documents: Documents,
+  all: readonly Preset[],
   files: Inputs,
   named: string | undefined,
   answers: ReadingAnswers,
 ): Promise<{ readonly chosen?: Preset; readonly suggested?: string }> {
-  if (named !== undefined) return { chosen: await presetNamed(documents, named) };
-  const all = await importPresets(documents);
+  if (named !== undefined) return { chosen: presetNamed(all, named) };
   const found = all.length === 0 ? undefined : presetFor(all, await readHeader(files, answers));
   return found === undefined ? {} : { suggested: found.name };
 }

@@ -1,11 +1,13 @@
 /** A member's operations on datasets, import presets and the watched folder. */
 
 import { z } from 'zod';
+import { visibleText } from '../base/visible-text.ts';
 import { readingAnswers } from '../dataset/import/answers.ts';
-import { COLUMNS_MAX } from '../dataset/table/constants.ts';
+import { passingErrors } from '../sharing/service-ports.ts';
 import { SCALE_MAX } from '../version-1/constants.ts';
 import { action, query, task } from './operation.ts';
-import { address, datasetRef, done, errorView, id32, line, morePaths, nothing, path, said } from './shapes.ts';
+import { pageView, searchRequest } from './page.ts';
+import { address, datasetRef, done, errorView, id32, line, nothing, path, proofEngine, said } from './shapes.ts';
 
 /** The maximum lengths of a column's title and unit. */
 export const titleLengthMax = 300;
@@ -20,15 +22,19 @@ export const columnView = z.strictObject({
   scale: z.int().min(0).max(SCALE_MAX),
 });
 export type ColumnView = z.infer<typeof columnView>;
+/** A text from a file, of any length. A window gets it shortened, like the titles of the file that it compares the text with. */
+const shortened = (lengthMax: number) =>
+  z.string().overwrite((text) => visibleText(text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`));
 /** Saved import settings. They apply to files whose column names match `header` (core/dataset/import/preset.ts). */
 export const presetView = z.strictObject({
-  name: line(200).trim().min(1),
-  header: z.array(line(titleLengthMax)).readonly(),
+  name: line(200),
+  header: z.array(shortened(titleLengthMax)).readonly(),
   answers: readingAnswers,
-  units: z.record(z.string(), line(unitLengthMax)).readonly(),
-  columns: z.array(line(titleLengthMax)).readonly().nullable(),
+  units: z.record(z.string(), shortened(unitLengthMax)).readonly(),
+  columns: z.array(shortened(titleLengthMax)).readonly().nullable(),
   accepted: z.array(z.string()).readonly().exactOptional(),
 });
+export const quietSecondsMax = 604_800;
 /** The watched folder, whose new files are imported automatically as datasets (core/services/member/datasets/watched-folder.ts). */
 export const watchedFolderView = z.strictObject({
   /** A file is imported once it has not changed for `quietSeconds`. */
@@ -76,33 +82,84 @@ export const datasetView = z.strictObject({
 });
 export type DatasetView = z.infer<typeof datasetView>;
 
-export const datasetOperations = {
-  'dataset.list': query(nothing, z.array(datasetView)),
-  'dataset.get': query(datasetRef, datasetView),
-  'dataset.import': task(
-    z.strictObject({
-      path,
-      morePaths,
-      name: line(200).trim().min(1),
-      /** The columns to import, or null for all. Each number is an index into the columns that `file.inspect` returned. */
-      columns: z.array(z.int().min(0)).min(1).max(COLUMNS_MAX).nullable(),
-      answers: readingAnswers.exactOptional(),
-      /** The import settings to save for later files, if this import succeeds. */
-      preset: presetView.exactOptional(),
-      pseudonymIndex: z.int().min(0),
-    }),
-    datasetView,
+/**
+ * Returns whether the program continues to record the dataset without any action by the user.
+ * The result is also true while the program waits to retry after a temporary error, such as a network outage.
+ */
+export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publishing' | 'obstacle'>): boolean {
+  return publishing && (obstacle === null || passingErrors.includes(obstacle.code));
+}
+
+/** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
+const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
+  misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
+});
+export type StoredDataset = z.infer<typeof storedDataset>;
+
+/** The path of a file, or a temporary copy of piped data with the key that decrypts it. */
+const input = z.union([path, z.strictObject({ path, key: z.templateLiteral(['0x', z.string()]).nullable(), name: z.string() })]);
+const importRequest = z.strictObject({
+  path: input,
+  /** Further files, which are joined with the first file into one table. */
+  morePaths: z.array(input).exactOptional(),
+  /** The default is the name of the first file. */
+  name: z.string().min(1).optional(),
+  /** The columns to import, by their places in the result of an inspection or by their names. Null means all. */
+  columns: z.union([z.array(z.int().min(0)).min(1), z.array(z.string()).readonly()]).nullable(),
+  answers: readingAnswers.exactOptional(),
+  /** Units by column name. They apply where neither the file nor `answers` gives a unit. */
+  units: z.record(z.string(), z.string()).optional(),
+  /** The request whose units apply in the same way. */
+  requestId: id32.optional(),
+  /** Saves the settings for later files. `accepted` lists the doubts that the owner has seen. The default is the doubts of this import. */
+  savePreset: z.strictObject({ name: z.string().min(1).max(200), accepted: z.array(z.string()).exactOptional() }).optional(),
+  pseudonymIndex: z.int().min(0),
+});
+export type ImportRequest = z.infer<typeof importRequest>;
+/** How the files were read, and which columns they gave. */
+const importReport = z.strictObject({
+  decisions: z.array(said).readonly(),
+  questions: z
+    .array(z.strictObject({ about: said, choices: z.array(said).readonly(), suggested: said, answers: z.array(readingAnswers).readonly() }))
+    .readonly(),
+  losses: z.array(said).readonly(),
+  columns: z.array(
+    z.strictObject({ title: z.string(), kind: columnView.shape.type, unit: z.string(), decimals: z.int(), rounded: z.boolean() }),
   ),
+});
+
+export const datasetOperations = {
+  /** Newest first. The search covers a dataset's name, the name of its file and the titles of its columns. */
+  'dataset.list': query(searchRequest, pageView(datasetView)),
+  /** All datasets, in the order of their ids. This query needs neither the network nor the agenda. */
+  'dataset.stored': query(nothing, z.array(storedDataset)),
+  /** `stopped` lists the datasets that cannot be recorded until the user acts. */
+  'dataset.summary': query(
+    nothing,
+    z.strictObject({
+      total: z.int(),
+      hasReady: z.boolean(),
+      newestId: id32.nullable(),
+      stopped: z.array(datasetView.pick({ datasetId: true, name: true })),
+    }),
+  ),
+  'dataset.get': query(datasetRef, datasetView),
+  /** Returns the dataset that stands for this one in new trades. A dataset of version 1 is first imported again, with a new id. */
+  'dataset.current': action(datasetRef, storedDataset),
+  'dataset.import': task(importRequest, datasetView.extend({ report: importReport })),
   /** Makes a copy of the dataset. In the copy, a column that had no unit gets the unit that the request asks for. */
   'dataset.copyWithUnits': task(datasetRef.extend({ requestId: id32 }), datasetView, false),
   'preset.list': query(nothing, z.array(presetView)),
-  'preset.remove': action(z.strictObject({ name: line(200) }), done),
+  'preset.remove': action(z.strictObject({ name: z.string() }), done),
   'watch.get': query(nothing, watchedFolderView),
   'watch.begin': action(z.strictObject({ path }), watchedFolderView),
-  'watch.change': action(z.strictObject({ quietSeconds: z.int().min(1).max(604_800) }), watchedFolderView),
+  'watch.change': action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
   'watch.end': action(nothing, watchedFolderView),
-  /** Encrypts, uploads and records the dataset, then fetches its key. While the app is offline, the remaining steps wait in the outbox. */
-  'dataset.publish': task(datasetRef, datasetView),
+  /**
+   * Encrypts, uploads and records the dataset, fetches its key and proves its readings. While the app is offline, the remaining steps wait.
+   * Only a command is told which prover made the proofs.
+   */
+  'dataset.publish': task(datasetRef, datasetView.extend({ engine: proofEngine.exactOptional() })),
   'dataset.pause': action(datasetRef, datasetView),
   /** Says that the recorded units are right, although the imported file disagrees. */
   'dataset.confirm-units': action(datasetRef, done),

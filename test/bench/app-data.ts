@@ -128,7 +128,7 @@ try {
   await window.getByRole('tab', { name: 'Rows' }).click();
   const table = window.getByRole('grid', { name: 'Rows of the dataset' });
   await table.getByText('all is well', { exact: false }).first().waitFor();
-  const { datasetId } = (await ask(window, 'dataset.list', {})).find((each) => each.rows === rows) ?? { datasetId: '' };
+  const { datasetId } = (await ask(window, 'dataset.list', {})).items.find((each) => each.rows === rows) ?? { datasetId: '' };
   if (datasetId === '') throw new Error('the imported dataset is not in the list');
   const wheel = async () => {
     await table.hover();

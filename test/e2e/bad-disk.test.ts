@@ -54,7 +54,7 @@ describe('a full disk', () => {
     const sample = await trySample(window);
     await window.reload();
     await ask(window, 'profile.switch', { profileId: sample.owner });
-    expect((await ask(window, 'dataset.list', {})).length).toBe(1);
+    expect((await ask(window, 'dataset.list', {})).total).toBe(1);
   });
 
   test('an import shows an error and leaves no files behind, and succeeds once there is space', async () => {
@@ -79,7 +79,7 @@ describe('a full disk', () => {
     await until(
       'the import',
       () => ask(window, 'dataset.list', {}),
-      (all) => all.length === before.length + 1,
+      (all) => all.total === before.total + 1,
     );
     expect(list(datasets).length).toBe(folders.length + 1);
   });

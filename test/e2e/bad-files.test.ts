@@ -61,7 +61,7 @@ async function goesOn(datasets: number): Promise<void> {
   await drop(window, dropData, file('good.csv', 'time,level\n2026-01-01 00:00:00,1.5\n2026-01-01 00:05:00,1.6\n'));
   await window.getByRole('heading', { name: /good\.csv/ }).waitFor();
   await window.getByRole('button', { name: 'Import 2 rows' }).waitFor();
-  expect((await ask(window, 'dataset.list', {})).length).toBe(datasets);
+  expect((await ask(window, 'dataset.list', {})).total).toBe(datasets);
 }
 
 describe('invalid data files', () => {
@@ -83,7 +83,7 @@ describe('invalid data files', () => {
     ['a quote that is never closed', () => file('quote.csv', 'a,b\n1,2\n"3,4\n5,6\n'), 'DATASET_CSV_MALFORMED', /quote/],
   ])('refuses %s', async (_, make, code, words) => {
     const { window } = running;
-    const before = (await ask(window, 'dataset.list', {})).length;
+    const before = (await ask(window, 'dataset.list', {})).total;
     await openImport();
     await drop(window, dropData, make());
     expect(await alertOf(window, code)).toMatch(words);
@@ -93,7 +93,7 @@ describe('invalid data files', () => {
 
   test('refuses a file that loses a column between the preview and the import', async () => {
     const { window } = running;
-    const before = (await ask(window, 'dataset.list', {})).length;
+    const before = (await ask(window, 'dataset.list', {})).total;
     await openImport();
     const path = file('changing.csv', 'a,b\n1,2\n3,4\n');
     await drop(window, dropData, path);

@@ -33,7 +33,7 @@ beforeAll(async () => {
   const { app, window } = running;
   const { owner } = await trySample(window);
   await ask(window, 'profile.switch', { profileId: owner });
-  datasets = (await ask(window, 'dataset.list', {})).map(({ datasetId }) => datasetId);
+  datasets = (await ask(window, 'dataset.list', {})).items.map(({ datasetId }) => datasetId);
   await saveTo(app, backup);
   const saved = ask(window, 'backup.save', {});
   await givePassphrase(app, passphrase);
@@ -100,9 +100,9 @@ test('after a keychain reset, the app keeps the unreadable key, and a backup res
   const found = await until(
     'the datasets',
     () => ask(window, 'dataset.list', {}),
-    (list) => list.length === datasets.length,
+    (list) => list.total === datasets.length,
   );
-  expect(found.map(({ datasetId }) => datasetId)).toEqual(datasets);
+  expect(found.items.map(({ datasetId }) => datasetId)).toEqual(datasets);
   await picture(app, 'keychain-restored');
   await running.close();
 

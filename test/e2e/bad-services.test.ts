@@ -167,7 +167,7 @@ describe('damaged files', () => {
     expect((await ask(window, 'network.status', {})).chainId).toBeGreaterThan(0);
     heal();
     await ask(window, 'profile.switch', { profileId: sample.owner });
-    expect((await ask(window, 'dataset.list', {})).length).toBeGreaterThan(0);
+    expect((await ask(window, 'dataset.list', {})).total).toBeGreaterThan(0);
   });
 
   test('a damaged installation file is renamed, and the app starts empty', async () => {

@@ -100,7 +100,7 @@ test('the import asks about a doubtful unit and an outlier, and states what it r
   await loss.waitFor({ state: 'detached' });
   await window.getByRole('button', { name: 'Import 40 rows' }).click();
   await window.getByText(/is imported: 40 rows/).waitFor();
-  const [dataset] = await ask(window, 'dataset.list', {});
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
   expect(dataset).toMatchObject({ misreadUnits: [], columns: [{}, { unit: 'kW.h', scale: 2 }, { unit: 'hm3' }, { unit: 'bar' }] });
 });
 
@@ -144,7 +144,7 @@ test('the import uses the sheet, cell range, time column, sensor column and colu
   await picture(running.app, 'import-kinds');
   await start.click();
   await window.getByRole('heading', { name: 'plant', exact: true }).waitFor();
-  const [dataset] = await ask(window, 'dataset.list', {});
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
   expect(dataset).toMatchObject({ rows: 1, columns: [{ type: 'time' }, { name: 'north', unit: 'm3/h' }, { name: 'south', type: 'text' }] });
   await openImport();
   await drop(window, dropData, path);
@@ -173,7 +173,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await window.getByRole('button', { name: 'Import 2 rows' }).click();
   await window.getByRole('heading', { name: 'Import tank 11.csv' }).waitFor();
   await window.getByRole('button', { name: 'Other files' }).click();
-  const [{ datasetId = '', columns = [] } = {}] = await ask(window, 'dataset.list', {});
+  const [{ datasetId = '', columns = [] } = {}] = (await ask(window, 'dataset.list', {})).items;
   expect(columns).toMatchObject([{ type: 'time' }, { name: 'level', unit: 'm' }]);
   const { rows: imported } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 1 });
   expect(imported[0]?.[0]).toContain('2026-04-03');
@@ -199,7 +199,7 @@ test('files with the same columns become one dataset', async () => {
   expect(await lookAt(running, 'import-together')).toEqual([]);
   await window.getByRole('button', { name: 'Import 4 rows' }).click();
   await window.getByRole('heading', { name: 'day 1' }).waitFor();
-  const [dataset] = await ask(window, 'dataset.list', {});
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
   expect(dataset).toMatchObject({ rows: 4, fileName: 'day 1 (2 files).zip' });
   await openImport();
   await drop(window, dropData, days[0] as string, pumpFile('other.csv'));
@@ -216,8 +216,8 @@ test('new files in a watched folder are imported and recorded, but only while th
     writeFileSync(join(watched, name), text);
   write('january.csv');
   const { token } = await chooseFile(app, window, 'data', join(watched, 'january.csv'));
-  const preset = { name: 'Pressure', header: ['time', 'pressure'], answers: {}, units: { pressure: 'bar' }, columns: null };
-  await ask(window, 'dataset.import', { file: token, name: 'January', columns: null, pseudonymIndex: 0, preset });
+  const settings = { columns: null, answers: { units: { pressure: { unit: 'bar' } } }, savePreset: { name: 'Pressure' } };
+  await ask(window, 'dataset.import', { file: token, name: 'January', pseudonymIndex: 0, ...settings });
 
   await window.evaluate(() => {
     location.hash = '#/datasets/watched';
@@ -246,7 +246,7 @@ test('new files in a watched folder are imported and recorded, but only while th
   await until(
     'the records of both files',
     () => ask(window, 'dataset.list', {}),
-    (all) => ['february', 'march'].every((name) => all.some((dataset) => dataset.name === name && dataset.state === 'ready')),
+    (all) => ['february', 'march'].every((name) => all.items.some((dataset) => dataset.name === name && dataset.state === 'ready')),
     300_000,
   );
 
@@ -299,7 +299,7 @@ test('ten million rows are read in bounded memory, while the window stays respon
 
 test('a long preview and a long import can be cancelled, and leave nothing behind', async () => {
   const { window } = running;
-  const before = (await ask(window, 'dataset.list', {})).length;
+  const before = (await ask(window, 'dataset.list', {})).total;
   const path = await rows('cancelled.csv', 3_000_000, 'reading\n', (row) => `${row % 1000}\n`);
   const cancel = window.getByRole('button', { name: 'Cancel', exact: true });
   await openImport();
@@ -311,7 +311,7 @@ test('a long preview and a long import can be cancelled, and leave nothing behin
   await window.getByRole('progressbar', { name: /Importing cancelled/ }).waitFor();
   await cancel.click();
   expect(await alertOf(window, 'CANCELLED')).toMatch(/cancelled/);
-  expect(await ask(window, 'dataset.list', {})).toHaveLength(before);
+  expect((await ask(window, 'dataset.list', {})).items).toHaveLength(before);
   const left = readdirSync(join(running.userData, 'profiles'), { recursive: true }).filter((entry) => String(entry).includes('.import'));
   expect(left).toEqual([]);
   await openImport();

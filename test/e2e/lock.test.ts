@@ -288,6 +288,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'file.readValidator': { file },
   'file.inspect': { file },
   'dataset.list': {},
+  'dataset.summary': {},
   'dataset.get': { datasetId: id },
   'dataset.copyWithUnits': { datasetId: id, requestId: id },
   'dataset.import': { file, name: 'x', columns: null, pseudonymIndex: 0 },

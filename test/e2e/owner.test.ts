@@ -188,7 +188,7 @@ test('the paid offer links to its buyer, and the price can be paid out', async (
 });
 
 test('one click copies a dataset and adds the missing unit, and a buyer receives the copy', async () => {
-  const source = (await ask(window, 'dataset.list', {})).find(({ name }) => name.startsWith('Machine'));
+  const source = (await ask(window, 'dataset.list', {})).items.find(({ name }) => name.startsWith('Machine'));
   await ask(window, 'terms.attach', { datasetId: source?.datasetId ?? '', text: 'For your own use.' });
   await hands.become('Carl');
   await publish('Heat for us alone', 'value', '[degF]', '110', { price: String(10n ** 18n), exclusiveDays: 30 });
@@ -202,7 +202,7 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   await hands.press('Encrypt & record');
   await hands.button('Offer').click({ timeout: PATIENCE_MS });
   await window.getByText('The buyer decides. You need not be online.').waitFor({ timeout: PATIENCE_MS });
-  const [copy, ...others] = await ask(window, 'dataset.list', {});
+  const [copy, ...others] = (await ask(window, 'dataset.list', {})).items;
   expect(others).toContainEqual(source);
   expect(copy?.name).toBe(`${source?.name} (°F)`);
   const offerId = (await ask(window, 'offer.list', {})).find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';

@@ -94,7 +94,7 @@ describe('backup and restore', () => {
     // Calls that arrive during the backup must still be answered.
     const rows = ask(window, 'dataset.list', {});
     await window.getByText('The backup is saved and verified', { exact: false }).waitFor({ timeout: PATIENCE_MS });
-    expect(await rows).toMatchObject([{ datasetId, name }]);
+    expect((await rows).items).toMatchObject([{ datasetId, name }]);
     const bytes = readFileSync(backup);
     for (const secret of [phrase, phrase.split(' ').slice(0, 3).join(' '), name, backupPassphrase])
       expect(bytes.includes(secret), 'the backup is sealed').toBe(false);
@@ -136,7 +136,7 @@ describe('backup and restore', () => {
     await page.getByRole('alert').filter({ hasText: 'This is not the passphrase.' }).waitFor();
     await answered(page, () => typePassphrase(page, passphrase));
     await window.getByRole('heading', { name: 'Hello, Ada' }).waitFor();
-    expect(await ask(window, 'dataset.list', {})).toMatchObject([{ datasetId, name, state: 'ready' }]);
+    expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, state: 'ready' }]);
     await until(
       'the network',
       () => ask(window, 'app.get', {}),
@@ -181,7 +181,7 @@ describe('backup and restore', () => {
     await picture(app, 'restored');
 
     expect(await ask(window, 'identity.get', {})).toMatchObject({ state: 'enrolled', pseudonyms: [{}, {}, {}, {}] });
-    expect(await ask(window, 'dataset.list', {})).toMatchObject([{ datasetId, state: 'ready', rows: 40 }]);
+    expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, state: 'ready', rows: 40 }]);
     const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 3 });
     expect(rows[0]?.[0]).toContain('2013-12-02');
     expect(await ask(window, 'terms.attached', { datasetId })).toMatchObject({ licence: 'CC0-1.0' });
@@ -223,7 +223,7 @@ describe('backup and restore', () => {
       roles: ['owner', 'consumer'],
     });
     // Unlike the recovery phrase, a backup also restores local names and files.
-    expect(await ask(window, 'dataset.list', {})).toMatchObject([{ datasetId, name, state: 'ready', fileName: 'few-rows.csv' }]);
+    expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, state: 'ready', fileName: 'few-rows.csv' }]);
     expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
   });
 

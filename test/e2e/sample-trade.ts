@@ -47,7 +47,7 @@ export async function tradeSample(
 ): Promise<{ requestId: string; datasetId: string; offerId: string }> {
   const requestId = await publishRequirement(window, sample, minRows);
   await ask(window, 'profile.switch', { profileId: sample.owner });
-  const [dataset] = await ask(window, 'dataset.list', {});
+  const [dataset] = (await ask(window, 'dataset.list', {})).items;
   const datasetId = dataset?.datasetId ?? '';
   await ask(window, 'dataset.publish', { datasetId });
   await until(

@@ -280,7 +280,7 @@ describe('two profiles of the app', () => {
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
     expect(await owner.ask('network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
     await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
-    expect((await owner.ask('dataset.list', {})).map(({ name }) => name)).toEqual(['Offline', 'Machine']);
+    expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();
     owner = await openVault('Ada');

@@ -12,7 +12,6 @@ import { TableDatasets } from '../../core/adapters/datasets/table-datasets.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { toHex } from '../../core/base/bytes.ts';
 import { english, type Said } from '../../core/base/sentence.ts';
-import type { Reading } from '../../core/dataset/import/reading.ts';
 import { type ExportFormat, exportFormats } from '../../core/dataset/table/exported.ts';
 import { greater } from '../../core/dataset/table/integers.ts';
 import { answerOf } from '../../core/proofs/conditions/answer.ts';
@@ -46,9 +45,8 @@ async function sell(table: MeasuredTable, fileName: string) {
   const home = mkdtempSync(join(folder, 'home-'));
   const tables = new TableDatasets(home, loadPoseidon);
   writeFileSync(join(home, fileName), fileWriters[fileName]?.(table) ?? '');
-  const readings: Reading[] = [];
-  const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' }, onReading: (reading: Reading) => void readings.push(reading) };
-  await tables.importTable(join(home, fileName), datasetId, choices, {});
+  const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' } };
+  const { report } = await tables.importTable(join(home, fileName), datasetId, choices, {});
   await tables.finishImport(datasetId);
   const facts = { datasetId, seed: datasetId };
   const { datasetRoot, payloadBytes } = await tables.commit(facts, {});
@@ -62,7 +60,7 @@ async function sell(table: MeasuredTable, fileName: string) {
     ...column,
     facts: verdict.commitment.columns[position]?.facts ?? [],
   }));
-  const { questions, decisions, losses } = readings[0] as Reading;
+  const { questions, decisions, losses } = report;
   const about = (said: readonly Said[]) => (name: string) =>
     said
       .map(english)

@@ -9,6 +9,7 @@ import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
+import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
 import type { Reading } from '../../dataset/import/reading.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
@@ -73,8 +74,14 @@ export interface ImportChoices {
   readonly answers?: ReadingAnswers;
   /** If set, the import is refused if the file raises a question or a loss whose topic is not listed (doubts.ts). */
   readonly accepted?: readonly string[];
-  /** Receives the detected format of the file, before the cells are imported. */
-  readonly onReading?: (reading: Reading) => void;
+}
+
+/** How an import has read its files. It is plain data, because the import may run in another process. */
+export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 'losses'> {
+  /** The names of the chosen columns or series, or null if all were imported. */
+  readonly chosen: readonly string[] | null;
+  /** The owner's answers, in the form that a preset keeps for later files. */
+  readonly answers: ReadingAnswers;
 }
 
 /** The interface of {@link TableDatasets}. The object behind the interface may run in another process. */
@@ -106,9 +113,9 @@ export class TableDatasets {
   async importTable(
     source: Inputs,
     datasetId: Hex,
-    { units, fileName, picked, columns: names, answers, accepted, onReading }: ImportChoices,
+    { units, fileName, picked, columns: names, answers = {}, accepted }: ImportChoices,
     { signal, onProgress }: TransferOptions,
-  ): Promise<TableDocument> {
+  ): Promise<TableDocument & { readonly report: ImportReport }> {
     // We read the files twice: first to detect their format, then to import their cells.
     let isInspected = false;
     const tellHalf = (done: number, total: number) => onProgress?.(isInspected ? total + done : done, 2 * total);
@@ -118,7 +125,6 @@ export class TableDatasets {
       withExpectedUnits({ defaultsToUtc: true, ...answers }, units),
     );
     isInspected = true;
-    onReading?.(reading);
     if (accepted !== undefined) requireSettled(reading, accepted);
     const found = reading.series.length > 0 ? reading.series : reading.columns;
     const chosen = picked ?? indexesOfColumns(found, names);
@@ -129,7 +135,10 @@ export class TableDatasets {
     const folder = datasetPaths.imported(this.#home, datasetId);
     const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), named, signal);
     await confirmUnitsIn(folder);
-    return document;
+    const { decisions, questions, losses } = reading;
+    const some = found.filter((_, index) => picked?.includes(index) !== false).map(({ name }) => name);
+    const report = { decisions, questions, losses, chosen: some.length < found.length ? some : (names ?? null) };
+    return { ...document, report: { ...report, answers: answersForLater(reading, answers) } };
   }
 
   /** Returns the columns whose recorded unit disagrees with the original file. */
@@ -155,8 +164,8 @@ export class TableDatasets {
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */
-  header(source: string): Promise<readonly string[]> {
-    return readHeader(source);
+  header(source: Inputs, answers: ReadingAnswers): Promise<readonly string[]> {
+    return readHeader(source, answers);
   }
 
   document(datasetId: Hex): Promise<TableDocument> {

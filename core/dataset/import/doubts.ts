@@ -23,7 +23,7 @@ export function topicsOf(reading: Doubtful): string[] {
 }
 
 /** A preset without a list of topics was saved from a form that showed UTC as the zone, unless the owner chose another zone. */
-export function acceptedBy({ accepted }: Preset): readonly string[] {
+export function acceptedBy({ accepted }: Pick<Preset, 'accepted'>): readonly string[] {
   return accepted ?? ['In which time zone are the times?'];
 }
 

@@ -57,7 +57,7 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   remove: { takes: [id], writes: (datasetId) => datasetId },
   misreadUnits: { takes: [id] },
   confirmUnits: { takes: [id] },
-  header: { takes: [path] },
+  header: { takes: [inputs, readingAnswers] },
   document: { takes: [id] },
   received: { takes: [offerIdText] },
   extent: { takes: [id] },

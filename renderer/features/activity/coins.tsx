@@ -33,7 +33,7 @@ export function useEventWords(): (event: ActivityView) => readonly [subject: str
   const nameOf = usePersonName();
   const offers = useCall('offer.list', {}).data ?? [];
   const requests = useCall('requirement.mine', {}).data ?? [];
-  const datasets = useCall('dataset.list', {}).data ?? [];
+  const datasets = useCall('dataset.list', {}).data?.items ?? [];
   return (event) => {
     const offer = offers.find(({ offerId }) => offerId === event.offerId);
     if (offer === undefined) {

@@ -2,7 +2,7 @@
 import { Lock, Pause, Play, Search, Trash2 } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
-import type { DatasetView } from '../../../core/operations/datasets.ts';
+import { type DatasetView, goesOnByItself } from '../../../core/operations/datasets.ts';
 import { useAction, useCall, useTask } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import {
@@ -24,7 +24,7 @@ import {
 import { DatasetSale } from '../catalogue/dataset-sale.tsx';
 import { DatasetData } from './dataset-data.tsx';
 import { DatasetFacts } from './dataset-facts.tsx';
-import { datasetSteps, goesOnByItself, nextAction } from './dataset-progress.ts';
+import { datasetSteps, nextAction } from './dataset-progress.ts';
 import { DatasetReadings } from './dataset-readings.tsx';
 import { DatasetSharing } from './dataset-sharing.tsx';
 import { MisreadUnits } from './misread-units.tsx';

@@ -19,12 +19,13 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
+  type PagerProps,
   Query,
   Row,
   SplitView,
   StateBadge,
   TitleCell,
+  usePage,
 } from '../../ui/index.ts';
 import { useUnderWay } from '../home/under-way.ts';
 import { forDataset, matchingRequests } from '../open-requests/matching.ts';
@@ -41,8 +42,9 @@ export function DatasetList({
 }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
-  const datasets = useCall('dataset.list', {});
   const [search, setSearch] = useState('');
+  const { result: datasets, pager } = usePage('dataset.list', { search });
+  const hasNone = useCall('dataset.summary', {}).data?.total === 0;
   return (
     <DropAnywhere label={t('drop-anywhere')} onFiles={onFiles}>
       <SplitView
@@ -59,11 +61,7 @@ export function DatasetList({
                     <LinkButton to="/datasets/watched" kind="quiet" icon={<FolderSync />}>
                       {t('watch.title')}
                     </LinkButton>
-                    <LinkButton
-                      to="/datasets/import"
-                      kind={selected === null && datasets.data?.length !== 0 ? 'primary' : 'secondary'}
-                      icon={<Plus />}
-                    >
+                    <LinkButton to="/datasets/import" kind={selected === null && !hasNone ? 'primary' : 'secondary'} icon={<Plus />}>
                       {t('import')}
                     </LinkButton>
                   </Row>
@@ -73,12 +71,13 @@ export function DatasetList({
             }
           >
             <Query result={datasets}>
-              {(all) => (
+              {({ items }) => (
                 <DatasetTable
-                  datasets={all.filter(({ name, fileName }) => matches(search, name, fileName))}
+                  datasets={items}
+                  pager={pager}
                   selected={selected}
                   empty={
-                    all.length === 0 ? (
+                    hasNone || search === '' ? (
                       <EmptyState
                         icon={<Database />}
                         title={t('empty.title')}
@@ -105,10 +104,12 @@ export function DatasetList({
 
 function DatasetTable({
   datasets,
+  pager,
   selected,
   empty,
 }: {
   readonly datasets: readonly DatasetView[];
+  readonly pager: PagerProps;
   readonly selected: string | null;
   readonly empty: ReactNode;
 }) {
@@ -142,6 +143,7 @@ function DatasetTable({
       label={t('title')}
       columns={columns}
       rows={datasets}
+      pager={pager}
       rowKey={(row) => row.datasetId}
       selected={selected}
       onOpen={(row) => navigate(`/datasets/${row.datasetId}`)}

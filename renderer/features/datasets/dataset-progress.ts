@@ -1,7 +1,6 @@
 /** Computes the progress of recording a dataset on the chain, and determines what the user can do next. */
 
-import { type DatasetView, datasetStateName } from '../../../core/operations/datasets.ts';
-import { passingErrors } from '../../../core/sharing/service-ports.ts';
+import { type DatasetView, datasetStateName, goesOnByItself } from '../../../core/operations/datasets.ts';
 
 /** The states that a dataset passes through, in order. */
 export const datasetStates = datasetStateName.options;
@@ -23,14 +22,6 @@ export interface DatasetStep {
 }
 
 type Progressing = Pick<DatasetView, 'state' | 'publishing' | 'obstacle'>;
-
-/**
- * Returns whether the app continues to record the dataset without any action by the user.
- * The result is also true while the app waits to retry after a temporary error, such as a network outage.
- */
-export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publishing' | 'obstacle'>): boolean {
-  return publishing && (obstacle === null || passingErrors.includes(obstacle.code));
-}
 
 /**
  * Returns all steps with their states.

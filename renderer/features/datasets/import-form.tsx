@@ -4,7 +4,7 @@ import { useCallback, useState } from 'react';
 import { type ReadingAnswers, withAnswer } from '../../../core/dataset/import/answers.ts';
 import type { Preset } from '../../../core/dataset/import/preset.ts';
 import { COLUMNS_MAX } from '../../../core/dataset/table/constants.ts';
-import { type DatasetView, unitLengthMax } from '../../../core/operations/datasets.ts';
+import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useLanguage, useSaid, useTexts } from '../../app/texts.ts';
@@ -93,11 +93,12 @@ export function ImportForm({
   );
   const problem = recorded.length === 0 ? 'none' : recorded.length >= COLUMNS_MAX ? 'many' : null;
   const isBlocked = problem !== null || name.trim() === '' || keptAs?.trim() === '';
+  const accepted = [...new Set([...(preset?.accepted ?? []), ...inspection.topics])];
   const start = () =>
     importing
       .run({
         ...{ file: file.token, more: [...more], name: name.trim(), columns: recorded, answers, pseudonymIndex: Number(pseudonym) },
-        ...(keptAs === null ? {} : { preset: presetOf(keptAs.trim(), inspection, choices, answers, preset) }),
+        ...(keptAs === null ? {} : { savePreset: { name: keptAs.trim(), accepted } }),
       })
       .then(onDone, () => undefined); // TaskProgress shows the error
 
@@ -176,30 +177,4 @@ function withTypedUnits(answers: ReadingAnswers, columns: InspectionView['column
     return type !== 'number' || chosen === unit ? [] : [[id, { unit: chosen, insteadOf: fileUnit }]];
   });
   return typed.length === 0 ? answers : withAnswer(answers, { units: Object.fromEntries(typed) });
-}
-
-/**
- * Builds a preset (saved import settings) from the user's choices.
- * The preset stores only the units that the user changed. For all other columns, a later import uses the units found in its own file.
- * If the user excluded some columns, the preset lists the selected ones. Otherwise it has no list of columns.
- * A list has a drawback: a later import skips every column that is not on it, including new columns.
- */
-function presetOf(
-  name: string,
-  { columns, header, topics }: InspectionView,
-  choices: readonly ColumnChoice[],
-  answers: ReadingAnswers,
-  earlier: Preset | undefined,
-): Preset {
-  const units = Object.entries(answers.units ?? {}).map(([column, { unit }]) => [column, unit.slice(0, unitLengthMax)]);
-  const recorded = columns.flatMap(({ name: column }, place) => (choices[place]?.isRecorded ? [column] : []));
-  const accepted = [...new Set([...(earlier?.accepted ?? []), ...topics])];
-  return {
-    name,
-    header,
-    answers,
-    accepted,
-    units: Object.fromEntries(units),
-    columns: recorded.length === columns.length ? null : recorded,
-  };
 }

@@ -28,7 +28,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
     world: {
       app,
       offers: offers.data ?? [],
-      datasets: datasets.data ?? [],
+      datasets: datasets.data?.items ?? [],
       watched: watched.data?.files ?? [],
       open: open.data ?? [],
       mine: mine.data ?? [],

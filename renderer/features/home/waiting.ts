@@ -1,12 +1,11 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 
-import type { DatasetView, WatchedFolderView } from '../../../core/operations/datasets.ts';
+import { type DatasetView, goesOnByItself, type WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
-import { goesOnByItself } from '../datasets/dataset-progress.ts';
 import { isMyTurn, isOver, turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';

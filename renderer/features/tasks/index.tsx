@@ -18,14 +18,12 @@ export function useTaskTitle(): (kind: string) => string {
  * Returns the text that tells the user what a task works on. Usually this text is the task's `subject`.
  * If `subject` is the id of a dataset or an offer, returns the dataset's name instead. For an unknown id, returns an empty string.
  */
-function useSubject({ subject }: TaskView): string {
+function useSubject({ subject, about }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
-  const datasets = useCall('dataset.list', {}, { enabled: isId });
+  const dataset = useCall('dataset.get', { datasetId: subject }, { enabled: about?.kind === 'dataset' && about.id === subject });
   const offers = useCall('offer.list', {}, { enabled: isId });
   if (!isId) return subject;
-  const name =
-    datasets.data?.find(({ datasetId }) => datasetId === subject)?.name ??
-    offers.data?.find(({ offerId }) => offerId === subject)?.datasetName;
+  const name = dataset.data?.name ?? offers.data?.find(({ offerId }) => offerId === subject)?.datasetName;
   return name ?? '';
 }
 

@@ -2,98 +2,109 @@
 
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../base/bytes.ts';
-import type { ReadingAnswers } from '../../../dataset/import/answers.ts';
-import type { Preset } from '../../../dataset/import/preset.ts';
+import { mapInTurns } from '../../../base/in-turn.ts';
 import { misreadWords } from '../../../dataset/units/misread.ts';
-import type { DatasetView } from '../../../operations/datasets.ts';
+import { type DatasetView, goesOnByItself } from '../../../operations/datasets.ts';
+import { matches, type Page, pageOf } from '../../../operations/page.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
 import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
-import { confirmUnits, datasetNamed, datasets, isRemovable, removeDataset } from '../datasets/datasets.ts';
-import { importPresets, removePreset, savePreset } from '../datasets/import-presets.ts';
-import { importTable, tableOfDataset } from '../datasets/tables.ts';
+import { confirmUnits, datasetNamed, datasets, isRemovable, newestDatasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
+import { importDataset } from '../datasets/importing.ts';
+import { fileDatasets } from '../datasets/shared-rows.ts';
+import { tableOfDataset } from '../datasets/tables.ts';
 import type { Answers } from '../member.ts';
-import { type Member, obstacleOf, progressOf, watchOf } from '../member.ts';
+import { type Member, obstacleOf, progressOf } from '../member.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
 import { columnView, tableColumnView } from './column-view.ts';
+import { storedAnswers } from './stored.ts';
 import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
 export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answers<'dataset.' | 'preset.'>, 'dataset.activity'> {
-  const { documents } = member.participant;
+  const { participant } = member;
+  const stored = storedAnswers(participant.home, participant.documents, () => datasets(participant));
   return {
-    'dataset.list': () => datasetList(member),
+    ...stored,
+    'dataset.list': (request) => datasetList(member, request),
+    'dataset.summary': () => datasetSummary(member),
     'dataset.get': ({ datasetId }) => datasetGet(member, datasetId as Hex),
-    'dataset.import': async (request, context) => {
-      const dataset = await datasetImport(member, request, context);
-      for (const file of [request.path, ...(request.morePaths ?? [])]) await watched.note(file, dataset.datasetId as Hex);
-      return dataset;
+    'dataset.current': async ({ datasetId }, { signal }) => {
+      requireUpgraded(participant);
+      const work = await tableOfDataset(participant, datasetId as Hex, { signal });
+      const misreadUnits = await (await participant.tables).misreadUnits(work.datasetId);
+      return { datasetId: work.datasetId, state: work.state, name: work.name, misreadUnits };
+    },
+    'dataset.import': async (request, { signal, onProgress }) => {
+      const { work, report } = await importDataset(participant, request, { signal, onTransfer: progressOf('import', onProgress) });
+      member.changed('datasets');
+      for (const file of [request.path, ...(request.morePaths ?? [])])
+        if (typeof file === 'string') await watched.note(file, work.datasetId);
+      return { ...(await viewOf(member, work, 0)), report };
     },
     'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(member, datasetId as Hex, requestId as Hex),
     'dataset.publish': ({ datasetId }, context) => datasetPublish(member, datasetId as Hex, context),
-    'dataset.pause': ({ datasetId }) => datasetPause(member, datasetId as Hex),
-    'dataset.confirm-units': ({ datasetId }) => datasetConfirmUnits(member, datasetId as Hex),
-    'dataset.remove': ({ datasetId }) => datasetRemove(member, datasetId as Hex),
-    'preset.list': async () => [...(await importPresets(documents))],
-    'preset.remove': async ({ name }) => {
-      await removePreset(documents, name);
+    'dataset.pause': async ({ datasetId }) => {
+      await member.agenda.pause(name(datasetId as Hex));
+      return datasetGet(member, datasetId as Hex);
+    },
+    'dataset.confirm-units': async ({ datasetId }) => {
+      await confirmUnits(participant, datasetId as Hex);
+      member.changed('datasets');
+      return {};
+    },
+    'dataset.remove': async ({ datasetId }) => {
+      await removeDataset(participant, datasetId as Hex, () => member.agenda.remove(name(datasetId as Hex)));
+      member.changed('datasets', 'outbox');
+      return {};
+    },
+    'preset.remove': async (request) => {
+      await stored['preset.remove'](request);
       member.changed('datasets');
       return {};
     },
   };
 }
 
-/** Lists all datasets, newest first. */
-export async function datasetList(member: Member): Promise<DatasetView[]> {
-  const works = (await datasets(member.participant)).sort((left, right) => right.createdAtMs - left.createdAtMs);
-  const offered = await offersOf(member);
-  return Promise.all(
-    works.map(async (work) => viewOf(member, work, offered.filter(({ datasetId }) => datasetId === work.datasetId).length)),
-  );
+async function datasetList(member: Member, { search, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
+  const { participant } = member;
+  const files = new Map((search ? await fileDatasets(participant) : []).map((dataset) => [dataset.datasetId, dataset]));
+  const found = (await newestDatasets(participant)).filter(({ datasetId, name }) => {
+    const { file, columns = [] } = files.get(datasetId) ?? {};
+    return matches(search, name, file?.name, ...columns.map(({ title }) => title));
+  });
+  const { items, total } = pageOf(found, page);
+  const offered = Map.groupBy(await offersOf(member), ({ datasetId }) => datasetId);
+  return { items: await mapInTurns(items, READS_AT_ONCE, (work) => viewOf(member, work, offered.get(work.datasetId)?.length ?? 0)), total };
+}
+
+async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summary'>> {
+  const all = await newestDatasets(member.participant);
+  // Only a dataset whose publishing has begun can have stopped.
+  const begun = all.filter(({ datasetId, state }) => (state === 'imported' ? member.agenda.view(name(datasetId)) : state !== 'ready'));
+  const views = await mapInTurns(begun, READS_AT_ONCE, (work) => viewOf(member, work, 0));
+  return {
+    total: all.length,
+    hasReady: all.some(({ state }) => state === 'ready'),
+    newestId: all[0]?.datasetId ?? null,
+    stopped: views.filter((view) => view.obstacle !== null && !goesOnByItself(view)).map(({ datasetId, name }) => ({ datasetId, name })),
+  };
 }
 
 /** @throws AppError `DATASET_UNKNOWN` */
-export async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
+async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(member.participant, datasetId);
   return viewOf(member, work, (await offersOf(member)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
-/** Imports a file. No data leaves this machine. */
-export async function datasetImport(
-  member: Member,
-  request: {
-    readonly path: string;
-    /** Further files, which are joined with the first file into one table. */
-    readonly morePaths?: readonly string[];
-    readonly name: string;
-    readonly columns: readonly number[] | null;
-    readonly answers?: ReadingAnswers;
-    readonly preset?: Preset;
-    readonly pseudonymIndex: number;
-  },
-  { signal, onProgress }: CallContext,
-): Promise<DatasetView> {
-  const { path, morePaths = [], name: called, columns, pseudonymIndex, answers = {} } = request;
-  const picked = columns === null ? {} : { picked: columns };
-  const watch = { signal, onTransfer: progressOf('import', onProgress) };
-  const work = await importTable(
-    member.participant,
-    [path, ...morePaths],
-    { name: called, pseudonymIndex, answers, units: new Map(), ...picked },
-    watch,
-  );
-  if (request.preset !== undefined) await savePreset(member.participant.documents, request.preset);
-  member.changed('datasets');
-  return viewOf(member, work, 0);
-}
-
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
-export async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
+async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
   const { participant, matcher } = member;
   requireUpgraded(participant);
   const { requirement } = await requestNamed(participant, requestId);
@@ -103,34 +114,13 @@ export async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex
   return viewOf(member, work, 0);
 }
 
-/**
- * Starts to encrypt a dataset and to record it on the chain.
- * The agenda runs the remaining steps.
- */
-export async function datasetPublish(member: Member, datasetId: Hex, context: CallContext): Promise<DatasetView> {
-  requireUpgraded(member.participant);
-  // For a version 1 dataset, `tableOfDataset` imports the original file again and returns a new version 2 dataset.
-  const work = await tableOfDataset(member.participant, datasetId, { signal: context.signal });
-  if (work.state !== 'ready') await member.agenda.attend(name(work.datasetId), watchOf(context));
-  return datasetGet(member, work.datasetId);
-}
-
-export async function datasetPause(member: Member, datasetId: Hex): Promise<DatasetView> {
-  await member.agenda.pause(name(datasetId));
-  return datasetGet(member, datasetId);
-}
-
-/** Deletes a dataset that has not been published. @throws AppError `DATASET_ON_CHAIN` */
-export async function datasetRemove(member: Member, datasetId: Hex): Promise<Record<string, never>> {
-  await removeDataset(member.participant, datasetId, () => member.agenda.remove(name(datasetId)));
-  member.changed('datasets', 'outbox');
-  return {};
-}
-
-export async function datasetConfirmUnits(member: Member, datasetId: Hex): Promise<Record<string, never>> {
-  await confirmUnits(member.participant, datasetId);
-  member.changed('datasets');
-  return {};
+/** Hands a dataset to the agenda, which takes the steps that are left. Even a ready dataset may still lack proofs. */
+async function datasetPublish(member: Member, datasetId: Hex, context: CallContext): Promise<ResponseOf<'dataset.publish'>> {
+  const { participant, agenda } = member;
+  requireUpgraded(participant);
+  const work = await tableOfDataset(participant, datasetId, { signal: context.signal });
+  await agenda.attend(name(work.datasetId), context);
+  return { ...(await datasetGet(member, work.datasetId)), ...(context.isCommand ? { engine: await participant.prover.engine() } : {}) };
 }
 
 /** Lists the profile's offers of versions 1 and 2. */

@@ -6,8 +6,15 @@ import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import type { Participant } from '../home/participant.ts';
 
+/** How many datasets are read from the disk at a time. */
+export const READS_AT_ONCE = 16;
+
 export function datasets(participant: Participant): Promise<DatasetWork[]> {
   return participant.records(datasetDocument('0x'), datasetWorkSchema);
+}
+
+export async function newestDatasets(participant: Participant): Promise<DatasetWork[]> {
+  return (await datasets(participant)).toSorted((left, right) => right.createdAtMs - left.createdAtMs);
 }
 
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */

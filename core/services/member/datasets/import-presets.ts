@@ -30,8 +30,8 @@ export async function importPresets(documents: Documents): Promise<readonly Pres
 }
 
 /** @throws AppError `PRESET_UNKNOWN` */
-export async function presetNamed(documents: Documents, name: string): Promise<Preset> {
-  const found = (await importPresets(documents)).find((preset) => preset.name === name);
+export function presetNamed(presets: readonly Preset[], name: string): Preset {
+  const found = presets.find((preset) => preset.name === name);
   if (found !== undefined) return found;
   throw new AppError(
     'PRESET_UNKNOWN',
@@ -51,7 +51,7 @@ export async function savePreset(documents: Documents, preset: Preset): Promise<
 
 /** @throws AppError `PRESET_UNKNOWN` */
 export async function removePreset(documents: Documents, name: string): Promise<void> {
-  await presetNamed(documents, name);
+  presetNamed(await importPresets(documents), name);
   await save(documents, await others(documents, name));
 }
 

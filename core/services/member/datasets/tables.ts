@@ -3,7 +3,7 @@
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
-import type { ImportChoices } from '../../../adapters/datasets/table-datasets.ts';
+import type { ImportChoices, ImportReport } from '../../../adapters/datasets/table-datasets.ts';
 import type { InputFile, Inputs } from '../../../adapters/import/input-file.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -38,6 +38,16 @@ const PROOFS_PER_TRANSACTION = 16;
 
 /** Imports one or more files into a single new dataset. Works offline. @throws AppError `DATASET_*` */
 export async function importTable(participant: Participant, files: Inputs, choice: TableChoice, watch: Watch = {}): Promise<DatasetWork> {
+  return (await importWithReport(participant, files, choice, watch)).work;
+}
+
+/** Works like {@link importTable}, and also says how the files were read. */
+export async function importWithReport(
+  participant: Participant,
+  files: Inputs,
+  choice: TableChoice,
+  watch: Watch,
+): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
   const { documents, random, clock } = participant;
   const [first] = [files].flat() as [string | InputFile];
   const {
@@ -54,7 +64,7 @@ export async function importTable(participant: Participant, files: Inputs, choic
   const owner = participant.keysOf(pseudonymIndex).account.address;
   const salt = toHex(random.bytes(32));
   const datasetId = datasetIdOf(owner, salt);
-  await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
+  const { report } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
   const work: DatasetWork = {
     version: 2,
     state: 'imported',
@@ -69,7 +79,7 @@ export async function importTable(participant: Participant, files: Inputs, choic
   };
   await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
   await (await participant.tables).finishImport(datasetId);
-  return work;
+  return { work, report };
 }
 
 /** Returns the name of the document that links a version 1 dataset to its version 2 copy. */

@@ -7,8 +7,10 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
+import { keepDoing } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
 import { say } from '../../../base/sentence.ts';
 import { isNamedAsData } from '../../../dataset/import/formats/file-names.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
@@ -93,9 +95,8 @@ export class WatchedFolder {
   #kept: Kept;
   #error: AppError | null = null;
   #hasLooked = false;
-  #timer: NodeJS.Timeout | undefined;
-  #looking: Promise<void> = Promise.resolve();
-  #saving: Promise<unknown> = Promise.resolve();
+  readonly #looking = takeTurns();
+  readonly #saving = takeTurns();
   /** Aborted when the user stops watching the folder. */
   #watching = new AbortController();
   #running: { readonly name: string; readonly controller: AbortController } | undefined;
@@ -111,7 +112,7 @@ export class WatchedFolder {
 
   /** Starts scanning the folder every few seconds. */
   begin(): void {
-    if (!this.#closing.signal.aborted) this.#timer = setTimeout(() => void this.look().then(() => this.begin()), LOOK_MS);
+    void keepDoing(() => this.look(), this.#ports.onFault, { everyMs: LOOK_MS, signal: this.#closing.signal });
   }
 
   /** Null while no folder is watched. */
@@ -129,9 +130,11 @@ export class WatchedFolder {
   /** Sets the folder to watch, or null to stop. Its present files are ignored until they change. @throws AppError `FOLDER_UNREADABLE` */
   async watch(folder: string | null): Promise<void> {
     const known = folder === null ? [] : (await filesIn(folder)).map(({ name, stamp }) => ({ name, datasetId: null, stamp }));
+    // Choosing the same folder again must not make the watcher skip the files that have arrived meanwhile.
+    if (folder === this.#kept.folder) return;
     this.#watching.abort(cancelled());
     try {
-      await this.#looking;
+      await this.#looking.idle();
       await this.#keep(({ quietSeconds }) => ({ ...off, folder, quietSeconds, known }));
     } finally {
       this.#watching = new AbortController();
@@ -162,14 +165,13 @@ export class WatchedFolder {
 
   async close(): Promise<void> {
     this.#closing.abort(cancelled());
-    clearTimeout(this.#timer);
-    await this.#looking;
-    await this.#saving;
+    await this.#looking.idle();
+    await this.#saving.idle();
   }
 
   /** Imports the new and changed files that have stopped changing, one at a time. */
   look(): Promise<void> {
-    this.#looking = this.#looking.then(async () => {
+    return this.#looking(async () => {
       const { folder } = this.#kept;
       const signal = AbortSignal.any([this.#watching.signal, this.#closing.signal]);
       if (folder === null || signal.aborted) return;
@@ -183,7 +185,6 @@ export class WatchedFolder {
         else if (!signal.aborted) this.#ports.onFault(error);
       }
     });
-    return this.#looking;
   }
 
   async #resume(folder: string): Promise<void> {
@@ -308,13 +309,11 @@ export class WatchedFolder {
 
   /** Saves changes one at a time. */
   #keep(change: (kept: Kept) => Kept): Promise<void> {
-    const saved = this.#saving.then(async () => {
+    return this.#saving(async () => {
       const next = change(this.#kept);
       await this.#ports.participant.documents.save(documentName, documentShape, next);
       this.#kept = next;
     });
-    this.#saving = saved.catch(() => undefined); // the caller receives the error
-    return saved;
   }
 }
 

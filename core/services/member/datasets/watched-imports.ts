@@ -44,7 +44,7 @@ export async function importWatched(
   const same = contained.find((dataset) => dataset.file.sha256 === sha256 && dataset.file.name === basename(path));
   if (same !== undefined) return same.datasetId;
   if (contained[0] !== undefined) throw repeats(contained[0]);
-  const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path));
+  const preset = presetFor(await importPresets(participant.documents), await (await participant.tables).header(path, {}));
   if (preset === undefined) throw noPreset(basename(path));
   const choice = {
     name: parse(path).name.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),

@@ -1,11 +1,12 @@
 /** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
 import type { DatasetView } from '../../../../core/operations/datasets.ts';
+import { goesOnByItself } from '../../../../core/operations/datasets.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
 import type { MatchView, RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
-import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
+import { datasetSteps, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
 import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';

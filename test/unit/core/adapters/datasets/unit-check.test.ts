@@ -52,8 +52,9 @@ test('compares with the rows of the original file, until the owner confirms the 
   const tables = new TableDatasets(home, loadPoseidon);
   const [id, file] = [`0x${'11'.repeat(32)}`, join(home, 'pump.csv')] as const;
   writeFileSync(file, 'time,P,Power (W)\n,psi,W\n2026-07-01T12:00:00Z,2.5,1.00 kW\n2026-07-01T12:10:00Z,2.6,2.00 kW\n');
-  const document = await tables.importTable(file, id, { units: new Map() }, {});
+  await tables.importTable(file, id, { units: new Map() }, {});
   await tables.finishImport(id);
+  const document = await tables.document(id);
   expect(await tables.misreadUnits(id)).toEqual([]);
 
   // An older importer left these units, and no result of a check.

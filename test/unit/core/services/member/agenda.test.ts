@@ -1,8 +1,8 @@
 /** Tests the agenda, the stored list of unfinished work. Covers retries, scheduling, pausing and resuming. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
+import { goesOnByItself } from '../../../../../core/operations/datasets.ts';
 import { Agenda, type AgendaEntry, type AgendaPorts, isDue, verdictOf } from '../../../../../core/services/member/agenda/agenda.ts';
-import { goesOnByItself } from '../../../../../renderer/features/datasets/dataset-progress.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
 const text = { what: 'It happened.', consequence: 'Nothing.', remedy: 'None.' };
