@@ -3,7 +3,7 @@
  * unlocked. A new validator starts syncing the chain at once, but votes only after the network's operator has added it.
  */
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
+import { poll } from '../../core/adapters/system/polling.ts';
 import { textFile } from '../../core/adapters/system/text-file.ts';
 import { AppError } from '../../core/base/app-error.ts';
 import { say } from '../../core/base/sentence.ts';
@@ -76,13 +76,15 @@ export class JoinedValidators {
     { signal, onProgress }: CallContext,
   ): Promise<ResponseOf<'validator.follow'>> {
     this.#record(validatorId);
-    for (;;) {
-      const standing = await this.#ports.services.call<JoinedValidatorView['standing']>(serviceId(validatorId), 'standing', {});
-      const reached = standing?.height ?? 0;
-      if (reached >= height) return { url: (await this.#ports.services.call<{ url: string }>(serviceId(validatorId), 'status', {})).url };
+    const { services } = this.#ports;
+    const hasCaughtUp = async () => {
+      const reached = (await services.call<JoinedValidatorView['standing']>(serviceId(validatorId), 'standing', {}))?.height ?? 0;
+      if (reached >= height) return true;
       onProgress({ step: 'follow-chain', fraction: reached / height });
-      await setTimeout(followMs, undefined, { signal });
-    }
+      return undefined;
+    };
+    await poll(hasCaughtUp, { everyMs: followMs, signal });
+    return { url: (await services.call<{ url: string }>(serviceId(validatorId), 'status', {})).url };
   }
 
   /** @throws AppError `VALIDATOR_UNKNOWN`, or the service's startup error */

@@ -2,7 +2,9 @@
  * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). The sealing key encrypts the installation's secrets.
  * The main process holds that key only while the app is unlocked, and passes the key to each service that it starts.
  */
+
 import { AppError, isAppError } from '../../core/base/app-error.ts';
+import { takeTurns } from '../../core/base/in-turn.ts';
 import { say } from '../../core/base/sentence.ts';
 import type { SecretPurpose } from '../ipc-contract.ts';
 import type { Installation } from './installation.ts';
@@ -44,7 +46,7 @@ export class Lock {
   #key: Uint8Array | undefined;
   /** The number of wrong passphrases since the last correct one, counted across all windows. */
   #wrong = 0;
-  #turn: Promise<unknown> = Promise.resolve();
+  readonly #inTurn = takeTurns();
 
   constructor(installation: Installation, ports: LockPorts) {
     this.#installation = installation;
@@ -215,12 +217,6 @@ export class Lock {
     this.#key = key;
     this.#ports.unlocked();
     this.#ports.changed();
-  }
-
-  #inTurn<Result>(step: () => Promise<Result>): Promise<Result> {
-    const turn = this.#turn.then(step);
-    this.#turn = turn.catch(() => undefined); // the caller gets the error, and the next step still runs
-    return turn;
   }
 }
 

@@ -4,6 +4,7 @@
  * Invariant: a proof is returned only after it has been verified against the public signals in the job.
  */
 
+import { takeTurns } from '../../base/in-turn.ts';
 import type { Groth16Proof, ProofEngineName } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
 import { keepHeapSmall, releaseGarbage } from '../system/small-heap.ts';
@@ -46,8 +47,8 @@ export type ProofAnswer =
 /** Runs the jobs of one process. Computes the next witness while the current proof runs. */
 export class ProofJobs {
   readonly #calculator = new WitnessCalculator();
-  readonly #witnessLock = new Lock();
-  readonly #proofLock = new Lock();
+  readonly #calculating = takeTurns();
+  readonly #proving = takeTurns();
   readonly #snarkjs = new SnarkjsProver();
   /** Null if this machine cannot run the fast prover. */
   #fast: ProofEngine | null | undefined;
@@ -92,23 +93,23 @@ export class ProofJobs {
   }
 
   async #withWitness(job: ProveJob, signal: AbortSignal, prove: (witness: Uint8Array) => Promise<unknown>): Promise<unknown> {
-    const endWitness = await this.#witnessLock.take();
-    try {
+    const { proof } = await this.#calculating(async () => {
       signal.throwIfAborted();
       const witness = await this.#calculator.calculate(job.inputs, job.witnessCalculator);
-      const endProof = await this.#proofLock.take();
-      endWitness();
-      try {
-        if (publicSignalsOf(witness, job.publicSignals.length).join() !== job.publicSignals.join())
-          throw new Error('the public signals of the witness differ from the statement');
-        return await prove(witness);
-      } finally {
-        wipe(witness);
-        endProof();
-      }
-    } finally {
-      endWitness();
-    }
+      // The next witness is calculated only once this proof has begun, so at most two witnesses are in memory.
+      await this.#proving.idle();
+      const check = async () => {
+        try {
+          if (publicSignalsOf(witness, job.publicSignals.length).join() !== job.publicSignals.join())
+            throw new Error('the public signals of the witness differ from the statement');
+          return await prove(witness);
+        } finally {
+          wipe(witness);
+        }
+      };
+      return { proof: this.#proving(check) };
+    });
+    return proof;
   }
 
   /** Returns the proof. Returns null if the attempt failed and a second attempt with snarkjs may succeed. */
@@ -161,20 +162,6 @@ export class ProofJobs {
 /** Zeroes and frees a witness, unless it is already freed. */
 function wipe(witness: Uint8Array): void {
   if (witness.length > 0) freeAtOnce(witness.fill(0));
-}
-
-/** A first-in, first-out mutex. */
-class Lock {
-  #last = Promise.resolve();
-
-  /** Resolves to the function that releases the lock. Releasing twice is harmless. */
-  async take(): Promise<() => void> {
-    const before = this.#last;
-    const { promise, resolve } = Promise.withResolvers<void>();
-    this.#last = promise;
-    await before;
-    return resolve;
-  }
 }
 
 /** Aborts `signal` after a timeout. The timer pauses while the computer sleeps. */

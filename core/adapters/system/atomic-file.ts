@@ -8,10 +8,10 @@
 import { randomBytes } from 'node:crypto';
 import { type FileHandle, lstat, open, readdir, readlink, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, sep } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import { say } from '../../base/sentence.ts';
+import { retry } from './polling.ts';
 import { systemClock } from './system-clock.ts';
 
 /** A partial file is treated as abandoned if it has not changed for this many milliseconds. */
@@ -198,16 +198,10 @@ export async function renameDurably(from: string, to: string): Promise<void> {
  * On Windows, virus scanners and indexers briefly lock new files. If `step` fails because of such a lock, this function retries the step
  * for about ten seconds.
  */
-export async function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform, wait = (ms: number) => delay(ms)): Promise<T> {
-  for (let waitMs = 10; ; waitMs *= 2) {
-    try {
-      return await step();
-    } catch (error) {
-      const isHeld = platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '');
-      if (!isHeld || waitMs > 6_000) throw error;
-      await wait(waitMs);
-    }
-  }
+export function retryWhileHeld<T>(step: () => Promise<T>, platform = process.platform): Promise<T> {
+  const isHeld = (error: unknown) =>
+    platform === 'win32' && ['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '');
+  return retry(step, isHeld, { everyMs: 10, mostMs: 1000, forMs: 10_000 });
 }
 
 /** Makes the creation, renaming and removal of files in `folder` durable. On macOS this also flushes the drive's cache. */

@@ -2,9 +2,11 @@
  * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/authorities.md).
  * Also watches the chain for changes that have become final.
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { keepDoing } from '../../adapters/system/polling.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { changeRequestSchema, type Proposal, rounds } from '../../sharing/authorities/change-document.ts';
 import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';
@@ -122,12 +124,9 @@ function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approv
 /** Repeats a step until the service stops. If the step keeps failing with the same error, that error is logged only once. */
 export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>, pauseMs = POLL_MS): Promise<void> {
   let logged = '';
-  while (!stopped.aborted) {
-    try {
-      await step().finally(() => delay(pauseMs, undefined, { signal: stopped }));
-    } catch (error) {
-      if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
-      logged = String(error);
-    }
-  }
+  const onFailure = (error: unknown) => {
+    if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
+    logged = String(error);
+  };
+  await keepDoing(step, onFailure, { everyMs: pauseMs, signal: stopped });
 }

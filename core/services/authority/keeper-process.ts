@@ -4,11 +4,12 @@
  * The parent process must not read even the encrypted documents, because it knows the home's key.
  * An old share could otherwise be recovered from the parent's memory.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { type HomeLock, lockHome } from '../../adapters/home/home-lock.ts';
 import { documentFile, type HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
 import { clearPartialFiles, ifWritable } from '../../adapters/system/atomic-file.ts';
+import { retry } from '../../adapters/system/polling.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { type AppError, isAppError } from '../../base/app-error.ts';
 import { createMclEngine } from '../../crypto/mcl-engine.ts';
@@ -37,13 +38,8 @@ let keeper: ShareKeeper | undefined;
  * The previous keeper may still be writing a document if its parent process was killed.
  */
 async function lockShares(folder: string): Promise<HomeLock> {
-  for (const late = AbortSignal.timeout(LOCK_WAIT_MS); ; await delay(50)) {
-    try {
-      return lockHome(folder, 'keeper.lock');
-    } catch (error) {
-      if (late.aborted || !isAppError(error, 'HOME_IN_USE')) throw error;
-    }
-  }
+  const isInUse = (error: unknown) => isAppError(error, 'HOME_IN_USE');
+  return retry(async () => lockHome(folder, 'keeper.lock'), isInUse, { everyMs: 50, forMs: LOCK_WAIT_MS });
 }
 
 async function open(): Promise<ShareKeeper> {

@@ -7,6 +7,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { keepDoing } from '../../adapters/system/polling.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
@@ -33,8 +34,7 @@ export class Proposals {
   readonly #attempts = new Map<Hex, Promise<CallProgress | null>>();
   /** Attempts to get a call signed and executed. An attempt stays in this map until its result is reported to the operator. */
   readonly #unreported = new Map<Hex, Promise<CallProgress | null>>();
-  #timer: NodeJS.Timeout | undefined;
-  #round: Promise<void> | undefined;
+  #rounds: Promise<void> | undefined;
 
   constructor(context: ProposalsContext, approvals: Approvals, signatures: Signatures) {
     this.#context = context;
@@ -62,20 +62,13 @@ export class Proposals {
     const retryAll = async () => {
       for (const approval of (await this.#approvals.list()).filter(isOpen)) await this.#retry(approval);
     };
-    const begin = () => {
-      this.#round ??= retryAll()
-        .catch((error: unknown) => this.#context.log({ event: 'approvals-unreadable', data: { reason: String(error) } }))
-        .finally(() => {
-          this.#round = undefined;
-        });
-    };
-    this.#timer = setInterval(begin, RETRY_MS);
-    begin();
+    const { log, stopped } = this.#context;
+    const onFailure = (error: unknown) => log({ event: 'approvals-unreadable', data: { reason: String(error) } });
+    this.#rounds = keepDoing(retryAll, onFailure, { everyMs: RETRY_MS, signal: stopped });
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
-    await Promise.allSettled([this.#round, ...this.#attempts.values(), ...this.#unreported.values()]);
+    await Promise.allSettled([this.#rounds, ...this.#attempts.values(), ...this.#unreported.values()]);
   }
 
   #ownCard(): AuthorityCard {

@@ -4,11 +4,12 @@
  * Invariant: another authority gets a signature only if a policy (`CallPolicy`) accepts the call.
  * The operator sees only that policy's description of the call, never a description by the proposer.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
+import { poll } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
@@ -153,17 +154,18 @@ export class Signatures {
   async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
     const { outbox, keys, stopped } = this.#context;
     const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
-    for (;;) {
+    const send = async () => {
       try {
-        return void (await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped));
+        return await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
       } catch (error) {
         if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
-        if (await this.isMade(call)) return;
+        if (await this.isMade(call)) return 'made';
         if (!String(error.data.reason).startsWith('AlreadyMade')) throw error;
+        // Another authority has already sent the call. That transaction is in a block, but does not have enough confirmations yet.
+        return undefined;
       }
-      // Another authority has already sent the call. That transaction is in a block, but does not have enough confirmations yet.
-      await delay(CONFIRMATION_POLL_MS, undefined, { signal: stopped });
-    }
+    };
+    await poll(send, { everyMs: CONFIRMATION_POLL_MS, signal: stopped });
   }
 
   isMade(call: AuthoritiesCall): Promise<boolean> {

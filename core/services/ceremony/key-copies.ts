@@ -1,6 +1,8 @@
 /** Copies the files of finished ceremonies to a proxy, which serves them to the members. */
+
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
 import { ArtifactStore } from '../../adapters/proving/artifact-store.ts';
+import { keepDoing } from '../../adapters/system/polling.ts';
 import type { CeremonyFile } from '../../sharing/ceremony.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { FOLLOW_MS } from '../network/following.ts';
@@ -19,21 +21,14 @@ export function servedFiles({ markets }: Pick<Network, 'markets'>): CeremonyFile
 export function copyCeremonyFiles(folder: string, followed: { readonly network: Network }, log: ServiceLog): () => Promise<void> {
   const stopped = new AbortController();
   const { signal } = stopped;
-  let copying: Promise<void> | undefined;
   const copy = async ({ network } = followed) => {
     for (const file of servedFiles(network)) await new ArtifactStore(folder, network, ceremonySources(network)).file(file, { signal });
   };
-  const timer = setInterval(() => {
-    copying ??= copy()
-      .catch((error: unknown) => {
-        if (!signal.aborted) log({ event: 'proving-keys-not-copied', data: { reason: String(error) } });
-      })
-      .finally(() => {
-        copying = undefined;
-      });
-  }, FOLLOW_MS);
+  const onFailure = (error: unknown) => {
+    if (!signal.aborted) log({ event: 'proving-keys-not-copied', data: { reason: String(error) } });
+  };
+  const copying = keepDoing(copy, onFailure, { everyMs: FOLLOW_MS, signal });
   return async () => {
-    clearInterval(timer);
     stopped.abort();
     await copying;
   };

@@ -5,11 +5,11 @@
  */
 
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { contribute as contributeToKey, contributeToPowers } from '../../adapters/ceremony/ceremony.ts';
 import { pseudonymSigner } from '../../adapters/http/request-signature.ts';
 import type { ArtifactFile } from '../../adapters/proving/built-artifacts.ts';
+import { poll } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';
 import {
@@ -112,14 +112,14 @@ export async function contribute(
 ): Promise<Contributor & Pick<Hosted, 'isRehearsal'>> {
   requireName(name.trim());
   const signer = pseudonymSigner(participant.keysOf(participant.pseudonyms.at(-1)?.index ?? 0));
-  let found = await findCeremony(participant.network, signer);
-  // The host may still be checking the upload of an interrupted attempt.
-  while (found?.isWorking) {
-    watch.signal?.throwIfAborted();
+  const whenIdle = async () => {
+    const ceremony = await findCeremony(participant.network, signer);
+    if (!ceremony?.isWorking) return ceremony;
+    // The host may still be checking the upload of an interrupted attempt.
     watch.onProgress?.(say`Waiting for the host`, 0);
-    await wait(1000);
-    found = await findCeremony(participant.network, signer);
-  }
+    return undefined;
+  };
+  const found = await poll(whenIdle, { everyMs: 1000, signal: watch.signal });
   if (found === null) throw ceremonyNotOpen();
   const { open, client } = found;
   const { replaces, isRehearsal } = open;

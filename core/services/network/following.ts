@@ -1,5 +1,8 @@
 /** Updates the network file of a running PKG or proxy. The service can therefore work with a new market without a restart. */
+
 import type { ServiceLog } from '../../adapters/http/server/http-service.ts';
+import { keepDoing } from '../../adapters/system/polling.ts';
+import { takeTurns } from '../../base/in-turn.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import { type HeldNetwork, networkIn, renewNetworkFile } from './renewal.ts';
 
@@ -11,9 +14,9 @@ export class FollowedNetwork {
   readonly #rpcUrl: string | undefined;
   readonly #stopped = new AbortController();
   #held: HeldNetwork;
-  #timer: NodeJS.Timeout | undefined;
-  #looking: Promise<void> | undefined;
-  #startLook: (() => void) | undefined;
+  readonly #inTurn = takeTurns();
+  #refreshing: Promise<void> | undefined;
+  #lookInTurn: (() => Promise<void>) | undefined;
 
   /** @param rpcUrl The chain node to ask instead of the nodes that the network file lists. */
   constructor(home: string, held: HeldNetwork, rpcUrl?: string) {
@@ -34,30 +37,26 @@ export class FollowedNetwork {
     // A service in a version 1 network does not poll.
     // After an upgrade of the network, the service needs a restart anyway, to add the HTTP routes of version 2.
     if (this.network.markets.length === 0) return;
-    const look = () => {
-      this.#looking ??= this.#look(service, log, onRenewed)
-        .catch((error: unknown) => log({ event: 'network-file-not-used', data: { reason: String(error) } }))
-        .finally(() => {
-          this.#looking = undefined;
-        });
-    };
-    this.#timer = setInterval(look, FOLLOW_MS);
-    this.#startLook = look;
-    look();
+    const { signal } = this.#stopped;
+    const onFailure = (error: unknown) => log({ event: 'network-file-not-used', data: { reason: String(error) } });
+    const look = () => this.#inTurn(async () => (signal.aborted ? undefined : this.#look(service, log, onRenewed)));
+    this.#lookInTurn = () => look().catch(onFailure);
+    void keepDoing(look, onFailure, { everyMs: FOLLOW_MS, signal });
   }
 
   /** Looks for a newer file now. Failures go to the log. */
   async refresh(): Promise<void> {
-    // A lookup that is already running may miss the latest change on the chain. Wait for that lookup, then start a new one.
-    await this.#looking;
-    if (!this.#stopped.signal.aborted) this.#startLook?.();
-    await this.#looking;
+    // A lookup that is already running may miss the latest change on the chain, so all callers share the next one.
+    this.#refreshing ??= this.#inTurn.idle().then(() => {
+      this.#refreshing = undefined;
+      return this.#lookInTurn?.();
+    });
+    await this.#refreshing;
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
     this.#stopped.abort();
-    await this.#looking;
+    await this.#inTurn.idle();
   }
 
   async #look(service: 'pkg' | 'proxy', log: ServiceLog, onRenewed: () => void): Promise<void> {

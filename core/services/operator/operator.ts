@@ -5,7 +5,6 @@
  */
 
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
 import { asking } from '../../adapters/chain/contract-events.ts';
@@ -21,6 +20,7 @@ import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.t
 import { PkgClient } from '../../adapters/http/clients/pkg.ts';
 import type { Destination } from '../../adapters/http/connection/outgoing.ts';
 import { keySigner, type RequestSigner } from '../../adapters/http/request-signature.ts';
+import { poll } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -316,10 +316,6 @@ function changedList(present: ValidatorList, change: ValidatorChange): Validator
 }
 
 /** Polls until the answer is not null. */
-async function answered<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
-  for (;;) {
-    const answer = await ask();
-    if (answer !== null) return answer;
-    await delay(JUDGEMENT_POLL_MS);
-  }
+function answered<Answer>(ask: () => Promise<Answer | null>): Promise<Answer> {
+  return poll(async () => (await ask()) ?? undefined, { everyMs: JUDGEMENT_POLL_MS });
 }

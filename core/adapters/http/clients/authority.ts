@@ -2,7 +2,7 @@
  * Provides a basic connection to any authority, and a client with which an operator controls their own authority.
  * docs/formats-authorities.md describes the routes.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import {
@@ -14,6 +14,7 @@ import {
 } from '../../../sharing/authorities/approvals.ts';
 import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
+import { poll } from '../../system/polling.ts';
 import { systemClock } from '../../system/system-clock.ts';
 import { systemRandom } from '../../system/system-random.ts';
 import type { Destination } from '../connection/outgoing.ts';
@@ -69,10 +70,7 @@ export class AuthorityOperatorClient {
    */
   async propose(call: AuthoritiesCall, support?: string, signal?: AbortSignal): Promise<CallProgress> {
     const request = { method: 'POST', path: '/v3/proposals', signer: this.signer, value: { version: 3, call, support }, signal };
-    for (;;) {
-      const { progress } = await this.connection.requestJson(request, proposalAnswerSchema);
-      if (progress !== null) return progress;
-      await delay(POLL_MS);
-    }
+    const ask = async () => (await this.connection.requestJson(request, proposalAnswerSchema)).progress ?? undefined;
+    return poll(ask, { everyMs: POLL_MS });
   }
 }

@@ -1,12 +1,12 @@
 /** The client for an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
 import { createReadStream } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { say, sentenceOf } from '../../../base/sentence.ts';
 import { CEREMONY_CHUNK_BYTES, type CeremonyWatch, type HostAnswer, hostAnswerSchema, progressSchema } from '../../../sharing/ceremony.ts';
 import type { ArtifactSource } from '../../proving/artifact-store.ts';
 import type { ArtifactFile } from '../../proving/built-artifacts.ts';
+import { poll } from '../../system/polling.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
 import type { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
@@ -37,13 +37,13 @@ export class CeremonyClient implements ArtifactSource {
 
   /** Starts a step of the ceremony, and repeats the request until the hosting authority reports that the step is complete. */
   async complete(route: string, value: object = {}, { signal, onProgress }: CeremonyWatch = {}): Promise<void> {
-    for (;;) {
-      signal?.throwIfAborted();
+    const ask = async () => {
       const progress = await this.post(route, progressSchema, value);
-      if (progress === null) return;
+      if (progress === null) return 'complete';
       onProgress?.(sentenceOf(progress.step), progress.fraction);
-      await wait(POLL_MS);
-    }
+      return undefined;
+    };
+    await poll(ask, { everyMs: POLL_MS, signal });
   }
 
   async upload(token: Hex, files: readonly ArtifactFile[], { signal, onProgress }: CeremonyWatch): Promise<void> {

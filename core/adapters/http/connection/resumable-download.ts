@@ -10,12 +10,12 @@ import { createReadStream, existsSync } from 'node:fs';
 import { open, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { setTimeout as wait } from 'node:timers/promises';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { english, say } from '../../../base/sentence.ts';
 import { type HomeLock, isHeldByAnother, lockFile } from '../../home/home-lock.ts';
 import { renameDurably, writeFailure, writing } from '../../system/atomic-file.ts';
+import { poll } from '../../system/polling.ts';
 import type { RequestSigner } from '../request-signature.ts';
 import type { ServiceConnection } from './service-connection.ts';
 
@@ -47,15 +47,15 @@ export async function downloadFile(connection: ServiceConnection, download: File
 }
 
 async function lockFolder(folder: string, signal: AbortSignal | undefined): Promise<HomeLock> {
-  for (;;) {
-    signal?.throwIfAborted();
+  const tryLock = async () => {
     try {
       return lockFile(join(folder, 'download.lock'));
     } catch (error) {
       if (!isHeldByAnother(error)) throw writeFailure(folder, error);
-      await wait(lockRetryMs);
+      return undefined;
     }
-  }
+  };
+  return poll(tryLock, { everyMs: lockRetryMs, signal });
 }
 
 async function downloadAlone(connection: ServiceConnection, download: FileDownload): Promise<void> {

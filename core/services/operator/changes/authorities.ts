@@ -1,7 +1,6 @@
 /** Lets an operator add, remove and replace authorities (docs/authorities.md, "Changing the list"). */
 
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Wallet } from 'ethers';
 import { z } from 'zod';
 import { asking } from '../../../adapters/chain/contract-events.ts';
@@ -13,6 +12,7 @@ import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.t
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
+import { poll } from '../../../adapters/system/polling.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex } from '../../../base/bytes.ts';
 import { networkNameMax } from '../../../base/limits.ts';
@@ -191,9 +191,8 @@ const fundAuthorities = asking(async (provider: ChainProvider, treasuryKey: Hex,
 });
 
 async function untilServing(home: string, signal: AbortSignal | undefined): Promise<void> {
-  const late = AbortSignal.timeout(JOIN_MS);
-  while (!late.aborted && !(await surveyAuthorities(home)).members.every(({ answers }) => answers))
-    await delay(POLL_MS, undefined, { signal });
+  const allAnswer = async () => (await surveyAuthorities(home)).members.every(({ answers }) => answers) || undefined;
+  await poll(allAnswer, { everyMs: POLL_MS, forMs: JOIN_MS, signal });
 }
 
 function authoritiesOf({ authorities }: Network): NonNullable<Network['authorities']> {

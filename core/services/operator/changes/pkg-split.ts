@@ -4,13 +4,13 @@
  * Then `changeAuthorities` adds the authorities of the other companies.
  */
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Deployer, deployAuthorities, deployMarket, deployRegisters } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { adoptMembers } from '../../../adapters/chain/registry-adoption.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
+import { poll } from '../../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
@@ -134,11 +134,10 @@ async function deployContent(deployer: Deployer, content: Content, pkg: Authorit
 
 /** Waits until the PKG has restarted with the new contracts. */
 async function untilPkgServes(network: Network, signal: AbortSignal | undefined): Promise<void> {
-  const late = AbortSignal.timeout(2 * FOLLOW_MS);
-  while (!late.aborted) {
-    await delay(POLL_MS, undefined, { signal });
-    if ((await networkAt(network.pkg, network, late))?.network.authorities !== undefined) return;
-  }
+  const forMs = 2 * FOLLOW_MS;
+  const late = AbortSignal.timeout(forMs);
+  const served = async () => (await networkAt(network.pkg, network, late))?.network.authorities;
+  if ((await poll(served, { everyMs: POLL_MS, forMs, signal })) !== undefined) return;
   throw new AppError('SPLIT_PKG_BEHIND', {
     what: 'The PKG does not serve the new network file.',
     consequence: 'The contracts are ready, but the PKG still holds the whole secret.',

@@ -4,11 +4,11 @@
  */
 
 import { join } from 'node:path';
-import { setTimeout as wait } from 'node:timers/promises';
 import { deployMarket } from '../../../adapters/chain/contract-deployment.ts';
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
+import { poll } from '../../../adapters/system/polling.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { fromHex } from '../../../base/bytes.ts';
@@ -129,13 +129,13 @@ async function addMarket(network: Network, group: ProxyGroup, operator: HomeStor
  */
 export async function servicesBehind(network: Network): Promise<string[]> {
   const signal = AbortSignal.timeout(6 * FOLLOW_MS);
-  const behind = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies].map(async (service) => {
-    for (;;) {
+  const behind = [...(network.authorities?.members ?? [network.pkg]), ...network.proxies].map((service) => {
+    const ask = async () => {
       const served = await networkAt(service, network, signal);
       if (served === null) return [service.url];
-      if (served.network.serial >= network.serial) return [];
-      await wait(1000);
-    }
+      return served.network.serial >= network.serial ? [] : undefined;
+    };
+    return poll(ask, { everyMs: 1000 });
   });
   return (await Promise.all(behind)).flat();
 }

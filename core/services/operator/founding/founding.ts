@@ -4,7 +4,6 @@
  * Until then, the list of founders can still change.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { Wallet } from 'ethers';
 import { z } from 'zod';
 import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
@@ -15,6 +14,7 @@ import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.t
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
 import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { poll } from '../../../adapters/system/polling.ts';
 import { systemClock } from '../../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -145,7 +145,7 @@ function stateOf({ provider }: NetworkSite, { contract, network }: FoundingPropo
 /** Waits for all founders to approve, and creates the network's secret with them. Returns the public parameters. */
 async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { home, signal, founding }: FoundingPlan): Promise<Hex> {
   let reported = '';
-  for (;;) {
+  const attempt = async () => {
     try {
       return (await runChange({ home, keys, proposal, signal })).parameters;
     } catch (error) {
@@ -154,10 +154,10 @@ async function foundSecret({ keys }: NetworkSite, proposal: FoundingProposal, { 
       const names = proposal.next.map(({ name }) => name).filter((name) => `, ${missing}, `.includes(`, ${name}, `));
       if (missing !== reported) founding?.onWaiting?.(names, proposalCode(proposal));
       reported = missing;
+      return undefined;
     }
-    await delay(APPROVAL_POLL_MS);
-    signal?.throwIfAborted();
-  }
+  };
+  return poll(attempt, { everyMs: APPROVAL_POLL_MS, signal });
 }
 
 /** Asks every founder to check and sign the network file, then records the file's hash on the chain. */
@@ -186,14 +186,16 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
  * The validators stop when the founding ends. If an authority has not joined by then, it joins when the network is started again.
  */
 async function waitUntilJoined(card: AuthorityCard, signal: AbortSignal | undefined): Promise<void> {
-  for (const untilMs = performance.now() + JOIN_MS; performance.now() < untilMs; await delay(JOIN_POLL_MS)) {
+  const joined = async () => {
     try {
-      if ((await infoAt(card, signal)).network !== null) return;
+      return (await infoAt(card, signal)).network ?? undefined;
     } catch (error) {
       // An authority is briefly unreachable while it joins.
       if (!isAppError(error)) throw error;
+      return undefined;
     }
-  }
+  };
+  await poll(joined, { everyMs: JOIN_POLL_MS, forMs: JOIN_MS });
 }
 
 function planInvalid(what: Sentence): AppError {

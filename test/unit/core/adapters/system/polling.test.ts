@@ -1,0 +1,71 @@
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { keepDoing, poll, retry } from '../../../../../core/adapters/system/polling.ts';
+
+/** The pauses that were asked for. A pause of less than an hour takes no real time, and only moves the clock. */
+const pauses = vi.hoisted((): number[] => []);
+vi.mock('node:timers/promises', async (original) => {
+  const real = await original<typeof import('node:timers/promises')>();
+  const setTimeout = (ms: number, value: undefined, options: object) => {
+    pauses.push(ms);
+    return real.setTimeout(ms < 3_600_000 ? 0 : ms, value, options);
+  };
+  return { ...real, setTimeout };
+});
+beforeEach(() => {
+  pauses.length = 0;
+  vi.spyOn(performance, 'now').mockImplementation(() => pauses.reduce((sum, ms) => sum + ms, 0));
+});
+afterEach(() => vi.restoreAllMocks());
+
+test.each([null, false, 0])('polls until it finds %s', async (found) => {
+  const answers = [undefined, undefined, found];
+  expect(await poll(async () => answers.shift(), { everyMs: 5 })).toBe(found);
+  expect(pauses).toEqual([5, 5]);
+});
+
+test('doubles the pause up to its limit, and looks once more after the last pause', async () => {
+  const look = vi.fn(async () => undefined);
+  expect(await poll(look, { everyMs: 10, mostMs: 30, forMs: 80 })).toBeUndefined();
+  expect(pauses).toEqual([10, 20, 30, 30]);
+  expect(look).toHaveBeenCalledTimes(5);
+});
+
+test('ends a pause with the reason of the abort, and never looks after it', async () => {
+  const stop = new AbortController();
+  const look = vi.fn(async () => void setImmediate(() => stop.abort(new Error('stopped'))));
+  await expect(poll(look, { everyMs: 3_600_000, signal: stop.signal })).rejects.toThrow('stopped');
+  await expect(poll(look, { everyMs: 1, signal: stop.signal })).rejects.toThrow('stopped');
+  expect(look).toHaveBeenCalledTimes(1);
+});
+
+const isBusy = (error: unknown) => String(error).includes('busy');
+function failing(...messages: string[]) {
+  return vi.fn(async () => {
+    if (messages.length > 0) throw new Error(messages.shift());
+  });
+}
+
+test('retries a passing error until the step succeeds, even without a result', async () => {
+  const step = failing('busy', 'busy');
+  await retry(step, isBusy, { everyMs: 1 });
+  expect(step).toHaveBeenCalledTimes(3);
+});
+
+test('throws another error at once, and the last passing error when the time is over', async () => {
+  await expect(retry(failing('broken'), isBusy, { everyMs: 1 })).rejects.toThrow('broken');
+  expect(pauses).toEqual([]);
+  await expect(retry(failing('busy 1', 'busy 2', 'busy 3', 'busy 4'), isBusy, { everyMs: 5, forMs: 10 })).rejects.toThrow('busy 3');
+});
+
+test('keeps doing a step after it failed, and ends only when the last step has ended', async () => {
+  const stop = new AbortController();
+  const seen: string[] = [];
+  const step = async () => {
+    if (seen.length === 0) throw new Error('first');
+    stop.abort();
+    await new Promise(setImmediate);
+    seen.push('ended');
+  };
+  await keepDoing(step, (error) => seen.push(String(error)), { everyMs: 1, signal: stop.signal });
+  expect(seen).toEqual(['Error: first', 'ended']);
+});
