@@ -31,6 +31,7 @@ import {
   wei,
 } from '../core/operations/shapes.ts';
 import { type OperationName, operations } from '../core/operations/table.ts';
+import { seriesView, statisticsView, tablePlace, tableView } from '../core/operations/tables.ts';
 import { monthPattern, noteLengthMax } from '../core/sharing/settlement.ts';
 import {
   applicationView,
@@ -51,14 +52,10 @@ import {
   paceView,
   proposalView,
   proxyStorageView,
-  seriesView,
   serviceView,
   settingsView,
   settlementLineView,
   statementView,
-  statisticsView,
-  tablePlace,
-  tableView,
   validatorsView,
 } from './views.ts';
 

@@ -7,10 +7,11 @@
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
+import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { ChainProvider, providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { chainFailure, EthersTransactionSender, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { EthersTransactionSender, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
 import { paymentReader } from '../../adapters/chain/trade-payments.ts';
