@@ -1,8 +1,8 @@
 /** Parses the options that say how to read an imported file, such as its delimiter. Also describes how the file was read. */
 import { english } from '../base/sentence.ts';
 import { dateOrders, encodings, type ReadingAnswers, readingAnswers } from '../dataset/import/answers.ts';
-import type { Question } from '../dataset/import/decisions.ts';
-import type { Reading } from '../dataset/import/reading.ts';
+import type { Question } from '../dataset/import/plan.ts';
+import type { Reading } from '../dataset/import/recipe.ts';
 import { argumentInvalid, startArgument, wholeNumber, zoneArgument } from './arguments.ts';
 import { shellWord } from './turns.ts';
 

@@ -8,7 +8,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { developmentKeys } from '../../circuits/development-keys.ts';
-import type { ArtifactFile } from '../../core/adapters/proving/built-artifacts.ts';
+import type { ArtifactFile } from '../../core/adapters/proving/artifact-files.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import type { ProofEngine } from '../../core/adapters/proving/proof-engine.ts';
 import { createProver } from '../../core/adapters/proving/prover.ts';

@@ -40,7 +40,8 @@ import { changeNodes, listNodes } from '../../core/services/operator/changes/cha
 import { changeProxies, servicesBehind } from '../../core/services/operator/changes/proxies.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { handOver } from '../../core/services/operator/founding/hand-over.ts';
-import { type NetworkOperator, openNetworkOperator, openOperatorKeys, openOwnAuthority } from '../../core/services/operator/operator.ts';
+import { openOperatorKeys } from '../../core/services/operator/keys.ts';
+import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../../core/services/operator/operator.ts';
 import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
 import { deadlineAfter, signatureAnswerSchema } from '../../core/sharing/authorities/approvals.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';

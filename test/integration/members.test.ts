@@ -20,7 +20,8 @@ import { type Running, startService } from '../../core/services/hosting/service-
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { committeesOf, verifyBlock } from '../../core/services/operator/inspection/block-verification.ts';
-import { type NetworkOperator, openNetworkOperator, openOperatorKeys } from '../../core/services/operator/operator.ts';
+import { openOperatorKeys } from '../../core/services/operator/keys.ts';
+import { type NetworkOperator, openNetworkOperator } from '../../core/services/operator/operator.ts';
 import { createValidator, genesisAt } from '../../core/services/validator/creation.ts';
 import { openValidatorKeys } from '../../core/services/validator/state.ts';
 import type { Network } from '../../core/sharing/network-file.ts';

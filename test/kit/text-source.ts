@@ -2,7 +2,7 @@
 
 import { RecordSplitter } from '../../core/dataset/import/formats/records.ts';
 import { delimiterOf, rowsOf } from '../../core/dataset/import/layout/layout.ts';
-import type { RowSource } from '../../core/dataset/import/rows/rows.ts';
+import type { RowSource } from '../../core/dataset/import/plan.ts';
 
 export function textSource(text: string): RowSource {
   const delimiter = delimiterOf(text);

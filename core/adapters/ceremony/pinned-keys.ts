@@ -5,7 +5,8 @@
  */
 import pins from '../../../circuits/first-keys.json' with { type: 'json' };
 import type { Hex } from '../../base/bytes.ts';
-import { type ArtifactFile, builtArtifacts } from '../proving/built-artifacts.ts';
+import type { ArtifactFile } from '../proving/artifact-files.ts';
+import { builtArtifacts } from '../proving/built-artifacts.ts';
 import { circuitArtifactNames, makeMissingCircuits } from '../proving/circuit-artifacts.ts';
 import type { FirstKey } from './first-key.ts';
 

@@ -11,7 +11,7 @@ import type { FieldHash } from '../../dataset/field.ts';
 import { type ReadingAnswers, withExpectedUnits } from '../../dataset/import/answers.ts';
 import { answersForLater } from '../../dataset/import/columns/units.ts';
 import { requireSettled } from '../../dataset/import/doubts.ts';
-import type { Reading } from '../../dataset/import/reading.ts';
+import type { Reading } from '../../dataset/import/recipe.ts';
 import { fileChanged, noColumn } from '../../dataset/import/refusals.ts';
 import { fillTable, tableOf } from '../../dataset/import/rows/filled-table.ts';
 import { numberCells, timeCells } from '../../dataset/table/cells.ts';

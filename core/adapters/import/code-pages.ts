@@ -3,7 +3,7 @@
 import { TextDecoder } from 'node:util';
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
-import type { Question } from '../../dataset/import/decisions.ts';
+import type { Question } from '../../dataset/import/plan.ts';
 
 export type Encoding = NonNullable<ReadingAnswers['encoding']>;
 

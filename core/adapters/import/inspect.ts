@@ -3,11 +3,13 @@
 import { isAppError } from '../../base/app-error.ts';
 import { placeAnswers, type ReadingAnswers } from '../../dataset/import/answers.ts';
 import { inRange } from '../../dataset/import/layout/tables.ts';
+import type { RowSource } from '../../dataset/import/plan.ts';
 import { readFiles } from '../../dataset/import/read-files.ts';
-import { type Reading, readTable } from '../../dataset/import/reading.ts';
+import { readTable } from '../../dataset/import/reading.ts';
+import type { Reading } from '../../dataset/import/recipe.ts';
 import { notForFormat, unreadable } from '../../dataset/import/refusals.ts';
 import type { NamedSource } from '../../dataset/import/rows/joined-rows.ts';
-import { planOf, type RowSource } from '../../dataset/import/rows/rows.ts';
+import { planOf } from '../../dataset/import/rows/rows.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import { type Inputs, inputFiles, type SourceFile } from './input-file.ts';

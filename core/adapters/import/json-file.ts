@@ -2,8 +2,8 @@
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { columnLists, type Json, LongNumber, placeOf, RecordReader, rowsOfRecord } from '../../dataset/import/formats/json-records.ts';
+import type { RowSource } from '../../dataset/import/plan.ts';
 import { brokenJson, noRecords, noRows, rowTooLong } from '../../dataset/import/refusals.ts';
-import type { RowSource } from '../../dataset/import/rows/rows.ts';
 import { encodingDecisions, type TextFile, textOf } from './text-file.ts';
 import { type NumberMark, programDecimals, withMark } from './typed-numbers.ts';
 

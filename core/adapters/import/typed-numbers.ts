@@ -5,7 +5,7 @@
 import type { DecimalMark } from '../../dataset/decimal.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { decimalMarkOf } from '../../dataset/import/columns/decimal-marks.ts';
-import type { RowSource } from '../../dataset/import/rows/rows.ts';
+import type { RowSource } from '../../dataset/import/plan.ts';
 
 /** The mark for writing numbers. With null, numbers become empty cells, so that a sample holds only the texts. */
 export type NumberMark = DecimalMark | null;

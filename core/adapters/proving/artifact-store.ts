@@ -17,8 +17,7 @@ import type { Network } from '../../sharing/network-file.ts';
 import { answersOf, type TransferOptions } from '../../sharing/service-ports.ts';
 import type { ProxyClient } from '../http/clients/proxy.ts';
 import { writing } from '../system/atomic-file.ts';
-import type { ArtifactFile } from './built-artifacts.ts';
-import type { ProvingFiles } from './prover.ts';
+import type { ArtifactFile, ProvingFiles } from './artifact-files.ts';
 
 /** Returns `vouchsafe/artifacts` under `$XDG_CACHE_HOME` or `~/.cache`. */
 export function defaultArtifactFolder(): string {

@@ -3,6 +3,7 @@
  * In a packaged app they are next to the archive app.asar. That archive contains a manifest, which lists each artifact's SHA-256 hash.
  * Invariant: a packaged file is used only if its hash equals the hash in the manifest.
  */
+
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -12,6 +13,7 @@ import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { sha256OfFile } from './artifact-store.ts';
 
 /** Name of the archive that holds a packaged app's code. */
@@ -30,12 +32,6 @@ const manifestSchema = z.strictObject({
   ),
 });
 export type ArtifactManifest = z.infer<typeof manifestSchema>;
-
-export interface ArtifactFile {
-  readonly path: string;
-  readonly sha256: Hex;
-  readonly bytes: number;
-}
 
 /** A folder of artifacts with an optional manifest. */
 class BuiltArtifacts {

@@ -9,8 +9,9 @@ import type { DevelopmentKeys } from '../../../circuits/development-keys.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import { parseVerifyingKey, type VerifyingKey } from '../../proofs/verifying-key.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { sha256OfFile } from './artifact-store.ts';
-import { type ArtifactFile, builtArtifacts } from './built-artifacts.ts';
+import { builtArtifacts } from './built-artifacts.ts';
 
 /** The files and the verifying key that a network needs to support a circuit. */
 interface CircuitArtifacts {

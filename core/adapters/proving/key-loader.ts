@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
-import type { ArtifactFile } from './built-artifacts.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { DamagedFileError } from './proof-engine.ts';
 
 const MAGIC = 'zkey\x01\0\0\0';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { ProofEngineName } from '../../proofs/proof.ts';
-import type { ArtifactFile } from './built-artifacts.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 
 /** Makes one proof at a time, in worker threads. */
 export interface ProofEngine {

@@ -8,20 +8,14 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Sentence, say, verbatim } from '../../base/sentence.ts';
 import { type Groth16Proof, type Prover, proofShape, type WitnessInput, type WitnessInputs } from '../../proofs/proof.ts';
 import { startOwnProcess } from '../system/own-process.ts';
+import type { ProvingFiles } from './artifact-files.ts';
 import type { ArtifactOptions } from './artifact-store.ts';
-import type { ArtifactFile } from './built-artifacts.ts';
 import type { ProofAnswer, ProofJob } from './proof-jobs.ts';
 import type { ProverRequest, ProverResponse } from './prover-process.ts';
 
 /** The maximum number of pending jobs. */
 const JOBS_MAX = 1024;
 const STDERR_TAIL = 2048;
-
-/** The files of a circuit: the witness calculator (circuit.wasm) and the proving key (zkey). */
-export interface ProvingFiles {
-  readonly witnessCalculator: ArtifactFile;
-  readonly provingKey: ArtifactFile;
-}
 
 /**
  * Finds a circuit's files, and downloads them if needed.

@@ -5,7 +5,7 @@
  */
 import { buildBn128, type Curve } from 'ffjavascript';
 import type { groth16, zKey } from 'snarkjs';
-import type { ArtifactFile } from './built-artifacts.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { type ProofEngine, readArtifact } from './proof-engine.ts';
 
 /**

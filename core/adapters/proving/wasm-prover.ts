@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
 import { assert } from '../../base/assert.ts';
-import type { ArtifactFile } from './built-artifacts.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { aligned, type KeyFunctions, loadKey } from './key-loader.ts';
 import { type ProofEngine, WITNESS_HEADER_BYTES } from './proof-engine.ts';
 

@@ -6,7 +6,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { WitnessCalculatorBuilder } from 'circom_runtime';
 import { releaseGarbage } from '../system/small-heap.ts';
-import type { ArtifactFile } from './built-artifacts.ts';
+import type { ArtifactFile } from './artifact-files.ts';
 import { freeAtOnce, readArtifact } from './proof-engine.ts';
 
 /** The program's error code for a failed constraint. */

@@ -1,26 +1,12 @@
 /** Builds the sentences that explain how a file was read, and the questions about ambiguous content. */
+
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
-import type { ReadingAnswers } from './answers.ts';
 import { classOf, looksLikeTime } from './columns/cell-class.ts';
-import type { Layout } from './layout/layout.ts';
-import type { Plan, RowNotes } from './rows/rows.ts';
-import type { TimePlan } from './time/columns.ts';
+import type { Layout, Plan, Question, RowNotes, TimePlan } from './plan.ts';
 import { zoneQuestions } from './time/doubtful-zone.ts';
 import { type DateOrder, isoTime } from './time/times.ts';
 import type { ZoneClock } from './time/zone-clock.ts';
 import type { Zone } from './time/zones.ts';
-
-/** An ambiguity that only the user can resolve. */
-export interface Question {
-  readonly about: Said;
-  readonly choices: readonly Said[];
-  readonly suggested: Said;
-  /**
-   * For each entry of `choices`, the answers to pass to `readTable` if the user picks that choice.
-   * The list is empty for questions about the zone, sheet or table, because the app has separate input fields for those.
-   */
-  readonly answers: readonly ReadingAnswers[];
-}
 
 const orders: Readonly<Record<DateOrder, Sentence>> = {
   'day-first': say`day first`,

@@ -5,7 +5,7 @@
 import { AppError } from '../../base/app-error.ts';
 import { english, type Said, say, sentenceOf } from '../../base/sentence.ts';
 import type { Preset } from './preset.ts';
-import type { Reading } from './reading.ts';
+import type { Reading } from './recipe.ts';
 
 type Doubtful = Pick<Reading, 'questions' | 'losses'>;
 

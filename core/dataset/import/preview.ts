@@ -3,8 +3,8 @@
 import { isMissingMark } from './columns/cell-class.ts';
 import { parseNumber } from './columns/numbers.ts';
 import { toNumber } from './columns/summary.ts';
-import type { Row } from './layout/layout.ts';
-import type { ColumnRecipe, Reading } from './reading.ts';
+import type { Row } from './plan.ts';
+import type { ColumnRecipe, Reading } from './recipe.ts';
 import { markOf } from './rows/rows.ts';
 import { TimeReader } from './time/reader.ts';
 

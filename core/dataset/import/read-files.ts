@@ -5,9 +5,11 @@ import type { ReadingAnswers } from './answers.ts';
 import { sideBySideRows, sidesOf, timesDiffer } from './layout/side-by-side.ts';
 import { type FoundTable, TableFinder } from './layout/table-finder.ts';
 import { chosenTables, tablesIn } from './layout/tables.ts';
-import { type Reading, readTable } from './reading.ts';
+import type { RowSource } from './plan.ts';
+import { readTable } from './reading.ts';
+import type { Reading } from './recipe.ts';
 import { joinedRows, type NamedSource, named } from './rows/joined-rows.ts';
-import { planOf, type RowSource } from './rows/rows.ts';
+import { planOf } from './rows/rows.ts';
 import type { WithScratch } from './rows/scratch.ts';
 
 /** Reads the files as one table. Passes on the errors of `readTable`, `chosenTables` and `joinedRows`. */

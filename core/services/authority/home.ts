@@ -20,7 +20,7 @@ import { type AuthorityCard, authorityCard } from '../../sharing/network-file.ts
 import { readServiceDescription, type ServicePlace, writeServiceDescription } from '../hosting/service-home.ts';
 import { type PlacePlan, placeOf } from '../hosting/service-place.ts';
 import { certifyServices } from '../network/certificates.ts';
-import { openOperatorKeys } from '../operator/operator.ts';
+import { openOperatorKeys } from '../operator/keys.ts';
 import { openAuthorityKeys, publicKeysOf } from './keys.ts';
 
 /** The settings of a new authority. If the port is 0, `createAuthorityHome` picks a free port. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { contribute as contributeToKey, contributeToPowers } from '../../adapters/ceremony/ceremony.ts';
 import { pseudonymSigner } from '../../adapters/http/request-signature.ts';
-import type { ArtifactFile } from '../../adapters/proving/built-artifacts.ts';
+import type { ArtifactFile } from '../../adapters/proving/artifact-files.ts';
 import { poll } from '../../adapters/system/polling.ts';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import { say } from '../../base/sentence.ts';

@@ -10,7 +10,7 @@ import { fileUnitOf } from '../../dataset/import/columns/units.ts';
 import { nameOf } from '../../dataset/import/decisions.ts';
 import { topicsOf } from '../../dataset/import/doubts.ts';
 import { type PreviewRow, previewOf } from '../../dataset/import/preview.ts';
-import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/reading.ts';
+import type { ColumnReading, ColumnRecipe, Reading } from '../../dataset/import/recipe.ts';
 import { COLUMNS_MAX } from '../../dataset/table/constants.ts';
 import { titleLengthMax, unitLengthMax } from '../../operations/datasets.ts';
 import type { ContentView } from '../../operations/tables.ts';

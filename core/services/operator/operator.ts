@@ -6,7 +6,6 @@
 
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { z } from 'zod';
 import { chainFailure } from '../../adapters/chain/chain-failure.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
@@ -25,37 +24,26 @@ import { poll } from '../../adapters/system/polling.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { AppError } from '../../base/app-error.ts';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import { resilienceOf } from '../../consensus/resilience.ts';
 import { requestKeyFrom } from '../../crypto/request-key.ts';
 import type { DocumentLock } from '../../crypto/sealed-document.ts';
 import type { LedgerEpoch } from '../../ledger/system-transactions.ts';
 import { type ListedValidator, type ValidatorList, validatorChangeFault } from '../../ledger/validators.ts';
-import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Network } from '../../sharing/network-file.ts';
 import type { ApplicationList } from '../../sharing/pkg-messages.ts';
 import type { ComparisonAnswer, JudgementAnswer } from '../../sharing/trade/messages.ts';
 import { ownDestination } from '../authority/cards.ts';
 import { CeremonyOperator } from '../ceremony/operator.ts';
 import { surveyNetwork } from './inspection/validators.ts';
+import { type OperatorKeys, openOperatorKeys } from './keys.ts';
 import { ownAuthority } from './own-authority.ts';
 import { OperatorPowers } from './powers.ts';
 import { Settlement } from './settlement.ts';
 import { StartingCoins } from './starting-coins.ts';
 
 const JUDGEMENT_POLL_MS = 1000;
-const operatorDocument = 'operator';
-const operatorSchema = z.strictObject({
-  version: z.literal(1),
-  /** The Ed25519 key that signs the network file. */
-  networkKey: hexOfLength(32),
-  /** The Ed25519 key that signs the operator's requests to the PKG. */
-  decisionKey: hexOfLength(32),
-  /** The secp256k1 key of the treasury account, which also deploys the contracts. */
-  treasuryKey: hexOfLength(32),
-});
-export type OperatorKeys = z.infer<typeof operatorSchema>;
 
 /** One application for membership, as the PKG's operator sees it. */
 export type OperatedApplication = ApplicationList['applications'][number];
@@ -113,17 +101,6 @@ export interface NetworkOperator {
   /** Returns up to `count` blocks below height `before`, newest first. If `before` is null, starts at the latest block. */
   blocks(before: number | null, count: number): Promise<BlockSummary[]>;
   close(): Promise<void>;
-}
-
-/** Loads the operator's keys. The first call generates and seals them. */
-export async function openOperatorKeys(store: HomeStore): Promise<OperatorKeys> {
-  const documents = homeDocuments(store);
-  const known = await documents.load(operatorDocument, operatorSchema);
-  if (known !== undefined) return known;
-  const key = () => toHex(systemRandom.bytes(32));
-  const made = { version: 1 as const, networkKey: key(), decisionKey: key(), treasuryKey: key() };
-  await documents.save(operatorDocument, operatorSchema, made);
-  return made;
 }
 
 /** Connects to the company's authority, even if it has not joined a network yet. Closes the operator's home before returning. */

@@ -3,8 +3,9 @@
 import { type Decimal, toFixedPoint } from '../../decimal.ts';
 import { type Column, EMPTY } from '../../table/table.ts';
 import { ownText } from '../formats/records.ts';
-import type { ColumnRecipe } from '../reading.ts';
-import { markOf, type Plan } from '../rows/rows.ts';
+import type { Plan } from '../plan.ts';
+import type { ColumnRecipe } from '../recipe.ts';
+import { markOf } from '../rows/rows.ts';
 import { TimeReader } from '../time/reader.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import type { Moment } from '../time/times.ts';

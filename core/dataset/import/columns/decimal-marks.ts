@@ -1,6 +1,6 @@
 /** Detects whether a file uses a decimal point or a decimal comma. Also finds single columns that use the other decimal mark. */
 import type { DecimalMark } from '../../decimal.ts';
-import type { Layout } from '../layout/layout.ts';
+import type { Layout } from '../plan.ts';
 import { parseNumber } from './numbers.ts';
 
 /** Detects the decimal mark. If the mark is ambiguous, the result's `open` field holds an ambiguous cell such as `1,234`. */

@@ -4,8 +4,8 @@
  */
 import { type Said, say } from '../../../base/sentence.ts';
 import type { ReadingAnswers } from '../answers.ts';
-import type { Question } from '../decisions.ts';
-import type { ColumnRecipe, Reading } from '../reading.ts';
+import type { Question } from '../plan.ts';
+import type { ColumnRecipe, Reading } from '../recipe.ts';
 import { isoTime } from '../time/times.ts';
 import { exact, needsRounding, timeLoss, timeStorage } from './precision.ts';
 import { toNumber } from './summary.ts';

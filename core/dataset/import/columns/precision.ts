@@ -8,7 +8,7 @@ import { powerOfTen } from '../../table/integers.ts';
 import { type Column, INTEGER_END } from '../../table/table.ts';
 import { isConverted, readUnit } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
-import type { ColumnRecipe } from '../reading.ts';
+import type { ColumnRecipe } from '../recipe.ts';
 import type { TimeSummary } from '../time/summary.ts';
 import { isoTime, type Moment } from '../time/times.ts';
 import { cutTo } from './cut-text.ts';

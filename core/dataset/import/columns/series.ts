@@ -1,19 +1,10 @@
 /** Detects tables in long format, which have one row per sensor and time. */
-import type { ReadingAnswers } from '../answers.ts';
-import { columnNamed, type Layout } from '../layout/layout.ts';
-import { notLong } from '../refusals.ts';
-import type { TimePlan } from '../time/columns.ts';
-import { classOf } from './cell-class.ts';
 
-export interface SeriesColumns {
-  /** The columns that together identify the sensor. */
-  readonly keys: readonly number[];
-  readonly value: number;
-  /** The index of the unit column, or -1 if there is none. */
-  readonly unit: number;
-  /** Set if the file does not have these columns, but `unfoldedRows` made them. */
-  readonly isUnfolded?: true;
-}
+import type { ReadingAnswers } from '../answers.ts';
+import { columnNamed } from '../layout/layout.ts';
+import type { Layout, SeriesColumns, TimePlan } from '../plan.ts';
+import { notLong } from '../refusals.ts';
+import { classOf } from './cell-class.ts';
 
 const WIDTH_MAX = 12;
 const BETWEEN_KEYS = '\x1f';

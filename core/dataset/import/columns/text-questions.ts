@@ -1,9 +1,9 @@
 /** Asks about text that looks as if it should be numbers. Such a column would be sold as text, and would meet no numeric condition. */
 import { say } from '../../../base/sentence.ts';
 import type { ReadingAnswers } from '../answers.ts';
-import { columnId, type Question } from '../decisions.ts';
-import type { ColumnRecipe, Pass } from '../reading.ts';
-import type { Plan } from '../rows/rows.ts';
+import { columnId } from '../decisions.ts';
+import type { Plan, Question } from '../plan.ts';
+import type { ColumnRecipe, Pass } from '../recipe.ts';
 import { classOf } from './cell-class.ts';
 import { oddTexts } from './kinds.ts';
 

@@ -7,8 +7,8 @@ import { unitForPeople } from '../../units/for-people.ts';
 import { isSameUnit, readUnit, sureSpelling, unconverted } from '../../units/spelling.ts';
 import { withoutFraction } from '../../units/titles.ts';
 import type { ReadingAnswers, UnitAnswer } from '../answers.ts';
-import type { Question } from '../decisions.ts';
-import type { ColumnRecipe, Reading } from '../reading.ts';
+import type { Question } from '../plan.ts';
+import type { ColumnRecipe, Reading } from '../recipe.ts';
 import { noNumberColumn } from '../refusals.ts';
 
 const NAMES_SHOWN = 3;

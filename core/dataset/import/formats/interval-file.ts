@@ -1,8 +1,7 @@
 /** Reads Australian NEM12 meter files. Each data line has one meter channel's values for a whole day. Each value becomes a row. */
 import { say } from '../../../base/sentence.ts';
-import type { Row } from '../layout/layout.ts';
+import type { Row, RowSource } from '../plan.ts';
 import { intervalInvalid } from '../refusals.ts';
-import type { RowSource } from '../rows/rows.ts';
 import type { RowSink } from './records.ts';
 
 const DAY_MINUTES = 1440;

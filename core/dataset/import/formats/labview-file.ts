@@ -6,10 +6,9 @@
 import { say } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import { unitInCell, unitInName } from '../../units/titles.ts';
-import type { Row } from '../layout/layout.ts';
 import { startOf } from '../layout/titles.ts';
+import type { Row, RowSource } from '../plan.ts';
 import { noRows, secondTable } from '../refusals.ts';
-import type { RowSource } from '../rows/rows.ts';
 import type { RowSink } from './records.ts';
 
 /**

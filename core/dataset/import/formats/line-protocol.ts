@@ -1,8 +1,7 @@
 /** Reads the InfluxDB line protocol, such as `home,room=kitchen temp=21.5,co=3i 1706601600000000000`. Each value becomes one row. */
 import { say } from '../../../base/sentence.ts';
-import type { Row } from '../layout/layout.ts';
+import type { Row, RowSource } from '../plan.ts';
 import { noPoint } from '../refusals.ts';
-import type { RowSource } from '../rows/rows.ts';
 import type { RowSink } from './records.ts';
 
 const LINE_LENGTH_MAX = 100_000;

@@ -1,7 +1,6 @@
 /** Reads Sea-Bird `.cnv` files. Lines such as `# name 0 = prdM: Pressure [db]` describe the columns, and the data follows `*END*`. */
 import { say } from '../../../base/sentence.ts';
-import type { Row } from '../layout/layout.ts';
-import type { RowSource } from '../rows/rows.ts';
+import type { Row, RowSource } from '../plan.ts';
 import { daysSince1970, isoTime, TimeScanner } from '../time/times.ts';
 import type { RowSink } from './records.ts';
 

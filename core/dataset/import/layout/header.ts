@@ -4,7 +4,7 @@ import { isUnit } from '../../units/spelling.ts';
 import { unitInCell, unitInName } from '../../units/titles.ts';
 import { type CellClass, classOf, timeName } from '../columns/cell-class.ts';
 import { ALIGNED } from '../formats/records.ts';
-import type { Row } from './layout.ts';
+import type { Row } from '../plan.ts';
 import { namesLabel, propertyLabel, unitsLabel } from './property-rows.ts';
 
 const HEADER_ROWS_MAX = 10;

@@ -4,46 +4,12 @@ import { unitInName } from '../../units/titles.ts';
 import type { ReadingAnswers } from '../answers.ts';
 import { type CellClass, classOf, looksLikeTime } from '../columns/cell-class.ts';
 import { ALIGNED, RecordSplitter } from '../formats/records.ts';
+import type { Layout, Row, RowSource } from '../plan.ts';
 import { noColumn, noLine, noRows } from '../refusals.ts';
-import type { RowSource } from '../rows/rows.ts';
 import { headerOf, namesOf, unitOf } from './header.ts';
 import { isNumericHeader } from './numeric-header.ts';
 import { afterProperties, timeUnitBelow } from './property-rows.ts';
 import { stackedNames } from './stacked-names.ts';
-
-/** A row, and the number of the line on which it starts. */
-export interface Row {
-  readonly line: number;
-  readonly cells: readonly string[];
-}
-
-/** The position and the header of a table. */
-export interface Layout {
-  readonly width: number;
-  /** The names as written in the file. An unnamed column has an empty string. */
-  readonly names: readonly string[];
-  readonly units: readonly (string | null)[];
-  readonly hasNames: boolean;
-  /** The line number of the header, or null if no row is the header. */
-  readonly headerLine: number | null;
-  /** Set if the header consists of numbers. Such a header could also be a row of data. */
-  readonly isHeaderGuessed?: true;
-  readonly unitsLine: number | null;
-  /** The line of the first row of data. */
-  readonly dataLine: number;
-  /** Rows above the header. */
-  readonly titles: readonly Row[];
-  /** The number of rows between the header and the data, excluding the row of units. */
-  readonly skipped: number;
-  /** The labels of the skipped rows that give each column a number, such as `Gain`. */
-  readonly properties?: readonly string[];
-  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
-  readonly timedLine?: number;
-  /** The lines from which the names are put together. */
-  readonly nameLines?: readonly number[];
-  /** Data rows from the start and the end of the file. */
-  readonly sample: readonly (readonly string[])[];
-}
 
 export const SAMPLE_ROWS = 1000;
 const PROPERTIES_MAX = 20;

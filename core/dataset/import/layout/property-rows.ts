@@ -1,6 +1,6 @@
 /** Recognizes rows between the header and the data that describe the columns, such as `Gain,1,10`. Their first cell is a label. */
 import { type CellClass, classOf } from '../columns/cell-class.ts';
-import type { Row } from './layout.ts';
+import type { Row } from '../plan.ts';
 
 export const unitsLabel = /^#?\s*(eng\w*\.? )?(units?|einheit(en)?|uom|unités?|unidad(es)?|単位|单位|單位|단위)\s*:?$/i;
 export const namesLabel = /^#?\s*((channel|signal|tag|variable|column|kanal).?)?(names?|channels?|signals?|tags?|kanal)\s*:?$/i;

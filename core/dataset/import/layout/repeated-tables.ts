@@ -1,8 +1,9 @@
 /** Joins the tables that stand below each other in a file, such as a small table for each meter and day. */
 import type { ReadingAnswers } from '../answers.ts';
-import { type Plan, planOf, type RowSource } from '../rows/rows.ts';
-import { inZone, isElapsed, type TimePlan } from '../time/columns.ts';
-import { type Row, SAMPLE_ROWS } from './layout.ts';
+import type { Plan, Row, RowSource, TimePlan } from '../plan.ts';
+import { planOf } from '../rows/rows.ts';
+import { inZone, isElapsed } from '../time/columns.ts';
+import { SAMPLE_ROWS } from './layout.ts';
 import { type FoundTable, timesOf } from './table-finder.ts';
 import { startOf } from './titles.ts';
 import { type Piece, valueNames } from './unfolded-rows.ts';

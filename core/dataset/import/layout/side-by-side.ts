@@ -4,10 +4,9 @@ import type { ReadingAnswers } from '../answers.ts';
 import { timeName } from '../columns/cell-class.ts';
 import { layoutDecisions } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
+import type { Plan, RowSource, TimePlan } from '../plan.ts';
 import { noTable } from '../refusals.ts';
-import type { Plan, RowSource } from '../rows/rows.ts';
 import { asideRank, timeTitle } from '../time/candidates.ts';
-import type { TimePlan } from '../time/columns.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { type Piece, unfoldedRows, valueNames } from './unfolded-rows.ts';
 

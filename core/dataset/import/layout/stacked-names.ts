@@ -1,6 +1,6 @@
 /** Builds the column names from a header of several rows, such as `Temp,Temp` above `min,max`. */
 import { classOf } from '../columns/cell-class.ts';
-import type { Row } from './layout.ts';
+import type { Row } from '../plan.ts';
 
 export interface StackedNames {
   readonly names: readonly string[];

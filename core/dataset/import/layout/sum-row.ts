@@ -2,7 +2,7 @@
 
 import { parseNumber } from '../columns/numbers.ts';
 import { toNumber } from '../columns/summary.ts';
-import type { Plan } from '../rows/rows.ts';
+import type { Plan } from '../plan.ts';
 import { TimeReader } from '../time/reader.ts';
 
 /**

@@ -1,17 +1,12 @@
 /** Finds the tables that stand below each other in a file. */
+
 import { classOf, timeName } from '../columns/cell-class.ts';
 import { ownText } from '../formats/records.ts';
+import type { Row, TableLines } from '../plan.ts';
 import { tooManyTables } from '../refusals.ts';
 import { TimeScanner } from '../time/times.ts';
-import { isTotal, type Row } from './layout.ts';
+import { isTotal } from './layout.ts';
 import { unitsLabel } from './property-rows.ts';
-
-/** The lines that a table occupies, including its titles. */
-export interface TableLines {
-  readonly top: number;
-  bottom: number;
-  rows: number;
-}
 
 export interface FoundTable extends TableLines {
   readonly dataLine: number;

@@ -1,9 +1,8 @@
 /** Reads settings from the title lines above the header: the start time, the time zone and the placeholders for missing values. */
 import type { ReadingAnswers } from '../answers.ts';
-import type { TimePlan } from '../time/columns.ts';
+import type { Layout, TimePlan } from '../plan.ts';
 import { type Moment, TimeScanner } from '../time/times.ts';
 import { Zone } from '../time/zones.ts';
-import type { Layout } from './layout.ts';
 
 type Titled = Pick<Layout, 'titles'>;
 

@@ -4,15 +4,16 @@
  */
 import { type Said, say } from '../../../base/sentence.ts';
 import type { ReadingAnswers } from '../answers.ts';
-import { describeTime, nameOf, type Question } from '../decisions.ts';
+import { describeTime, nameOf } from '../decisions.ts';
 import type { RowSink } from '../formats/records.ts';
-import { isHeader, type Plan, type RowSource } from '../rows/rows.ts';
-import { isElapsed, type TimePlan } from '../time/columns.ts';
+import type { Plan, Question, Row, RowSource, TimePlan } from '../plan.ts';
+import { isHeader } from '../rows/rows.ts';
+import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import { isoTime } from '../time/times.ts';
 import { zonesIn } from '../time/zone-hints.ts';
 import { Zone } from '../time/zones.ts';
-import { isTotal, type Row } from './layout.ts';
+import { isTotal } from './layout.ts';
 
 /** One of the tables. `top` and `bottom` are the first and the last line of its data. */
 export interface Piece {

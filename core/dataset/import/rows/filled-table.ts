@@ -5,7 +5,7 @@ import type { Cells } from '../../table/exported.ts';
 import { type Column, EMPTY, type Table } from '../../table/table.ts';
 import { ColumnCells, TimeCells } from '../columns/cells.ts';
 import { sensorOf } from '../columns/series.ts';
-import type { Reading, Recipe } from '../reading.ts';
+import type { Reading, Recipe } from '../recipe.ts';
 import { tooManyColumns, tooManyRows } from '../refusals.ts';
 import type { Moment } from '../time/times.ts';
 import { RowSorter } from './row-sorter.ts';

@@ -9,11 +9,12 @@ import { parseNumber } from '../columns/numbers.ts';
 import { layoutDecisions, layoutQuestions, nameOf, rowDecisions } from '../decisions.ts';
 import { legendOf } from '../layout/layout.ts';
 import { zoneInTitles } from '../layout/titles.ts';
+import type { Plan, RowSource } from '../plan.ts';
 import { inFile, otherColumn, otherUnit, otherZone } from '../refusals.ts';
 import { isElapsed } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import { isoTime } from '../time/times.ts';
-import { eachRow, type Plan, planOf, type RowSource } from './rows.ts';
+import { eachRow, planOf } from './rows.ts';
 
 export interface NamedSource {
   readonly name: string;

@@ -1,108 +1,22 @@
 /** Iterates over the data rows of a file. Skips titles, repeated headers, remarks and totals. */
 
-import type { Said } from '../../../base/sentence.ts';
 import type { DecimalMark } from '../../decimal.ts';
 import type { ReadingAnswers } from '../answers.ts';
 import { looksLikeTime } from '../columns/cell-class.ts';
 import { columnMarksOf, decimalMarkOf } from '../columns/decimal-marks.ts';
-import { type SeriesColumns, sensorOf, seriesOf, unfoldedSeries } from '../columns/series.ts';
-import type { Question } from '../decisions.ts';
+import { sensorOf, seriesOf, unfoldedSeries } from '../columns/series.ts';
 import { ALIGNED, type RowSink } from '../formats/records.ts';
-import { isTotal, type Layout, layoutOf, namedLayout, type Row } from '../layout/layout.ts';
+import { isTotal, layoutOf, namedLayout } from '../layout/layout.ts';
 import { sumTest } from '../layout/sum-row.ts';
-import type { TableLines } from '../layout/table-finder.ts';
 import { zoneInTitles } from '../layout/titles.ts';
+import type { Plan, Row, RowNotes, RowSource, TimePlan } from '../plan.ts';
 import { noRows, otherWidth, secondTable } from '../refusals.ts';
-import { datesBeside, inZone, rivalsOf, type TimePlan, timePlanOf } from '../time/columns.ts';
+import { datesBeside, inZone, rivalsOf, timePlanOf } from '../time/columns.ts';
 import { TimeReader } from '../time/reader.ts';
 import type { DateOrder } from '../time/times.ts';
-import { type RepeatedHour, ZoneClock } from '../time/zone-clock.ts';
-import { meaningsIn, type ZoneHint, zoneHintOf } from '../time/zone-hints.ts';
+import { ZoneClock } from '../time/zone-clock.ts';
+import { meaningsIn, zoneHintOf } from '../time/zone-hints.ts';
 import { Zone } from '../time/zones.ts';
-
-/** The rows of a file, which can be read more than once. */
-export interface RowSource {
-  readonly delimiter: string;
-  /** The decisions made while opening the file, such as the encoding. */
-  readonly decisions: readonly Said[];
-  readonly questions?: readonly Question[];
-  /** Set only for workbooks. */
-  readonly sheets?: readonly string[];
-  /** Set only if the file has several tables. */
-  readonly tables?: readonly TableLines[];
-  /** Set if the rows come from `unfoldedRows`. */
-  readonly isUnfolded?: true;
-  /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
-  readonly decimals?: ReturnType<typeof decimalMarkOf>;
-  /** Set if the format stores names and units separately from the rows. */
-  readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
-  /** The first lines of a text whose columns are aligned with spaces. */
-  readonly alignedLines?: readonly string[];
-  /** Samples from the start and the end of the file. */
-  readonly first: readonly Row[];
-  readonly last: readonly Row[];
-  rows(sink: RowSink): Promise<void>;
-}
-
-/**
- * The settings for reading cells. `planOf` detects them from a sample of rows.
- * `readTable` corrects them if the rest of the file needs other settings.
- */
-export interface Plan {
-  readonly layout: Layout;
-  readonly mark: DecimalMark;
-  /** The decimal mark of each column that does not use `mark`, by column index. */
-  readonly columnMarks: ReadonlyMap<number, DecimalMark>;
-  /**
-   * An example cell for the question that asks the user for the decimal mark. For instance, `1,234` can mean 1234 or 1.234.
-   * Null if the decimal mark is known.
-   */
-  readonly openNumber: string | null;
-  readonly time: TimePlan | null;
-  /** The date columns other than the main time column. */
-  readonly dates: readonly TimePlan[];
-  /** The other columns from which the time of a row could come. */
-  readonly rivals: readonly TimePlan[];
-  readonly series: SeriesColumns | null;
-  readonly zoneHint: ZoneHint | null;
-  /** The time zone to use for times without a zone. Null if unknown. */
-  readonly zone: Zone | null;
-  /**
-   * When summer time ends, one hour of local time occurs twice: first in summer time, then in standard time.
-   * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
-   */
-  readonly singleHours: ReadonlyMap<string, RepeatedHour>;
-  /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
-  readonly realTimes?: readonly [from: number, to: number];
-}
-
-/** Notes about skipped and incomplete rows. */
-export interface RowNotes {
-  footers: readonly Row[];
-  shortRows: number;
-  /** The number of skipped records without any value. Empty lines of a text or a sheet are not counted. */
-  emptyRecords: number;
-  /** The number of rows that take their date from a row above. */
-  undated: number;
-  /** The number of rows skipped inside the table: repeated headers, subtotals, and remarks that start with `#`. */
-  between: number;
-  /** The number of rows with an invalid time. */
-  misdated: number;
-  /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
-  redated: number;
-  /**
-   * The first date in the file that proves the chosen date order, because the date is invalid in the other order.
-   * Set only if the sample allowed both orders.
-   */
-  settledBy: string | null;
-  firstMisdated: { readonly line: number; readonly text: string } | null;
-  /** The first few lines with an invalid time. */
-  misdatedLines: number[];
-  /** Converts local times to UTC, and notes the hours that clocks skip or repeat when summer time begins or ends. */
-  clock: ZoneClock | null;
-  readonly ambiguousZones: ReadonlySet<string>;
-  readonly hasSpans: boolean;
-}
 
 /** Receives each data row and its time. The time is null if the row has none. */
 export type RowVisitor = (cells: readonly string[], line: number, time: TimeReader | null) => void;

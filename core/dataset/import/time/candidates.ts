@@ -1,9 +1,8 @@
 /** Chooses the time of a row if several columns hold times, and asks the user about the choice. */
 import { say, verbatim } from '../../../base/sentence.ts';
 import type { ReadingAnswers } from '../answers.ts';
-import { columnId, nameOf, type Question } from '../decisions.ts';
-import type { Plan } from '../rows/rows.ts';
-import type { TimePlan } from './columns.ts';
+import { columnId, nameOf } from '../decisions.ts';
+import type { Plan, Question, TimePlan } from '../plan.ts';
 import { TimeReader } from './reader.ts';
 
 /** These columns say when the file was made, when a value peaked, or which period was queried. */

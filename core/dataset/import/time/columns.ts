@@ -4,60 +4,16 @@ import type { DecimalMark } from '../../decimal.ts';
 import type { ReadingAnswers } from '../answers.ts';
 import { isMissingMark, timeName } from '../columns/cell-class.ts';
 import { parseNumber } from '../columns/numbers.ts';
-import { columnNamed, type Layout, legendOf } from '../layout/layout.ts';
+import { columnNamed, legendOf } from '../layout/layout.ts';
 import { startOf, zoneName } from '../layout/titles.ts';
+import type { Layout, TimePart, TimePlan } from '../plan.ts';
 import { noTimes, nothingCounts } from '../refusals.ts';
 import { asideRank, likeliestTime } from './candidates.ts';
 import { orderOf } from './date-order.ts';
 import { countIn, secondsIn } from './reader.ts';
 import { tightSpan } from './spellings.ts';
-import { type DateOrder, daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
+import { daysSince1970, type Moment, offsetInText, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';
-
-/** The part of a time that one column provides. */
-export type TimePart =
-  | 'date'
-  | 'clock'
-  | 'year'
-  | 'month'
-  | 'day'
-  | 'day of the year'
-  | 'hour'
-  | 'minute'
-  | 'second'
-  | 'millisecond'
-  | 'half of the day'
-  | 'fraction of the day'
-  | 'zone'
-  | 'hour and minute'
-  | 'hour, minute and second'
-  | 'seconds since the start'
-  | 'epoch'
-  | 'days since 1900';
-
-/** The settings for reading the time of a row. */
-export interface TimePlan {
-  readonly parts: readonly { readonly column: number; readonly part: TimePart }[];
-  readonly order: DateOrder;
-  /** Another possible order of day, month and year, if the dates are ambiguous. */
-  readonly otherOrder: DateOrder | null;
-  /** An example date from the file. The user sees this date when the import reports the date order or asks about it. */
-  readonly example: string;
-  /** Minutes east of UTC, or null if the header specifies no offset. */
-  readonly offset: number | null;
-  /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
-  readonly decimals: number;
-  /** The moment from which an epoch time or elapsed time is measured. If no column has a year, the year of this moment is used. */
-  readonly start: Moment;
-  /** Seconds per unit of elapsed time, such as 60 for minutes. */
-  readonly step: number;
-  /** Set if `offset` comes from the zone, and not from the file. */
-  readonly isFromZone?: true;
-  /** Set if the dates end in a span without spaces, such as `08:00-09:00`. */
-  readonly hasTightSpans?: boolean;
-  /** The offset of each zone abbreviation that has several meanings, if the chosen zone settles it. */
-  readonly meanings?: ReadonlyMap<string, number>;
-}
 
 const scanner = new TimeScanner();
 const noStart: Moment = { seconds: 0, nanos: 0 };

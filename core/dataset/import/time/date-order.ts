@@ -1,5 +1,5 @@
 /** Detects whether dates start with the day, the month or the year. */
-import type { TimePlan } from './columns.ts';
+import type { TimePlan } from '../plan.ts';
 import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();

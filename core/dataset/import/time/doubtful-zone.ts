@@ -1,7 +1,7 @@
 /** A preset or a dataset may have a zone such as `BST`, which has several meanings. It still applies, but not in silence. */
 import { type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { readZone } from '../../typed/zones.ts';
-import type { Question } from '../decisions.ts';
+import type { Question } from '../plan.ts';
 import { Zone } from './zones.ts';
 
 /** Returns the zones that the name could stand for. The first is the one that applies. Returns none if the name has one meaning. */

@@ -3,7 +3,7 @@ import type { DecimalMark } from '../../decimal.ts';
 import { readUnit } from '../../units/spelling.ts';
 import { isMissingMark } from '../columns/cell-class.ts';
 import { parseNumber } from '../columns/numbers.ts';
-import type { TimePart, TimePlan } from './columns.ts';
+import type { TimePart, TimePlan } from '../plan.ts';
 import { tightSpan } from './spellings.ts';
 import { daysInMonth, daysSince1970, TimeScanner } from './times.ts';
 import type { Zone } from './zones.ts';

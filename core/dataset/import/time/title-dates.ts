@@ -1,7 +1,7 @@
 /** Handles a small table for each day, whose title has the date and whose rows have only the time of day. */
 import { classOf } from '../columns/cell-class.ts';
 import type { FoundTable } from '../layout/table-finder.ts';
-import type { RowSource } from '../rows/rows.ts';
+import type { RowSource } from '../plan.ts';
 import { TimeScanner } from './times.ts';
 
 const scanner = new TimeScanner();

@@ -1,21 +1,12 @@
 /** Handles zones that a file names in words with an open meaning, such as `CST` in its cells or `Time (CET)` in its header. */
+
 import { type Said, say } from '../../../base/sentence.ts';
 import type { ReadingAnswers } from '../answers.ts';
-import type { Question } from '../decisions.ts';
-import type { Layout } from '../layout/layout.ts';
 import { zoneName, zoneTexts } from '../layout/titles.ts';
-import type { Plan, RowNotes } from '../rows/rows.ts';
-import type { TimePlan } from './columns.ts';
+import type { Layout, Plan, Question, RowNotes, TimePlan, ZoneHint } from '../plan.ts';
 import { isoOffset, readOffset } from './times.ts';
 import { type ZoneMeaning, zoneMeanings } from './zone-abbreviations.ts';
 import { Zone } from './zones.ts';
-
-/** What the header, the titles or a column say about times that have no zone of their own. */
-export interface ZoneHint {
-  readonly text: string;
-  /** The zones that the text may mean, the most likely first. The list is empty if the text is not understood. */
-  readonly zones: readonly string[];
-}
 
 /** The middle of January and of July 2024, in Unix seconds. */
 const SEASONS = [1_705_320_000, 1_721_044_800];

@@ -31,7 +31,7 @@ import { renewedNetwork } from '../../network/renewal.ts';
 import { JUDGE_WEI } from '../founding/deployment.ts';
 import { handOver, hasDeployed, requireUpdatedValidators } from '../founding/hand-over.ts';
 import { surveyAuthorities } from '../inspection/authorities.ts';
-import { openOperatorKeys } from '../operator.ts';
+import { openOperatorKeys } from '../keys.ts';
 
 /** The longest time to wait, after a change, until all authorities answer requests. */
 const JOIN_MS = 30_000;

@@ -23,7 +23,7 @@ import { requireUpgraded } from '../../member/trade/tools.ts';
 import { FOLLOW_MS } from '../../network/following.ts';
 import { networkAt, networkIn, renewedNetwork } from '../../network/renewal.ts';
 import { requireUpdatedValidators } from '../founding/hand-over.ts';
-import { openOperatorKeys } from '../operator.ts';
+import { openOperatorKeys } from '../keys.ts';
 import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities, wantedList } from './authorities.ts';
 import { servicesBehind } from './proxies.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';

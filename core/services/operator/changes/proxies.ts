@@ -21,7 +21,7 @@ import { FOLLOW_MS } from '../../network/following.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { networkAt, renewedNetwork } from '../../network/renewal.ts';
 import type { ProxyFile } from '../../proxy/creation.ts';
-import { openOperatorKeys } from '../operator.ts';
+import { openOperatorKeys } from '../keys.ts';
 import { distributeNetworkFile, publishNetworkFile } from './publishing.ts';
 
 export interface ProxyChange {

@@ -25,8 +25,8 @@ import { firstProxies } from '../../../sharing/network-proxies.ts';
 import { signSplit } from '../../../sharing/network-succession.ts';
 import { networkFolders } from '../../network/folders.ts';
 import type { HeldNetwork } from '../../network/renewal.ts';
+import { openOperatorKeys } from '../keys.ts';
 import { majorityOf } from '../majority.ts';
-import { openOperatorKeys } from '../operator.ts';
 import { ownAuthority } from '../own-authority.ts';
 
 const draftDocument = 'network-draft';

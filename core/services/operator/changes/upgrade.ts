@@ -31,7 +31,7 @@ import { readServiceDescription, writeServiceDescription } from '../../hosting/s
 import { openProxyKeys } from '../../proxy/state.ts';
 import { networkCircuits } from '../founding/creation.ts';
 import { JUDGE_WEI } from '../founding/deployment.ts';
-import { openOperatorKeys } from '../operator.ts';
+import { openOperatorKeys } from '../keys.ts';
 
 type MarketProxy = TradeMarket['proxies'][number];
 

@@ -14,7 +14,7 @@ import type { CertificateFiles } from '../../../adapters/http/certificates/servi
 import { addressFor } from '../../../adapters/http/server/http-service.ts';
 import { requireReachable } from '../../../adapters/http/server/reachability.ts';
 import { readGenesisFile } from '../../../adapters/ledger/genesis-file.ts';
-import type { ArtifactFile } from '../../../adapters/proving/built-artifacts.ts';
+import type { ArtifactFile } from '../../../adapters/proving/artifact-files.ts';
 import { circuitArtifacts, makeMissingCircuits } from '../../../adapters/proving/circuit-artifacts.ts';
 import { partialSuffix, renameDurably, writeFileAtomically, writing } from '../../../adapters/system/atomic-file.ts';
 import { freePorts, requireFreePorts } from '../../../adapters/system/free-ports.ts';
@@ -43,7 +43,7 @@ import {
 import { certifyServices } from '../../network/certificates.ts';
 import { type NetworkShape, networkFolders } from '../../network/folders.ts';
 import { openProxyKeys } from '../../proxy/state.ts';
-import { openOperatorKeys } from '../operator.ts';
+import { openOperatorKeys } from '../keys.ts';
 import { deployAlone, type NetworkSite } from './deployment.ts';
 import { type Founding, foundTogether, gatherFounders } from './founding.ts';
 import { makeValidatorHomes } from './validator-homes.ts';

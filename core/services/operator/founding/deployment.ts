@@ -16,7 +16,7 @@ import { type AuthorityCard, type Network, type NetworkContent, signNetworkFile,
 import { startKeeper } from '../../authority/keeper-client.ts';
 import { openAuthorityKeys, publicKeysOf } from '../../authority/keys.ts';
 import { type FoundedSecret, foundAlone } from '../../authority/sole-founding.ts';
-import type { OperatorKeys } from '../operator.ts';
+import type { OperatorKeys } from '../keys.ts';
 
 /** The amount that the treasury sends to each authority's account. That account pays the fees of verdicts and other calls. */
 export const JUDGE_WEI = 10n ** 18n;

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { english, type Said } from '../../../../../core/base/sentence.ts';
 import { type ReadingAnswers, withAnswer } from '../../../../../core/dataset/import/answers.ts';
-import type { Reading } from '../../../../../core/dataset/import/reading.ts';
+import type { Reading } from '../../../../../core/dataset/import/recipe.ts';
 
 let folder = '';
 beforeAll(async () => {

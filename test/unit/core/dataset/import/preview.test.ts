@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { rowsOf } from '../../../../../core/dataset/import/layout/layout.ts';
 import { previewOf } from '../../../../../core/dataset/import/preview.ts';
-import { type Reading, readTable } from '../../../../../core/dataset/import/reading.ts';
+import { readTable } from '../../../../../core/dataset/import/reading.ts';
+import type { Reading } from '../../../../../core/dataset/import/recipe.ts';
 import { readUnit } from '../../../../../core/dataset/units/spelling.ts';
 
 function reading(text: string): Promise<Reading> {

@@ -1,0 +1,14 @@
+/** Describes the files that a proof needs. */
+import type { Hex } from '../../base/bytes.ts';
+
+export interface ArtifactFile {
+  readonly path: string;
+  readonly sha256: Hex;
+  readonly bytes: number;
+}
+
+/** The files of a circuit: the witness calculator (circuit.wasm) and the proving key (zkey). */
+export interface ProvingFiles {
+  readonly witnessCalculator: ArtifactFile;
+  readonly provingKey: ArtifactFile;
+}

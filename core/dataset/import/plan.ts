@@ -1,0 +1,208 @@
+/** The plan for reading a file: where its table is, and how its times and sensors are written. All parts of the import share these types. */
+
+import type { Said } from '../../base/sentence.ts';
+import type { DecimalMark } from '../decimal.ts';
+import type { ReadingAnswers } from './answers.ts';
+import type { RowSink } from './formats/records.ts';
+import type { DateOrder, Moment } from './time/times.ts';
+import type { RepeatedHour, ZoneClock } from './time/zone-clock.ts';
+import type { Zone } from './time/zones.ts';
+
+/** A row, and the number of the line on which it starts. */
+export interface Row {
+  readonly line: number;
+  readonly cells: readonly string[];
+}
+
+/** The position and the header of a table. */
+export interface Layout {
+  readonly width: number;
+  /** The names as written in the file. An unnamed column has an empty string. */
+  readonly names: readonly string[];
+  readonly units: readonly (string | null)[];
+  readonly hasNames: boolean;
+  /** The line number of the header, or null if no row is the header. */
+  readonly headerLine: number | null;
+  /** Set if the header consists of numbers. Such a header could also be a row of data. */
+  readonly isHeaderGuessed?: true;
+  readonly unitsLine: number | null;
+  /** The line of the first row of data. */
+  readonly dataLine: number;
+  /** Rows above the header. */
+  readonly titles: readonly Row[];
+  /** The number of rows between the header and the data, excluding the row of units. */
+  readonly skipped: number;
+  /** The labels of the skipped rows that give each column a number, such as `Gain`. */
+  readonly properties?: readonly string[];
+  /** The line of the first row with a time. Set if only the rows above it lack a time, because they may describe the columns. */
+  readonly timedLine?: number;
+  /** The lines from which the names are put together. */
+  readonly nameLines?: readonly number[];
+  /** Data rows from the start and the end of the file. */
+  readonly sample: readonly (readonly string[])[];
+}
+
+/** The lines that a table occupies, including its titles. */
+export interface TableLines {
+  readonly top: number;
+  bottom: number;
+  rows: number;
+}
+
+/** The part of a time that one column provides. */
+export type TimePart =
+  | 'date'
+  | 'clock'
+  | 'year'
+  | 'month'
+  | 'day'
+  | 'day of the year'
+  | 'hour'
+  | 'minute'
+  | 'second'
+  | 'millisecond'
+  | 'half of the day'
+  | 'fraction of the day'
+  | 'zone'
+  | 'hour and minute'
+  | 'hour, minute and second'
+  | 'seconds since the start'
+  | 'epoch'
+  | 'days since 1900';
+
+/** The settings for reading the time of a row. */
+export interface TimePlan {
+  readonly parts: readonly { readonly column: number; readonly part: TimePart }[];
+  readonly order: DateOrder;
+  /** Another possible order of day, month and year, if the dates are ambiguous. */
+  readonly otherOrder: DateOrder | null;
+  /** An example date from the file. The user sees this date when the import reports the date order or asks about it. */
+  readonly example: string;
+  /** Minutes east of UTC, or null if the header specifies no offset. */
+  readonly offset: number | null;
+  /** The resolution of an epoch time or elapsed time: 0 for seconds, 3 for milliseconds, and so on. */
+  readonly decimals: number;
+  /** The moment from which an epoch time or elapsed time is measured. If no column has a year, the year of this moment is used. */
+  readonly start: Moment;
+  /** Seconds per unit of elapsed time, such as 60 for minutes. */
+  readonly step: number;
+  /** Set if `offset` comes from the zone, and not from the file. */
+  readonly isFromZone?: true;
+  /** Set if the dates end in a span without spaces, such as `08:00-09:00`. */
+  readonly hasTightSpans?: boolean;
+  /** The offset of each zone abbreviation that has several meanings, if the chosen zone settles it. */
+  readonly meanings?: ReadonlyMap<string, number>;
+}
+
+export interface SeriesColumns {
+  /** The columns that together identify the sensor. */
+  readonly keys: readonly number[];
+  readonly value: number;
+  /** The index of the unit column, or -1 if there is none. */
+  readonly unit: number;
+  /** Set if the file does not have these columns, but `unfoldedRows` made them. */
+  readonly isUnfolded?: true;
+}
+
+/** What the header, the titles or a column say about times that have no zone of their own. */
+export interface ZoneHint {
+  readonly text: string;
+  /** The zones that the text may mean, the most likely first. The list is empty if the text is not understood. */
+  readonly zones: readonly string[];
+}
+
+/** An ambiguity that only the user can resolve. */
+export interface Question {
+  readonly about: Said;
+  readonly choices: readonly Said[];
+  readonly suggested: Said;
+  /**
+   * For each entry of `choices`, the answers to pass to `readTable` if the user picks that choice.
+   * The list is empty for questions about the zone, sheet or table, because the app has separate input fields for those.
+   */
+  readonly answers: readonly ReadingAnswers[];
+}
+
+/** The rows of a file, which can be read more than once. */
+export interface RowSource {
+  readonly delimiter: string;
+  /** The decisions made while opening the file, such as the encoding. */
+  readonly decisions: readonly Said[];
+  readonly questions?: readonly Question[];
+  /** Set only for workbooks. */
+  readonly sheets?: readonly string[];
+  /** Set only if the file has several tables. */
+  readonly tables?: readonly TableLines[];
+  /** Set if the rows come from `unfoldedRows`. */
+  readonly isUnfolded?: true;
+  /** Set if the file format prescribes the decimal mark, so that no detection is needed. */
+  readonly decimals?: { readonly mark: DecimalMark; readonly open: string | null };
+  /** Set if the format stores names and units separately from the rows. */
+  readonly header?: Pick<Layout, 'names' | 'units'> & Partial<Pick<Layout, 'titles'>>;
+  /** The first lines of a text whose columns are aligned with spaces. */
+  readonly alignedLines?: readonly string[];
+  /** Samples from the start and the end of the file. */
+  readonly first: readonly Row[];
+  readonly last: readonly Row[];
+  rows(sink: RowSink): Promise<void>;
+}
+
+/**
+ * The settings for reading cells. `planOf` detects them from a sample of rows.
+ * `readTable` corrects them if the rest of the file needs other settings.
+ */
+export interface Plan {
+  readonly layout: Layout;
+  readonly mark: DecimalMark;
+  /** The decimal mark of each column that does not use `mark`, by column index. */
+  readonly columnMarks: ReadonlyMap<number, DecimalMark>;
+  /**
+   * An example cell for the question that asks the user for the decimal mark. For instance, `1,234` can mean 1234 or 1.234.
+   * Null if the decimal mark is known.
+   */
+  readonly openNumber: string | null;
+  readonly time: TimePlan | null;
+  /** The date columns other than the main time column. */
+  readonly dates: readonly TimePlan[];
+  /** The other columns from which the time of a row could come. */
+  readonly rivals: readonly TimePlan[];
+  readonly series: SeriesColumns | null;
+  readonly zoneHint: ZoneHint | null;
+  /** The time zone to use for times without a zone. Null if unknown. */
+  readonly zone: Zone | null;
+  /**
+   * When summer time ends, one hour of local time occurs twice: first in summer time, then in standard time.
+   * If the file contains that hour only once, the user must say which of the two is meant. This map holds the answer for each such hour.
+   */
+  readonly singleHours: ReadonlyMap<string, RepeatedHour>;
+  /** If set, a time outside this range of seconds counts as missing (outliers.ts). */
+  readonly realTimes?: readonly [from: number, to: number];
+}
+
+/** Notes about skipped and incomplete rows. */
+export interface RowNotes {
+  footers: readonly Row[];
+  shortRows: number;
+  /** The number of skipped records without any value. Empty lines of a text or a sheet are not counted. */
+  emptyRecords: number;
+  /** The number of rows that take their date from a row above. */
+  undated: number;
+  /** The number of rows skipped inside the table: repeated headers, subtotals, and remarks that start with `#`. */
+  between: number;
+  /** The number of rows with an invalid time. */
+  misdated: number;
+  /** The number of rows whose time is invalid in the chosen order of day and month, but valid in the other order. */
+  redated: number;
+  /**
+   * The first date in the file that proves the chosen date order, because the date is invalid in the other order.
+   * Set only if the sample allowed both orders.
+   */
+  settledBy: string | null;
+  firstMisdated: { readonly line: number; readonly text: string } | null;
+  /** The first few lines with an invalid time. */
+  misdatedLines: number[];
+  /** Converts local times to UTC, and notes the hours that clocks skip or repeat when summer time begins or ends. */
+  clock: ZoneClock | null;
+  readonly ambiguousZones: ReadonlySet<string>;
+  readonly hasSpans: boolean;
+}

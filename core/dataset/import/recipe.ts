@@ -1,0 +1,110 @@
+/** The result of reading a file: what it holds, and the recipe with which an import converts its cells. */
+import type { Said } from '../../base/sentence.ts';
+import type { NumberSummary } from './columns/numbers.ts';
+import type { Sketch } from './columns/sketch.ts';
+import type { ColumnSummary, Word } from './columns/summary.ts';
+import type { Plan, Question, RowNotes, RowSource } from './plan.ts';
+import type { TimeOrder, TimeSummary } from './time/summary.ts';
+
+export interface ColumnReading {
+  readonly name: string;
+  readonly unit: string | null;
+  readonly kind: 'time' | 'number' | 'category' | 'text';
+  readonly missing: number;
+  /** The minimum, maximum and sum, each as decimal text in the file's unit. All three are null for non-numeric columns. */
+  readonly min: string | null;
+  readonly max: string | null;
+  readonly sum: string | null;
+}
+
+export interface Span {
+  /** The earliest and latest time in ISO 8601. They have no zone if the file specifies none. */
+  readonly first: string | null;
+  readonly last: string | null;
+  readonly duplicates: number;
+}
+
+export interface TimeReading extends Span {
+  readonly columns: readonly string[];
+  readonly order: TimeOrder;
+}
+
+/** One sensor of a table that has a row for each sensor and time. */
+export interface SeriesReading extends Span, ColumnReading {
+  readonly rows: number;
+}
+
+/** The result of inspecting a file. */
+export interface Reading {
+  readonly rows: number;
+  /** All column names as written in the file. `presetFor` uses these names to find a matching preset. */
+  readonly header: readonly string[];
+  readonly columns: readonly ColumnReading[];
+  readonly time: TimeReading | null;
+  readonly series: readonly SeriesReading[];
+  readonly decisions: readonly Said[];
+  readonly questions: readonly Question[];
+  /** What an import would round, with an example for each column. The first value of each sentence is the column's name. */
+  readonly losses: readonly Said[];
+  /** The line numbers of the first few problem rows. Such a row has an invalid time, or a text in a mostly numeric column. */
+  readonly troubles: readonly number[];
+  readonly recipe: Recipe;
+}
+
+/** The settings with which `fillTable` converts the cells of a file. */
+export interface Recipe {
+  readonly source: RowSource;
+  readonly plan: Plan;
+  readonly columns: readonly ColumnRecipe[];
+  /** The recipe of each sensor, by the key that `sensorOf` returns. The map is empty unless the table has one row per sensor and time. */
+  readonly series: ReadonlyMap<string, ColumnRecipe>;
+  readonly times: TimeSummary;
+  /** The zone of the times. Null if it is UTC or unknown. */
+  readonly zone: string | null;
+}
+
+export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {
+  /** Identifies the column in the answers. This is its name, unless another column has the same name. */
+  readonly id: string;
+  readonly position: number;
+  /** The spellings of the column's unit in the header, in the cells and in a column of units. */
+  readonly stated: readonly string[];
+  readonly numbers: NumberSummary;
+  /** Set only for time columns. */
+  readonly times: TimeSummary | null;
+  /** The words that stand for a missing value. `sentinels` has the numbers that stand for a missing value. */
+  readonly words: ReadonlySet<string>;
+  readonly sentinels: ReadonlySet<number>;
+  /** Numbers above this size count as missing. */
+  readonly limit: number;
+  /** In a text column, a mark such as `none` may be a real value. The owner has said so for `marksKept`, and is asked about the others. */
+  readonly marksKept: ReadonlySet<string>;
+  readonly doubtfulMarks: readonly string[];
+  /** The unit that only some of the cells have, such as the `%` in a column of `0.45` and `50 %`. */
+  readonly unitOfSome: string | null;
+  readonly odd: readonly Word[];
+  readonly sketch: Sketch;
+}
+
+/** The statistics from one pass over the file. */
+export interface Pass {
+  readonly rows: number;
+  readonly notes: RowNotes;
+  readonly columns: readonly ColumnSummary[];
+  readonly times: TimeSummary;
+  /** The offset of the times, in minutes east of UTC. Null if no time zone is known. */
+  readonly offset: number | null;
+  /** Whether only some of the times have a zone. */
+  readonly isPartlyZoned: boolean;
+  /** Summaries of the date columns other than the main time column. A summary is null if its column contains an invalid date. */
+  readonly dates: ReadonlyMap<number, TimeSummary | null>;
+  readonly series: ReadonlyMap<string, SeriesSummary>;
+}
+
+export interface SeriesSummary {
+  readonly times: TimeSummary;
+  readonly values: ColumnSummary;
+  /** The first two distinct values in the unit column. */
+  readonly units: Set<string>;
+  rows: number;
+}
