@@ -4,11 +4,12 @@ import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { readingAnswers } from '../dataset/import/answers.ts';
 import { passingErrors } from '../sharing/service-ports.ts';
-import { SCALE_MAX } from '../version-1/constants.ts';
 import { action, query, task } from './operation.ts';
 import { pageView, searchRequest } from './page.ts';
 import { address, datasetRef, done, errorView, id32, line, nothing, path, proofEngine, said } from './shapes.ts';
 
+/** The most decimal places that a column is shown with. */
+export const scaleMax = 18;
 /** The maximum lengths of a column's title and unit. */
 export const titleLengthMax = 300;
 export const unitLengthMax = 100;
@@ -19,7 +20,7 @@ export const columnView = z.strictObject({
   unit: line(unitLengthMax),
   type: z.enum(['number', 'time', 'text']),
   /** The number of decimal places that are shown. */
-  scale: z.int().min(0).max(SCALE_MAX),
+  scale: z.int().min(0).max(scaleMax),
 });
 export type ColumnView = z.infer<typeof columnView>;
 /** A text from a file, of any length. A window gets it shortened, like the titles of the file that it compares the text with. */

@@ -8,6 +8,7 @@ import { type DatasetView, goesOnByItself } from '../../../operations/datasets.t
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import { columnView } from '../../../version-1/column-view.ts';
 import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
 import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
@@ -21,7 +22,7 @@ import { type Member, obstacleOf, progressOf } from '../member.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { sales } from '../trade/selling.ts';
 import { requireUpgraded } from '../trade/tools.ts';
-import { columnView, tableColumnView } from './column-view.ts';
+import { tableColumnView } from './column-view.ts';
 import { storedAnswers } from './stored.ts';
 import type { WatchedFiles } from './watched-folder.ts';
 
