@@ -2,9 +2,9 @@
 import { english } from '../base/sentence.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../services/ceremony/member.ts';
 import type { CeremonyOperator } from '../services/ceremony/operator.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { type CeremonyWatch, type Hosted, usesPublicFile } from '../sharing/ceremony.ts';
 import { addResult, print, tell, warn } from './output.ts';
-import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf, withParticipant } from './unlock.ts';
 
 const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';

@@ -11,7 +11,7 @@ import type { InputFile } from '../adapters/import/input-file.ts';
 import { KeyedFile } from '../adapters/system/keyed-file.ts';
 import { toHex } from '../base/bytes.ts';
 import { cancelled } from '../dataset/import/refusals.ts';
-import { stopSignals } from './service-processes.ts';
+import { stopSignals } from './stop-signals.ts';
 
 const STANDARD_INPUT = '-';
 /** Such a path names another file in every process, and `vouchsafe run` may be the process that imports it. */

@@ -6,7 +6,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inspectTable } from '../adapters/import/inspect.ts';
-import { isAppError } from '../base/app-error.ts';
+import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import { readUnit } from '../dataset/units/spelling.ts';
@@ -18,7 +18,6 @@ import { advanceBuying, askFor, publishRequest, requests, saveBought } from '../
 import { advanceSale, draftSale, sales, type Trial, tryRequest } from '../services/member/trade/selling.ts';
 import type { RequestWork } from '../sharing/trade/request-workflow.ts';
 import type { Watch } from '../sharing/watch.ts';
-import { argumentInvalid } from './arguments.ts';
 import { digestOf, inOrder, type StoryListener, type StoryPlan, short } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 
@@ -190,7 +189,11 @@ export async function requirementFor({ data, column, between, keywords }: StoryP
   const numbers = columns.filter(({ kind }) => kind === 'number');
   const found = column === undefined ? numbers[0] : numbers.find(({ name }) => name === column);
   if (found === undefined)
-    throw argumentInvalid(column === undefined ? 'the file has no column of numbers' : `the file has no number column "${column}"`);
+    throw new AppError('ARGUMENT_INVALID', {
+      what: column === undefined ? 'The file has no column of numbers.' : `The file has no number column "${column}".`,
+      consequence: 'Nothing was done.',
+      remedy: 'Correct the argument; --help shows the form of every command.',
+    });
   const unit = found.unit === null ? '' : readUnit(found.unit, found.name).recorded;
   const [low, high] = between;
   return {

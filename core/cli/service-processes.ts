@@ -1,10 +1,6 @@
-/** Starts and stops services as child processes. */
 import type { ChildProcess } from 'node:child_process';
 import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';
-
-/** SIGHUP arrives when the terminal is closed. */
-export const stopSignals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
 /** Stops a service and waits for its exit. */
 export function stopService(service: ChildProcess): Promise<void> {

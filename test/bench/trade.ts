@@ -11,7 +11,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Hex } from '../../core/base/bytes.ts';
-import { asOperator } from '../../core/cli/service-actions.ts';
 import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
@@ -19,6 +18,7 @@ import type { Participant } from '../../core/services/member/home/participant.ts
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
+import { asOperator } from '../../core/services/operator/as-operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
