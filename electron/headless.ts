@@ -46,7 +46,7 @@ export function runHeadless(argv: readonly string[]): void {
 const ownPrograms = new Map<string | undefined, () => Promise<unknown>>([
   [programWords.ceremony, () => import('../core/adapters/ceremony/ceremony-process.ts')],
   [programWords.prover, () => import('../core/adapters/proving/prover-process.ts')],
-  [programWords.keeper, () => import('../core/services/authority/keeper-process.ts')],
+  [programWords.keeper, () => import('../core/services/authority/keeper/keeper-process.ts')],
 ]);
 
 /**

@@ -12,5 +12,5 @@ export function demoCommand(): Command {
     .option('--authorities <number>', 'let 5 to 7 companies create the network, and show what happens when two fail')
     .option('--keep <folder>', 'keep everything in this new folder')
     .option('--force', 'if the data does not meet the request, show that the circuit and the contract refuse it')
-    .action(async (options) => (await import('./demo.ts')).runDemo(options));
+    .action(async (options) => (await import('./demo-actions.ts')).runDemo(options));
 }

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Hex } from '../../core/base/bytes.ts';
-import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
+import { ready, spawnService, stopService } from '../../core/demo/service-processes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';

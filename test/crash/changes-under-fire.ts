@@ -11,7 +11,7 @@ import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
 import type { AuthorityOperatorClient } from '../../core/adapters/http/clients/authority.ts';
 import { isAppError } from '../../core/base/app-error.ts';
 import type { Hex } from '../../core/base/bytes.ts';
-import { spawnService } from '../../core/cli/service-processes.ts';
+import { spawnService } from '../../core/demo/service-processes.ts';
 import { createAuthorityHome } from '../../core/services/authority/home.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { openOwnAuthority } from '../../core/services/operator/operator.ts';

@@ -6,7 +6,7 @@ import { mkdir, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { spawnService } from '../../core/cli/service-processes.ts';
+import { spawnService } from '../../core/demo/service-processes.ts';
 import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
 import { type Acknowledgement, type Aftermath, examineHomes, examineStories } from './aftermath.ts';
 import { killPlan, type PlannedKill } from './kill-plan.ts';

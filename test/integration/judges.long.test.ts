@@ -7,7 +7,7 @@ import { homeDocuments } from '../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
-import { Shares } from '../../core/services/authority/shares.ts';
+import { Shares } from '../../core/services/authority/keeper/shares.ts';
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
 import { importTable } from '../../core/services/member/datasets/tables.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';

@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { freePorts } from '../../core/adapters/system/free-ports.ts';
 import { startOwnProcess } from '../../core/adapters/system/own-process.ts';
-import { ready, stopService } from '../../core/cli/service-processes.ts';
+import { ready, stopService } from '../../core/demo/service-processes.ts';
 import { createNetwork } from '../../core/services/operator/founding/creation.ts';
 import { withFolder } from '../kit/ledger-network.ts';
 import { readProjectFile } from '../tidy/project.ts';

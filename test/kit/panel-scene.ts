@@ -7,8 +7,8 @@ import { encodePublishedShares } from '../../core/crypto/authority-encodings.ts'
 import { wholeShareOf } from '../../core/crypto/key-parts.ts';
 import { randomScalar } from '../../core/crypto/scalar.ts';
 import { makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../core/crypto/sealed-shares.ts';
+import { Shares } from '../../core/services/authority/keeper/shares.ts';
 import { type AuthorityKeys, openAuthorityKeys, publicKeysOf } from '../../core/services/authority/keys.ts';
-import { Shares } from '../../core/services/authority/shares.ts';
 import { MemberAuthorities } from '../../core/services/member/home/member-authorities.ts';
 import type { AuthoritiesState } from '../../core/sharing/authorities/reader.ts';
 import type { AuthorityCard } from '../../core/sharing/network-file.ts';

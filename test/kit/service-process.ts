@@ -13,7 +13,7 @@ import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, type Hex } from '../../core/base/bytes.ts';
 import { createMclEngine } from '../../core/crypto/mcl-engine.ts';
 import { decodePublicParameters } from '../../core/crypto/scheme-encodings.ts';
-import { startKeeper } from '../../core/services/authority/keeper-client.ts';
+import { startKeeper } from '../../core/services/authority/keeper/keeper-client.ts';
 import { startPkg } from '../../core/services/authority/pkg/pkg.ts';
 import { startProxy } from '../../core/services/proxy/proxy.ts';
 import { firstPkg, pkgNetwork } from './pkg-network.ts';

@@ -24,8 +24,8 @@ import { requestKeyFrom } from '../../core/crypto/request-key.ts';
 import type { Header } from '../../core/crypto/scheme-algebra.ts';
 import { encodeGrant, encodeHeader, encodeProxyShare, type Grant, type ProxyShare } from '../../core/crypto/scheme-encodings.ts';
 import { grantHash, headerHash, publicParametersHash } from '../../core/crypto/scheme-hashes.ts';
+import { ShareKeeper } from '../../core/services/authority/keeper/share-keeper.ts';
 import { type PkgConfig, startPkg } from '../../core/services/authority/pkg/pkg.ts';
-import { ShareKeeper } from '../../core/services/authority/share-keeper.ts';
 import { type ProxyConfig, startProxy } from '../../core/services/proxy/proxy.ts';
 import {
   type ChainDataRecord,

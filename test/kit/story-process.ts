@@ -6,7 +6,7 @@
  */
 import { readPassphrase } from '../../core/adapters/home/passphrase-input.ts';
 import { AppError } from '../../core/base/app-error.ts';
-import { tellStory } from '../../core/cli/story.ts';
+import { tellStory } from '../../core/demo/story.ts';
 
 /** One line of the output. */
 export type StoryLine =

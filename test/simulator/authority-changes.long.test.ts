@@ -7,9 +7,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { say } from '../../core/base/sentence.ts';
-import { ATTEMPT_SECONDS } from '../../core/services/authority/change-pieces.ts';
-import { changeInvalid, documentId, signPiece } from '../../core/sharing/authorities/change-document.ts';
-import { type AskAuthority, type AttemptOutcome, driveAttempt } from '../../core/sharing/authorities/change-driver.ts';
+import { ATTEMPT_SECONDS } from '../../core/services/authority/changes/pieces.ts';
+import { changeInvalid, documentId, signPiece } from '../../core/sharing/authorities/changes/document.ts';
+import { type AskAuthority, type AttemptOutcome, driveAttempt } from '../../core/sharing/authorities/changes/driver.ts';
 import { ChangeScene, type Company, storedShares } from '../kit/change-scene.ts';
 
 const STEPS = 400;

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { OrderingStatus } from '../../core/adapters/validator/rbft-ordering.ts';
-import { spawnService } from '../../core/cli/service-processes.ts';
+import { spawnService } from '../../core/demo/service-processes.ts';
 import { ProcessUnderFire } from '../crash/process-under-fire.ts';
 import type { ValidatorNetwork } from '../kit/validators.ts';
 

@@ -11,7 +11,7 @@ const programs = {
   'command-line': '../../cli/main.ts',
   prover: '../proving/prover-process.ts',
   ceremony: '../ceremony/ceremony-process.ts',
-  keeper: '../../services/authority/keeper-process.ts',
+  keeper: '../../services/authority/keeper/keeper-process.ts',
 } as const;
 type OwnProgram = keyof typeof programs;
 

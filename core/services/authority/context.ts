@@ -13,9 +13,9 @@ import type { Outbox } from '../../sharing/outbox.ts';
 import type { Markets } from '../../sharing/trade/markets.ts';
 import type { RequestAuthentication } from '../hosting/request-authentication.ts';
 import type { FollowedNetwork } from '../network/following.ts';
+import type { Keeper } from './keeper/share-keeper.ts';
 import type { AuthorityKeys } from './keys.ts';
 import type { Applications } from './pkg/state.ts';
-import type { Keeper } from './share-keeper.ts';
 
 /** The dependencies that are available before the authority joins a network. */
 export interface AuthorityBase {

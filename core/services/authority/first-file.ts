@@ -19,7 +19,7 @@ import { type AuthoritiesCall, signCall } from '../../sharing/authorities/calls.
 import { FOUNDING_BODY_BYTES_MAX, foundingRequestSchema, matchesFounding, withHash } from '../../sharing/authorities/founding-file.ts';
 import { networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
 import { requireKnownContracts } from '../network/renewal.ts';
-import type { NewcomerChanges } from './changes.ts';
+import type { NewcomerChanges } from './changes/routes.ts';
 import type { AuthorityBase } from './context.ts';
 import { storedNetworkFile, storeNetworkFile } from './network-files.ts';
 

@@ -10,7 +10,7 @@ import { utf8 } from '../../base/bytes.ts';
 import type { AuthorityInfo } from '../../sharing/authorities/address.ts';
 import { type AuthorityCard, readNetworkFile } from '../../sharing/network-file.ts';
 import { Approvals } from './approvals.ts';
-import { addChanges, repeat } from './changes.ts';
+import { addChanges, repeat } from './changes/routes.ts';
 import { addFirstFile, recordedFirstFile } from './first-file.ts';
 import { type ServerConfig, startAuthorityServer } from './server.ts';
 

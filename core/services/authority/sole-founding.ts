@@ -6,7 +6,7 @@ import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { addressOfPrivateKey } from '../../crypto/key-derivation.ts';
 import { signCall } from '../../sharing/authorities/calls.ts';
-import type { Keeper } from './share-keeper.ts';
+import type { Keeper } from './keeper/share-keeper.ts';
 
 /** The contract `Authorities` of a newly founded network, and the network's public parameters. */
 export interface FoundedSecret {

@@ -8,7 +8,7 @@ import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
 import { noContract } from '../chain.ts';
 import { hexOfLength } from '../enrolment.ts';
 import type { Network } from '../network-file.ts';
-import { type Proposal, termsId, termsOf } from './change-document.ts';
+import { type Proposal, termsId, termsOf } from './changes/document.ts';
 
 export type FoundingProposal = Extract<Proposal, { kind: 'founding' }>;
 

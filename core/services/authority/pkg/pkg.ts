@@ -14,7 +14,7 @@ import { CeremonyHost } from '../../ceremony/host.ts';
 import { proposedKeysCheck } from '../../ceremony/proposed-keys.ts';
 import { addCeremonyRoutes } from '../../ceremony/routes.ts';
 import { Approvals } from '../approvals.ts';
-import { addMemberChanges } from '../changes.ts';
+import { addMemberChanges } from '../changes/routes.ts';
 import type { AuthorityContext } from '../context.ts';
 import { addInfo } from '../info.ts';
 import { addJudge } from '../judge/routes.ts';

@@ -15,7 +15,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import { fromHex } from '../../../base/bytes.ts';
 import { listed, say } from '../../../base/sentence.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
-import { changeInvalid } from '../../../sharing/authorities/change-document.ts';
+import { changeInvalid } from '../../../sharing/authorities/changes/document.ts';
 import { type AuthorityCard, MARKETS_MAX, type Network, type NetworkContent, type TradeMarket } from '../../../sharing/network-file.ts';
 import { infoAt, ownDestination } from '../../authority/cards.ts';
 import { type KnownBackup, knownBackups } from '../../authority/pkg/backups.ts';

@@ -13,7 +13,7 @@ import { withoutJoiners } from '../../../base/names.ts';
 import type { Sentence } from '../../../base/sentence.ts';
 import type { VerifyingKey } from '../../../proofs/verifying-key.ts';
 import { type AuthorityCard, type Network, type NetworkContent, signNetworkFile, type TradeMarket } from '../../../sharing/network-file.ts';
-import { startKeeper } from '../../authority/keeper-client.ts';
+import { startKeeper } from '../../authority/keeper/keeper-client.ts';
 import { openAuthorityKeys, publicKeysOf } from '../../authority/keys.ts';
 import { type FoundedSecret, foundAlone } from '../../authority/sole-founding.ts';
 import type { OperatorKeys } from '../keys.ts';

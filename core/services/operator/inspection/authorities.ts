@@ -4,7 +4,7 @@ import { authorityConnection } from '../../../adapters/http/clients/authority.ts
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { majorityOf } from '../../../crypto/key-parts.ts';
-import { shareStatusSchema } from '../../../sharing/authorities/change-progress.ts';
+import { shareStatusSchema } from '../../../sharing/authorities/changes/progress.ts';
 import type { AuthorityCard, Network } from '../../../sharing/network-file.ts';
 import { ownDestination } from '../../authority/cards.ts';
 import { renewedNetwork } from '../../network/renewal.ts';

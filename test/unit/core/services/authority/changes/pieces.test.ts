@@ -1,15 +1,15 @@
 /** Checks which secrets an authority holds before, during and after a change of the list of authorities. */
 import { expect, test } from 'vitest';
-import { toHex } from '../../../../../core/base/bytes.ts';
-import { setUp } from '../../../../../core/crypto/identity-encryption.ts';
-import { encodeMasterSecret, encodePublicParameters } from '../../../../../core/crypto/scheme-encodings.ts';
-import { accountDocument, accountSchema } from '../../../../../core/services/authority/account.ts';
-import { ATTEMPT_SECONDS } from '../../../../../core/services/authority/change-pieces.ts';
-import { EXIT_DELAY_MS } from '../../../../../core/services/authority/share-keeper.ts';
-import { PENDING_SHARES_MAX } from '../../../../../core/services/authority/shares.ts';
-import { documentId, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
-import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
-import { ChangeScene, engine, storedShares } from '../../../../kit/change-scene.ts';
+import { toHex } from '../../../../../../core/base/bytes.ts';
+import { setUp } from '../../../../../../core/crypto/identity-encryption.ts';
+import { encodeMasterSecret, encodePublicParameters } from '../../../../../../core/crypto/scheme-encodings.ts';
+import { accountDocument, accountSchema } from '../../../../../../core/services/authority/account.ts';
+import { ATTEMPT_SECONDS } from '../../../../../../core/services/authority/changes/pieces.ts';
+import { EXIT_DELAY_MS } from '../../../../../../core/services/authority/keeper/share-keeper.ts';
+import { PENDING_SHARES_MAX } from '../../../../../../core/services/authority/keeper/shares.ts';
+import { documentId, rounds, signPiece } from '../../../../../../core/sharing/authorities/changes/document.ts';
+import { driveAttempt } from '../../../../../../core/sharing/authorities/changes/driver.ts';
+import { ChangeScene, engine, storedShares } from '../../../../../kit/change-scene.ts';
 
 async function sceneWith(founders: number) {
   const scene = new ChangeScene('pieces');

@@ -4,22 +4,22 @@
  * Only the share keeper uses this class (share-keeper.ts).
  */
 import { z } from 'zod';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { takeTurns } from '../../base/in-turn.ts';
-import { decodeTwins } from '../../crypto/authority-encodings.ts';
-import { type KeyShare, wholeShareOf } from '../../crypto/key-parts.ts';
-import { type G2Element, g2Bytes, type PairingEngine } from '../../crypto/pairing-engine.ts';
-import { decodeMasterSecret } from '../../crypto/scheme-encodings.ts';
-import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
-import { accountDocument, accountSchema } from './account.ts';
+import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { decodeTwins } from '../../../crypto/authority-encodings.ts';
+import { type KeyShare, wholeShareOf } from '../../../crypto/key-parts.ts';
+import { type G2Element, g2Bytes, type PairingEngine } from '../../../crypto/pairing-engine.ts';
+import { decodeMasterSecret } from '../../../crypto/scheme-encodings.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { hexOfLength, hexUpTo } from '../../../sharing/enrolment.ts';
+import { accountDocument, accountSchema } from '../account.ts';
 
 /** The limit applies to each proposer separately, so one authority cannot block the changes that other authorities propose. */
 export const PENDING_SHARES_MAX = 16;
 
 /**
- * The keeper stores `invitation` without checking it, and change-seats.ts validates it later.
+ * The keeper stores `invitation` without checking it, and changes/seats.ts validates it later.
  * The keeper's process therefore need not load the modules for that check.
  */
 const pendingSchema = z.strictObject({ proposer: hexOfLength(20), until: z.int(), invitation: z.unknown().optional() });

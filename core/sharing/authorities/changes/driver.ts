@@ -2,11 +2,11 @@
  * Collects the authorities' signed messages (pieces) for one attempt to change the authorities, round by round.
  * A round ends as soon as it has enough pieces. If the round needs only a majority, the other authorities cannot delay it.
  */
-import { type AppError, isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { type AuthoritiesCall, callDigest, orderedSignatures } from './calls.ts';
-import type { ChangeAnswer, ChangeDocument } from './change-document.ts';
-import type { ChangeRounds } from './change-rounds.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { type AuthoritiesCall, callDigest, orderedSignatures } from '../calls.ts';
+import type { ChangeAnswer, ChangeDocument } from './document.ts';
+import type { ChangeRounds } from './rounds.ts';
 
 /** Sends the document to one authority. Throws AppError if the authority is unreachable or rejects the document. */
 export type AskAuthority = (account: Hex, document: ChangeDocument) => Promise<ChangeAnswer>;

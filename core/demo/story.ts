@@ -12,7 +12,7 @@ import type { Participant } from '../services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../services/member/home/participant-home.ts';
 import { asOperator } from '../services/operator/as-operator.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
-import { tellSale } from './sale-story.ts';
+import { tellSale } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 

@@ -13,9 +13,9 @@ import type { NetworkPlan } from '../services/operator/founding/creation.ts';
 import { surveyAuthorities } from '../services/operator/inspection/authorities.ts';
 import { isInTurn, judgesOf, turnOf } from '../sharing/authorities/judges.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
-import { tellCeremony } from './ceremony-story.ts';
-import { type Company, DemoCompanies, isWaiting } from './demo-companies.ts';
-import { codeOf, DAY_SECONDS, DataNotFitting, PRICE, requirementFor } from './sale-story.ts';
+import { tellCeremony } from './ceremony.ts';
+import { type Company, DemoCompanies, isWaiting } from './companies.ts';
+import { codeOf, DAY_SECONDS, DataNotFitting, PRICE, requirementFor } from './sale.ts';
 import { digestOf, type StoryListener, type StoryPlan } from './story-parts.ts';
 import { whenVisible } from './when-visible.ts';
 

@@ -2,15 +2,15 @@
  * Makes this authority's pieces. A change to the list of authorities takes five rounds, and a piece is an authority's signed answer in one
  * round. See docs/authorities.md, "Changing the list".
  */
-import { fromHex, toHex } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
-import { encodeSealingKey } from '../../crypto/authority-encodings.ts';
-import { encodePublicParameters } from '../../crypto/scheme-encodings.ts';
-import { signCall } from '../../sharing/authorities/calls.ts';
-import { changeInvalid, documentId, type Piece, signPiece } from '../../sharing/authorities/change-document.ts';
-import type { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
-import type { AuthorityBase } from './context.ts';
-import { PENDING_SHARES_MAX } from './shares.ts';
+import { fromHex, toHex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { encodeSealingKey } from '../../../crypto/authority-encodings.ts';
+import { encodePublicParameters } from '../../../crypto/scheme-encodings.ts';
+import { signCall } from '../../../sharing/authorities/calls.ts';
+import { changeInvalid, documentId, type Piece, signPiece } from '../../../sharing/authorities/changes/document.ts';
+import type { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
+import type { AuthorityBase } from '../context.ts';
+import { PENDING_SHARES_MAX } from '../keeper/shares.ts';
 
 /**
  * The lifetime of an attempt, which is one pass through all rounds.

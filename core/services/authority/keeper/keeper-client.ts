@@ -4,12 +4,12 @@
  * The deleted share therefore does not stay in memory.
  */
 import type { ChildProcess } from 'node:child_process';
-import type { HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
-import { startOwnProcess } from '../../adapters/system/own-process.ts';
-import { AppError } from '../../base/app-error.ts';
-import { assert } from '../../base/assert.ts';
-import { takeTurns } from '../../base/in-turn.ts';
-import { say, verbatim } from '../../base/sentence.ts';
+import type { HomeAccess, HomeStore } from '../../../adapters/home/home-store.ts';
+import { startOwnProcess } from '../../../adapters/system/own-process.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { say, verbatim } from '../../../base/sentence.ts';
 import type { KeeperCall, KeeperReply } from './keeper-process.ts';
 import type { Keeper } from './share-keeper.ts';
 

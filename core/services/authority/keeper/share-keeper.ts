@@ -4,8 +4,8 @@
  * Invariants: no method returns one of these secrets. A sealing secret is never written to disk, and decrypts only one share.
  * The keeper saves a new share to disk before it returns a key part made from that share.
  */
-import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import type { Random } from '../../base/ports.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import type { Random } from '../../../base/ports.ts';
 import {
   decodePublishedShares,
   decodeSealingKey,
@@ -14,18 +14,18 @@ import {
   encodePublishedShares,
   encodeSealingKey,
   encodeTwins,
-} from '../../crypto/authority-encodings.ts';
-import { contribute } from '../../crypto/founding.ts';
-import { setUp } from '../../crypto/identity-encryption.ts';
-import { makeKeyPart, wholeShareOf } from '../../crypto/key-parts.ts';
-import type { PairingEngine } from '../../crypto/pairing-engine.ts';
-import { randomScalar, type Scalar } from '../../crypto/scalar.ts';
-import { encodeIdentityKey, encodePublicParameters } from '../../crypto/scheme-encodings.ts';
-import { publicParametersHash } from '../../crypto/scheme-hashes.ts';
-import { isTwin, makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../crypto/sealed-shares.ts';
-import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import type { Documents } from '../../sharing/documents.ts';
-import { openAccountKey } from './account.ts';
+} from '../../../crypto/authority-encodings.ts';
+import { contribute } from '../../../crypto/founding.ts';
+import { setUp } from '../../../crypto/identity-encryption.ts';
+import { makeKeyPart, wholeShareOf } from '../../../crypto/key-parts.ts';
+import type { PairingEngine } from '../../../crypto/pairing-engine.ts';
+import { randomScalar, type Scalar } from '../../../crypto/scalar.ts';
+import { encodeIdentityKey, encodePublicParameters } from '../../../crypto/scheme-encodings.ts';
+import { publicParametersHash } from '../../../crypto/scheme-hashes.ts';
+import { isTwin, makeDeal, openShare, type SealedShare, sealingKeyOf } from '../../../crypto/sealed-shares.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import type { Documents } from '../../../sharing/documents.ts';
+import { openAccountKey } from '../account.ts';
 import { type Pending, Shares } from './shares.ts';
 
 /**

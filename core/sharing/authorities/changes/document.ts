@@ -8,15 +8,15 @@ import { sha256 } from '@noble/hashes/sha2.js';
 import canonicalize from 'canonicalize';
 import { SigningKey } from 'ethers/crypto';
 import { z } from 'zod';
-import { AppError } from '../../base/app-error.ts';
-import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
-import { authoritiesMax } from '../../base/limits.ts';
-import { type Sentence, say } from '../../base/sentence.ts';
-import type { ChainAccount } from '../../crypto/key-derivation.ts';
-import { hexOfLength, hexUpTo } from '../enrolment.ts';
-import { type AuthorityCard, authorityCard, NETWORK_FILE_BYTES_MAX, networkChain, readNetworkFile } from '../network-file.ts';
-import { inGroups } from '../signer-code.ts';
-import { signerOf } from './calls.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex, utf8 } from '../../../base/bytes.ts';
+import { authoritiesMax } from '../../../base/limits.ts';
+import { type Sentence, say } from '../../../base/sentence.ts';
+import type { ChainAccount } from '../../../crypto/key-derivation.ts';
+import { hexOfLength, hexUpTo } from '../../enrolment.ts';
+import { type AuthorityCard, authorityCard, NETWORK_FILE_BYTES_MAX, networkChain, readNetworkFile } from '../../network-file.ts';
+import { inGroups } from '../../signer-code.ts';
+import { signerOf } from '../calls.ts';
 
 const placeSchema = z.object({
   name: authorityCard.shape.name,

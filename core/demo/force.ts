@@ -15,7 +15,7 @@ import { datasetNamed } from '../services/member/datasets/datasets.ts';
 import { openParticipant } from '../services/member/home/participant-home.ts';
 import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { sendSale } from '../services/member/trade/selling.ts';
-import type { DataNotFitting } from './sale-story.ts';
+import type { DataNotFitting } from './sale.ts';
 import type { StoryListener, StoryPlan } from './story-parts.ts';
 
 /** Checks that the circuit refuses the false statement, and that the contract refuses a proof of a weaker statement. */

@@ -4,10 +4,10 @@
  * The proposer and every other authority use these same checks, so nobody has to trust the proposer.
  */
 import { Interface } from 'ethers/abi';
-import { assert } from '../../base/assert.ts';
-import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { DecodeError } from '../../base/codec.ts';
-import { say } from '../../base/sentence.ts';
+import { assert } from '../../../base/assert.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../../../base/bytes.ts';
+import { DecodeError } from '../../../base/codec.ts';
+import { say } from '../../../base/sentence.ts';
 import {
   decodeContribution,
   decodeDeal,
@@ -15,12 +15,12 @@ import {
   decodeSealingKey,
   decodeTwins,
   encodePublishedShares,
-} from '../../crypto/authority-encodings.ts';
-import { addContributions, type Contribution, checkContribution } from '../../crypto/founding.ts';
-import { checkKeyPart, type Twins } from '../../crypto/key-parts.ts';
-import { type GtElement, g2Bytes, type PairingEngine } from '../../crypto/pairing-engine.ts';
-import type { PublicParameters } from '../../crypto/scheme-algebra.ts';
-import { decodeIdentityKey, decodePublicParameters } from '../../crypto/scheme-encodings.ts';
+} from '../../../crypto/authority-encodings.ts';
+import { addContributions, type Contribution, checkContribution } from '../../../crypto/founding.ts';
+import { checkKeyPart, type Twins } from '../../../crypto/key-parts.ts';
+import { type GtElement, g2Bytes, type PairingEngine } from '../../../crypto/pairing-engine.ts';
+import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
+import { decodeIdentityKey, decodePublicParameters } from '../../../crypto/scheme-encodings.ts';
 import {
   addDeals,
   checkDeal,
@@ -32,9 +32,10 @@ import {
   type SealedShare,
   type SealingKey,
   sealedCommitment,
-} from '../../crypto/sealed-shares.ts';
-import { networkFileHash } from '../network-file.ts';
-import { type AuthoritiesCall, type CallDomain, callDigest, signerOf } from './calls.ts';
+} from '../../../crypto/sealed-shares.ts';
+import { networkFileHash } from '../../network-file.ts';
+import { type AuthoritiesCall, type CallDomain, callDigest, signerOf } from '../calls.ts';
+import type { AuthoritiesState } from '../reader.ts';
 import {
   type Attempt,
   type ChangeDocument,
@@ -46,9 +47,8 @@ import {
   type Round,
   rounds,
   termsOf,
-} from './change-document.ts';
-import { hasCard, requireDistinct } from './change-list.ts';
-import type { AuthoritiesState } from './reader.ts';
+} from './document.ts';
+import { hasCard, requireDistinct } from './list.ts';
 
 const changeInterface = new Interface(['function change(uint64 number, address[] next, bytes shares, bytes32 previousFile, bytes32 file)']);
 const noFile = toHex(new Uint8Array(32));

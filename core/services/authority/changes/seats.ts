@@ -6,14 +6,14 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { isKnownCode } from '../../adapters/chain/code-check.ts';
-import { asking } from '../../adapters/chain/contract-events.ts';
-import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { say } from '../../base/sentence.ts';
-import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
+import { isKnownCode } from '../../../adapters/chain/code-check.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
 import {
   type Attempt,
   type ChangeTerms,
@@ -22,14 +22,14 @@ import {
   proposalSchema,
   termsId,
   termsOf,
-} from '../../sharing/authorities/change-document.ts';
-import { hasCard, requireOnlyListChanged, wrongCard } from '../../sharing/authorities/change-list.ts';
-import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import { hexUpTo } from '../../sharing/enrolment.ts';
-import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../sharing/network-file.ts';
-import { requireKnownContracts } from '../network/renewal.ts';
-import type { AuthorityBase, AuthorityContext } from './context.ts';
-import type { Signatures } from './signatures.ts';
+} from '../../../sharing/authorities/changes/document.ts';
+import { hasCard, requireOnlyListChanged, wrongCard } from '../../../sharing/authorities/changes/list.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import { hexUpTo } from '../../../sharing/enrolment.ts';
+import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { requireKnownContracts } from '../../network/renewal.ts';
+import type { AuthorityBase, AuthorityContext } from '../context.ts';
+import type { Signatures } from '../signatures.ts';
 
 /**
  * An invited authority stores the invitation together with its new share.

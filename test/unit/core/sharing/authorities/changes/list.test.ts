@@ -1,14 +1,14 @@
 /** Checks how the next list of authorities is computed and described. */
 
 import { expect, test } from 'vitest';
-import { english } from '../../../../../core/base/sentence.ts';
-import { newcomerSeat } from '../../../../../core/services/authority/change-seats.ts';
-import type { AuthorityBase } from '../../../../../core/services/authority/context.ts';
-import { proposalCode, termsOf } from '../../../../../core/sharing/authorities/change-document.ts';
-import { changeWords, contentWithList, nextList, requireOnlyListChanged } from '../../../../../core/sharing/authorities/change-list.ts';
-import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../core/sharing/network-file.ts';
-import { ChangeScene } from '../../../../kit/change-scene.ts';
-import { operatorKey } from '../../../../kit/network-file.ts';
+import { english } from '../../../../../../core/base/sentence.ts';
+import { newcomerSeat } from '../../../../../../core/services/authority/changes/seats.ts';
+import type { AuthorityBase } from '../../../../../../core/services/authority/context.ts';
+import { proposalCode, termsOf } from '../../../../../../core/sharing/authorities/changes/document.ts';
+import { changeWords, contentWithList, nextList, requireOnlyListChanged } from '../../../../../../core/sharing/authorities/changes/list.ts';
+import { type AuthorityCard, readNetworkFile, signNetworkFile } from '../../../../../../core/sharing/network-file.ts';
+import { ChangeScene } from '../../../../../kit/change-scene.ts';
+import { operatorKey } from '../../../../../kit/network-file.ts';
 
 const scene = new ChangeScene('list');
 const newCard = async () => (await scene.newCompany()).card;

@@ -5,14 +5,14 @@
  * An old share could otherwise be recovered from the parent's memory.
  */
 
-import { homeDocuments } from '../../adapters/home/home-documents.ts';
-import { type HomeLock, lockHome } from '../../adapters/home/home-lock.ts';
-import { documentFile, type HomeAccess, HomeStore } from '../../adapters/home/home-store.ts';
-import { clearPartialFiles, ifWritable } from '../../adapters/system/atomic-file.ts';
-import { retry } from '../../adapters/system/polling.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
-import { type AppError, isAppError } from '../../base/app-error.ts';
-import { createMclEngine } from '../../crypto/mcl-engine.ts';
+import { homeDocuments } from '../../../adapters/home/home-documents.ts';
+import { type HomeLock, lockHome } from '../../../adapters/home/home-lock.ts';
+import { documentFile, type HomeAccess, HomeStore } from '../../../adapters/home/home-store.ts';
+import { clearPartialFiles, ifWritable } from '../../../adapters/system/atomic-file.ts';
+import { retry } from '../../../adapters/system/polling.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { type AppError, isAppError } from '../../../base/app-error.ts';
+import { createMclEngine } from '../../../crypto/mcl-engine.ts';
 import { type Keeper, ShareKeeper } from './share-keeper.ts';
 import { sharesDocument } from './shares.ts';
 

@@ -1,11 +1,11 @@
 /** Computes, checks and describes the next list of authorities. */
 import canonicalize from 'canonicalize';
-import { assert } from '../../base/assert.ts';
-import { authoritiesMax } from '../../base/limits.ts';
-import { listed, type Sentence, say } from '../../base/sentence.ts';
-import { majorityOf } from '../../crypto/key-parts.ts';
-import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../network-file.ts';
-import { type Attempt, changeInvalid, proposalCode, termsOf } from './change-document.ts';
+import { assert } from '../../../base/assert.ts';
+import { authoritiesMax } from '../../../base/limits.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import { majorityOf } from '../../../crypto/key-parts.ts';
+import { type AuthorityCard, isPadded, type NetworkContent, readNetworkFile } from '../../network-file.ts';
+import { type Attempt, changeInvalid, proposalCode, termsOf } from './document.ts';
 
 type Cards = readonly AuthorityCard[];
 

@@ -3,17 +3,17 @@
  * The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
-import { providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
-import { systemRandom } from '../../adapters/system/system-random.ts';
-import { AppError } from '../../base/app-error.ts';
-import { type Hex, toHex } from '../../base/bytes.ts';
-import { listed, say } from '../../base/sentence.ts';
-import { approvalsMissing } from '../../sharing/authorities/approvals.ts';
-import { type Proposal, proposalCode, termsOf } from '../../sharing/authorities/change-document.ts';
-import { type ChangeProgress, changeProgressSchema } from '../../sharing/authorities/change-progress.ts';
-import { ownAuthority } from '../operator/own-authority.ts';
+import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { systemRandom } from '../../../adapters/system/system-random.ts';
+import { AppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { listed, say } from '../../../base/sentence.ts';
+import { approvalsMissing } from '../../../sharing/authorities/approvals.ts';
+import { type Proposal, proposalCode, termsOf } from '../../../sharing/authorities/changes/document.ts';
+import { type ChangeProgress, changeProgressSchema } from '../../../sharing/authorities/changes/progress.ts';
+import { ownAuthority } from '../../operator/own-authority.ts';
 
 interface ChangeOrder {
   /** The folder of the operator's company or network. */

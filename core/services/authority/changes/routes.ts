@@ -5,21 +5,21 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';
-import { keepDoing } from '../../adapters/system/polling.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { changeRequestSchema, type Proposal, rounds } from '../../sharing/authorities/change-document.ts';
-import { type ChangeProgress, changeProposalSchema } from '../../sharing/authorities/change-progress.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
-import { requireSignedBody } from '../hosting/request-authentication.ts';
-import { FOLLOW_MS } from '../network/following.ts';
-import type { Approvals } from './approvals.ts';
-import { ChangeAnswers } from './change-answers.ts';
-import { ChangeProposer } from './change-proposer.ts';
-import { finalInvitations, memberSeat, newcomerSeat, notProposer, type Seat } from './change-seats.ts';
-import type { AuthorityBase, AuthorityContext } from './context.ts';
-import type { BackgroundTask } from './server.ts';
-import { CALL_BODY_BYTES_MAX, type Signatures } from './signatures.ts';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { keepDoing } from '../../../adapters/system/polling.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { changeRequestSchema, type Proposal, rounds } from '../../../sharing/authorities/changes/document.ts';
+import { type ChangeProgress, changeProposalSchema } from '../../../sharing/authorities/changes/progress.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { requireSignedBody } from '../../hosting/request-authentication.ts';
+import { FOLLOW_MS } from '../../network/following.ts';
+import type { Approvals } from '../approvals.ts';
+import type { AuthorityBase, AuthorityContext } from '../context.ts';
+import type { BackgroundTask } from '../server.ts';
+import { CALL_BODY_BYTES_MAX, type Signatures } from '../signatures.ts';
+import { ChangeAnswers } from './answers.ts';
+import { ChangeProposer } from './proposer.ts';
+import { finalInvitations, memberSeat, newcomerSeat, notProposer, type Seat } from './seats.ts';
 
 /** The interval for polling the chain while a change is open. */
 const POLL_MS = 2000;

@@ -3,11 +3,11 @@
  * An operator sends a proposal to the operator's own authority, and then polls that authority for the result.
  */
 import { z } from 'zod';
-import { authoritiesMax } from '../../base/limits.ts';
-import { saidShape } from '../../base/said-shape.ts';
-import { hexOfLength, hexUpTo } from '../enrolment.ts';
-import { callSchema } from './calls.ts';
-import { proposalSchema } from './change-document.ts';
+import { authoritiesMax } from '../../../base/limits.ts';
+import { saidShape } from '../../../base/said-shape.ts';
+import { hexOfLength, hexUpTo } from '../../enrolment.ts';
+import { callSchema } from '../calls.ts';
+import { proposalSchema } from './document.ts';
 
 const version = z.literal(3);
 const names = z.array(z.string()).max(2 * authoritiesMax);

@@ -4,12 +4,12 @@
  * A change therefore completes once the last approval arrives, even after a crash or while the proposing operator is away.
  */
 import { z } from 'zod';
-import { authorityConnection } from '../../adapters/http/clients/authority.ts';
-import { keySigner } from '../../adapters/http/request-signature.ts';
-import { AppError, isAppError } from '../../base/app-error.ts';
-import { type Hex, toHex } from '../../base/bytes.ts';
-import { takeTurns } from '../../base/in-turn.ts';
-import { listed, type Sentence, say } from '../../base/sentence.ts';
+import { authorityConnection } from '../../../adapters/http/clients/authority.ts';
+import { keySigner } from '../../../adapters/http/request-signature.ts';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import { type Hex, toHex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
 import {
   type Attempt,
   type ChangeAnswer,
@@ -20,17 +20,17 @@ import {
   proposalSchema,
   termsId,
   termsOf,
-} from '../../sharing/authorities/change-document.ts';
-import { driveAttempt, type Obstacle } from '../../sharing/authorities/change-driver.ts';
-import type { ChangeProgress } from '../../sharing/authorities/change-progress.ts';
-import { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
-import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import type { AuthorityCard } from '../../sharing/network-file.ts';
-import type { Approvals } from './approvals.ts';
-import { type ChangeAnswers, expectedOutcome, outcomeOf } from './change-answers.ts';
-import { ATTEMPT_SECONDS } from './change-pieces.ts';
-import { notProposer, type Seat } from './change-seats.ts';
-import type { AuthorityBase } from './context.ts';
+} from '../../../sharing/authorities/changes/document.ts';
+import { driveAttempt, type Obstacle } from '../../../sharing/authorities/changes/driver.ts';
+import type { ChangeProgress } from '../../../sharing/authorities/changes/progress.ts';
+import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import type { Approvals } from '../approvals.ts';
+import type { AuthorityBase } from '../context.ts';
+import { type ChangeAnswers, expectedOutcome, outcomeOf } from './answers.ts';
+import { ATTEMPT_SECONDS } from './pieces.ts';
+import { notProposer, type Seat } from './seats.ts';
 
 /**
  * The pause before the next attempt, if the last attempt got past the consent round. Such an attempt can leave a pending share at every

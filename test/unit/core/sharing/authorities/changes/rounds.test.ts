@@ -6,7 +6,7 @@
 
 import { bls12_381 } from '@noble/curves/bls12-381.js';
 import { describe, expect, test } from 'vitest';
-import { concatBytes, fromHex, type Hex, toHex } from '../../../../../core/base/bytes.ts';
+import { concatBytes, fromHex, type Hex, toHex } from '../../../../../../core/base/bytes.ts';
 import {
   decodeContribution,
   decodeDeal,
@@ -14,15 +14,15 @@ import {
   encodeContribution,
   encodeDeal,
   encodeSealingKey,
-} from '../../../../../core/crypto/authority-encodings.ts';
-import type { G2Element } from '../../../../../core/crypto/pairing-engine.ts';
-import { toScalar } from '../../../../../core/crypto/scalar.ts';
-import { checkDeal } from '../../../../../core/crypto/sealed-shares.ts';
-import { type Attempt, documentId, type Piece, rounds, signPiece } from '../../../../../core/sharing/authorities/change-document.ts';
-import { driveAttempt } from '../../../../../core/sharing/authorities/change-driver.ts';
-import { ChangeRounds } from '../../../../../core/sharing/authorities/change-rounds.ts';
-import { ChangeScene, engine } from '../../../../kit/change-scene.ts';
-import { repeated } from '../../../../kit/network-file.ts';
+} from '../../../../../../core/crypto/authority-encodings.ts';
+import type { G2Element } from '../../../../../../core/crypto/pairing-engine.ts';
+import { toScalar } from '../../../../../../core/crypto/scalar.ts';
+import { checkDeal } from '../../../../../../core/crypto/sealed-shares.ts';
+import { type Attempt, documentId, type Piece, rounds, signPiece } from '../../../../../../core/sharing/authorities/changes/document.ts';
+import { driveAttempt } from '../../../../../../core/sharing/authorities/changes/driver.ts';
+import { ChangeRounds } from '../../../../../../core/sharing/authorities/changes/rounds.ts';
+import { ChangeScene, engine } from '../../../../../kit/change-scene.ts';
+import { repeated } from '../../../../../kit/network-file.ts';
 
 const scene = new ChangeScene('rounds');
 const [a, b, c, stranger] = [await scene.newCompany(), await scene.newCompany(), await scene.newCompany(), await scene.newCompany()];

@@ -3,8 +3,8 @@
  * A change replaces the list of authorities. The proposer is the authority that proposes the new list.
  * Invariant: an authority consents, distributes shares and signs only after its operator has approved the proposed list.
  */
-import type { Hex } from '../../base/bytes.ts';
-import { APPROVAL_SECONDS } from '../../sharing/authorities/approvals.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { APPROVAL_SECONDS } from '../../../sharing/authorities/approvals.ts';
 import {
   type ChangeAnswer,
   type ChangeRequest,
@@ -13,15 +13,15 @@ import {
   isSignedPiece,
   termsId,
   termsOf,
-} from '../../sharing/authorities/change-document.ts';
-import { changeWords, requireDistinct } from '../../sharing/authorities/change-list.ts';
-import { ChangeRounds } from '../../sharing/authorities/change-rounds.ts';
-import type { AuthoritiesState } from '../../sharing/authorities/reader.ts';
-import { type Approvals, isOpen } from './approvals.ts';
-import { makePiece } from './change-pieces.ts';
-import type { Seat } from './change-seats.ts';
-import type { AuthorityBase } from './context.ts';
-import { storeNetworkFile } from './network-files.ts';
+} from '../../../sharing/authorities/changes/document.ts';
+import { changeWords, requireDistinct } from '../../../sharing/authorities/changes/list.ts';
+import { ChangeRounds } from '../../../sharing/authorities/changes/rounds.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import { type Approvals, isOpen } from '../approvals.ts';
+import type { AuthorityBase } from '../context.ts';
+import { storeNetworkFile } from '../network-files.ts';
+import { makePiece } from './pieces.ts';
+import type { Seat } from './seats.ts';
 
 export class ChangeAnswers {
   readonly #base: AuthorityBase;
