@@ -18,7 +18,8 @@ export const layers = [
   { folder: 'adapters', layer: 6 },
   { folder: 'version-1', layer: 7 },
   { folder: 'services', layer: 8 },
-  { folder: 'cli', layer: 9 },
+  { folder: 'demo', layer: 9 },
+  { folder: 'cli', layer: 10 },
 ] as const;
 
 /** The top-level source folders. */

@@ -2,8 +2,8 @@
 import { parseAst } from 'rolldown/parseAst';
 import { projectFiles, readProjectFile } from './project.ts';
 
-/** Matches the source files whose messages are translated. It excludes core/cli, because the command line is English only. */
-const spoken = /^(?:core\/(?!cli\/)|electron\/|renderer\/).*\.tsx?$/;
+/** Matches the source files whose messages are translated. It excludes the command line and its demo, which are English only. */
+const spoken = /^(?:core\/(?!cli\/|demo\/)|electron\/|renderer\/).*\.tsx?$/;
 const sentenceNames = ['what', 'consequence', 'remedy'];
 
 interface Node {

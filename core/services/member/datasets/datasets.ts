@@ -43,8 +43,8 @@ export async function removeDataset(
  * Returns whether a dataset can be deleted.
  * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
  */
-export async function isRemovable({ documents }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
-  return state !== 'recorded' && state !== 'ready' && (await documents.list(`outbox-record-${datasetId.slice(2)}`)).length === 0;
+export async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+  return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
 }
 
 async function requireUnrecorded(participant: Participant, datasetId: Hex): Promise<void> {
