@@ -7,9 +7,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fromBufferPromise } from 'yauzl';
 import { KeyedFile } from '../../core/adapters/system/keyed-file.ts';
+import { english } from '../../core/base/sentence.ts';
+import type { RequestOf } from '../../core/operations/table.ts';
+import { openParticipant } from '../../core/services/member/home/participant-home.ts';
+import { openProgram } from '../../core/services/member/program.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { vouchsafe } from '../kit/command-line.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
@@ -96,6 +100,14 @@ describe('standard input', () => {
     const child = spawn('bash', ['-c', script, process.execPath, main], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
     expect(await text(child.stdout)).toContain('rows  2\ntime  from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');
   });
+
+  test('is imported, together with a file that is named relative to the working folder', async () => {
+    file('near.csv', 'time,x\n2024-01-02,2\n');
+    const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset import - near.csv --home person --passphrase-fd 3 3<<< "$2"`;
+    const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
+    const child = spawn('bash', ['-c', script, process.execPath, main, passphrase], { env, cwd: folder });
+    expect(await text(child.stdout)).toContain('2 rows');
+  });
 });
 
 test('an import prints its decisions and assumptions', async () => {
@@ -104,4 +116,41 @@ test('an import prints its decisions and assumptions', async () => {
   expect(output).toContain('column 2 "depth": number');
   expect(output).toContain('- The file holds 2 tables. Only table 2 (lines 5 to 7) is read.');
   expect(output).toContain('assumed: month first');
+});
+
+test('shows a dataset, and pauses it', async () => {
+  const path = file('tank.csv', 'time,level (m)\n2024-01-01,1\n');
+  const { datasetId } = JSON.parse(
+    (await vouchsafe(['dataset', 'import', path, '--name', 'Tank', '--json', '--home', home], { passphrase })).output,
+  );
+  expect(JSON.parse(await does('dataset', 'show', datasetId, '--json'))).toMatchObject({
+    ...{ datasetId, name: 'Tank', state: 'imported', rows: 1, block: null, obstacle: null },
+    file: { name: 'tank.csv' },
+    columns: [{ kind: 'time' }, { kind: 'number', unit: 'm' }],
+  });
+  expect(await does('dataset', 'pause', datasetId)).toContain(`vouchsafe dataset publish ${datasetId}`);
+});
+
+test('sets, shows and ends the watched folder', async () => {
+  await does('dataset', 'watch', 'start', folder, '--wait', '5');
+  expect(JSON.parse(await does('dataset', 'watch', 'show', '--json'))).toEqual({ folder, waitSeconds: 5, obstacle: null, files: [] });
+  expect(await does('dataset', 'watch', 'stop')).toContain('No folder is watched');
+});
+
+test('lists datasets page by page, and reads the files of only that page', async () => {
+  const participant = await openParticipant({ home, lock: { passphrase } });
+  const { call, close } = await openProgram(participant, { tell: () => undefined, log: () => undefined, translate: english });
+  onTestFinished(close);
+  const path = file('pumps.csv', 'time,vibration\n2024-01-01,1\n');
+  for (const name of ['One', 'Two', 'Three']) await call('dataset.import', { path, name, columns: null, pseudonymIndex: 0 });
+  const names = async (request: RequestOf<'dataset.list'>) => {
+    const { items, total } = await call('dataset.list', request);
+    return [items.map(({ name }) => name), total];
+  };
+  expect(await names({ search: 'PUMPS vibr', offset: 1, limit: 1 })).toEqual([['Two'], 3]);
+  const read = vi.spyOn(await participant.tables, 'document');
+  expect(await names({ search: 'pumps', limit: 2 })).toEqual([['Three', 'Two'], 3]);
+  const { total } = await call('dataset.list', { limit: 0 });
+  expect(await call('dataset.summary', {})).toMatchObject({ total, hasReady: false, stopped: [] });
+  expect(read).toHaveBeenCalledTimes(2);
 });

@@ -55,6 +55,7 @@ export async function sharedRowsFinder(participant: Participant): Promise<(datas
     const own = fileOf.get(datasetId);
     if (own === undefined) return [datasetId];
     const files = new Set([own, ...(linked.get(own) ?? []).map(([, other]) => other)]);
-    return [...files].flatMap((file) => ofFile.get(file) ?? []).map((dataset) => dataset.datasetId);
+    const found = [...files].flatMap((file) => ofFile.get(file) ?? []);
+    return found.sort((left, right) => right.createdAtMs - left.createdAtMs).map((dataset) => dataset.datasetId);
   };
 }

@@ -15,6 +15,7 @@ import { requireSettled, topicsOf } from '../../../../../core/dataset/import/dou
 import { attachTerms, termsOfDataset } from '../../../../../core/services/member/catalogue/terms-of-use.ts';
 import { datasetNamed, datasets, removeDataset } from '../../../../../core/services/member/datasets/datasets.ts';
 import { savePreset } from '../../../../../core/services/member/datasets/import-presets.ts';
+import { importDataset } from '../../../../../core/services/member/datasets/importing.ts';
 import { sharedRowsFinder } from '../../../../../core/services/member/datasets/shared-rows.ts';
 import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
@@ -41,6 +42,7 @@ beforeEach(async () => {
   participant = {
     documents,
     clock: { nowMs: () => nowMs++ },
+    outbox: { has: async () => false },
     random: { bytes: randomBytes },
     tables: Promise.resolve(new TableDatasets(home, loadPoseidon)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
@@ -182,10 +184,30 @@ test('links a dataset only with the earlier datasets whose rows it has', async (
   expect((await sharedRowsFinder(participant))(first)).toEqual(ids.slice(1));
 });
 
+test('keeps the files that have arrived if the same folder is chosen again', async () => {
+  const watched = await watching();
+  await write('new.csv');
+  await watched.watch(folder);
+  expect(await later(watched)).toEqual(['new.csv imported']);
+});
+
+test('imports files with a doubt that the owner met when saving the preset', async () => {
+  const watched = await watching();
+  const doubtful = (day: number) => `${rows(day, day + 1)}2026-01-${12 + day} 08:00,-999\n`;
+  await write('first.csv', doubtful(1));
+  expect(await later(watched)).toEqual(['first.csv waiting']);
+  const request = { path: join(folder, 'first.csv'), columns: null, savePreset: { name: 'Tanks' }, pseudonymIndex: 0 };
+  await watched.note(request.path, (await importDataset(participant, request, {})).work.datasetId);
+  await write('second.csv', doubtful(5));
+  expect(await later(watched)).toEqual(['second.csv imported', 'first.csv imported']);
+});
+
 test('discards an import during which the file grew', async () => {
   const tables = await participant.tables;
   const { header } = tables;
-  vi.spyOn(tables, 'header').mockImplementationOnce((path) => appendFile(path, rows(3)).then(() => header(path)));
+  vi.spyOn(tables, 'header').mockImplementationOnce((path, answers) =>
+    appendFile(join(folder, 'log.csv'), rows(3)).then(() => header(path, answers)),
+  );
   const watched = await watching();
   await write('log.csv');
   expect(await later(watched)).toEqual(['log.csv failed']);
