@@ -3,9 +3,9 @@ import { english, sentenceOf } from '../base/sentence.ts';
 import type { CeremonyView } from '../operations/network.ts';
 import type { ProgressView } from '../operations/shapes.ts';
 import type { CeremonyOperator } from '../services/ceremony/operator.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { type CeremonyWatch, usesPublicFile } from '../sharing/ceremony.ts';
 import { addResult, print, tell, warn } from './output.ts';
-import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf, withMember } from './unlock.ts';
 
 const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';

@@ -1,17 +1,14 @@
 /** Implements `vouchsafe validator|pkg|proxy`. */
 
 import { join } from 'node:path';
-import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { type Running, readServiceDescription, startService } from '../services/hosting/service-home.ts';
-import { renewedNetwork } from '../services/network/renewal.ts';
-import { type NetworkOperator, openNetworkOperator } from '../services/operator/operator.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { createValidator, genesisAt } from '../services/validator/creation.ts';
 import { entityRoles } from '../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import type { MetricsOptions } from './metrics-option.ts';
-import { networkOf } from './network-source.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog } from './output.ts';
-import { stopSignals } from './service-processes.ts';
+import { stopSignals } from './stop-signals.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 
@@ -197,20 +194,4 @@ async function serveKind(kind: Running['name'], homes: readonly string[], option
     if (service !== kind) throw argumentInvalid(`the folder ${home} is the home of a ${service}, not of a ${kind}`);
   }
   await serveUntilStopped(homes, options);
-}
-
-/** Runs `work` as the network's operator. */
-export async function asOperator<Result>(
-  options: { readonly networkHome: string; readonly lock: DocumentLock },
-  work: (operator: NetworkOperator) => Promise<Result>,
-): Promise<Result> {
-  let { network } = await networkOf(options.networkHome);
-  // Look for a newer network file, because another company may have published one.
-  if ((network.authorities?.members.length ?? 1) > 1) ({ network } = await renewedNetwork(options.networkHome));
-  const operator = await openNetworkOperator(options.networkHome, network, options.lock);
-  try {
-    return await work(operator);
-  } finally {
-    await operator.close();
-  }
 }

@@ -1,0 +1,52 @@
+/**
+ * `demo --force` tries to offer data that does not meet the requirement, and shows two refusals.
+ * First, the circuit cannot prove the false statement that the data meets the requirement.
+ * Second, the contract refuses a valid proof that was made for a weaker requirement.
+ */
+import { join } from 'node:path';
+import { loadPoseidon } from '../adapters/proving/poseidon.ts';
+import { proveStatement } from '../adapters/proving/prove-statement.ts';
+import { isAppError } from '../base/app-error.ts';
+import { encodeSlots } from '../proofs/conditions/encoding.ts';
+import { tradeBinding, tradeOfferId } from '../proofs/conditions/identifiers.ts';
+import { requirementStatement } from '../proofs/conditions/statements.ts';
+import type { Requirement } from '../proofs/conditions/words.ts';
+import { datasetNamed } from '../services/member/datasets/datasets.ts';
+import { openParticipant } from '../services/member/home/participant-home.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
+import { sendSale } from '../services/member/trade/selling.ts';
+import type { DataNotFitting } from './sale.ts';
+import type { StoryListener, StoryPlan } from './story-parts.ts';
+
+/** Checks that the circuit refuses the false statement, and that the contract refuses a proof of a weaker statement. */
+export async function forceRefusals(
+  plan: StoryPlan,
+  { requestId, datasetId, trial }: DataNotFitting,
+  listener: StoryListener,
+): Promise<void> {
+  const owner = await openParticipant({ home: join(plan.folder, 'owner'), lock: plan.lock });
+  try {
+    const commitment = await (await owner.tables).commitment(await datasetNamed(owner, datasetId));
+    const { requirement } = await requestNamed(owner, requestId);
+    const positions = trial.slots.map(({ position }) => position ?? 0);
+    const hash = await loadPoseidon();
+    const prove = (asked: Requirement) => {
+      const binding = tradeBinding(tradeOfferId(requestId, datasetId));
+      return proveStatement(owner.prover, 'requirement', requirementStatement(commitment, encodeSlots(asked), positions, binding, hash));
+    };
+    const code = await prove(requirement).then(
+      () => 'none',
+      (error: unknown) => (isAppError(error) ? error.code : Promise.reject(error)),
+    );
+    listener.check(`the circuit refuses: it cannot prove a false statement (${code})`, code === 'PROOF_WITNESS_REFUSED');
+
+    const weaker = { ...requirement, slots: requirement.slots.map((slot) => ({ ...slot, claims: [] })) };
+    const refusal = await sendSale(owner, requestId, datasetId, positions, await prove(weaker)).then(
+      () => 'accepted',
+      (error: unknown) => (isAppError(error, 'CHAIN_TRANSACTION_REJECTED') ? String(error.data.reason) : Promise.reject(error)),
+    );
+    listener.check(`the contract refuses a true proof of a weaker requirement: ${refusal}`, refusal.startsWith('ProofInvalid'));
+  } finally {
+    await owner.close();
+  }
+}

@@ -1,0 +1,132 @@
+/**
+ * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/authorities.md).
+ * Also watches the chain for changes that have become final.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
+import { keepDoing } from '../../../adapters/system/polling.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { changeRequestSchema, type Proposal, rounds } from '../../../sharing/authorities/changes/document.ts';
+import { type ChangeProgress, changeProposalSchema } from '../../../sharing/authorities/changes/progress.ts';
+import type { AuthorityCard } from '../../../sharing/network-file.ts';
+import { requireSignedBody } from '../../hosting/request-authentication.ts';
+import { FOLLOW_MS } from '../../network/following.ts';
+import type { Approvals } from '../approvals.ts';
+import type { AuthorityBase, AuthorityContext } from '../context.ts';
+import type { BackgroundTask } from '../server.ts';
+import { CALL_BODY_BYTES_MAX, type Signatures } from '../signatures.ts';
+import { ChangeAnswers } from './answers.ts';
+import { ChangeProposer } from './proposer.ts';
+import { finalInvitations, memberSeat, newcomerSeat, notProposer, type Seat } from './seats.ts';
+
+/** The interval for polling the chain while a change is open. */
+const POLL_MS = 2000;
+/**
+ * The interval for polling the chain right after this authority has received a new share.
+ * The interval is short, because the new authorities join only after they have seen the final change on the chain.
+ * Until they join, the network may have no working majority.
+ */
+const EAGER_POLL_MS = 250;
+/**
+ * The longest time that this service lets an operator's request wait for a result.
+ * If there is no result by then, the service answers `running`, and the operator's program asks again.
+ */
+const ANSWER_MS = 3000;
+
+export interface NewcomerChanges extends Required<BackgroundTask> {
+  /**
+   * Returns the foundings of networks in which this authority received a share. Only foundings that are final on the chain are included.
+   * Each entry includes the public parameters that this authority computed.
+   */
+  founded(): Promise<{ proposal: Extract<Proposal, { kind: 'founding' }>; parameters: Hex }[]>;
+}
+
+/**
+ * Adds the routes for an authority that has no network yet.
+ * `onJoined` receives the network file once a change has added this authority to a network.
+ */
+export function addChanges(
+  app: FastifyInstance,
+  base: AuthorityBase,
+  options: { card: AuthorityCard; approvals: Approvals; onJoined(file: string): unknown },
+): NewcomerChanges {
+  return {
+    ...addRoutes(app, base, newcomerSeat(base, options.card, options.onJoined), options.approvals),
+    founded: async () =>
+      (await finalInvitations(base)).flatMap(({ proposal, parameters }) => (proposal.kind === 'founding' ? { proposal, parameters } : [])),
+  };
+}
+
+/** Adds the routes for an authority that belongs to a network. */
+export function addMemberChanges(
+  app: FastifyInstance,
+  context: AuthorityContext,
+  approvals: Approvals,
+  signatures: Signatures,
+): BackgroundTask {
+  const { keys, keeper, authorities } = context;
+  app.get('/v3/share', async () => {
+    const twins = await keeper.currentTwins(authorities === null ? null : await authorities.state());
+    return { version: 3, account: keys.account.address, hasShare: twins !== null };
+  });
+  return addRoutes(app, context, memberSeat(context, signatures), approvals);
+}
+
+function addRoutes(app: FastifyInstance, base: AuthorityBase, seat: Seat, approvals: Approvals): Required<BackgroundTask> {
+  const answers = new ChangeAnswers(base, seat, approvals);
+  const proposer = new ChangeProposer(base, { seat, approvals, answers });
+  const bodyLimit = CALL_BODY_BYTES_MAX;
+  let [settleAtMs, eagerUntilMs] = [0, 0];
+
+  const senders = new WeakMap<FastifyRequest, Hex>();
+  const knownKey = (keyId: Hex) => {
+    // A newcomer does not know the keys of other authorities, so it accepts a request from any signer. The newcomer's operator and the
+    // proposer's operator authenticate the proposal instead. They compare its short code, for example by phone.
+    if (seat.present()?.some(({ requestKey }) => requestKey === keyId) === false) throw notProposer();
+    return keyId;
+  };
+  const authenticate = async (request: FastifyRequest) =>
+    void senders.set(request, await base.authentication.signer(request, knownKey, true));
+  app.post('/v3/changes', { onRequest: authenticate, bodyLimit }, async (request) => {
+    requireSignedBody(request);
+    const body = readJsonBody(bodyBytes(request), changeRequestSchema);
+    if (body.attempt.proposer.requestKey !== senders.get(request)) throw notProposer();
+    const piece = await answers.answer(body);
+    settleAtMs = 0;
+    if (rounds[body.pieces.length] === 'part') eagerUntilMs = performance.now() + FOLLOW_MS;
+    return { version: 3, piece };
+  });
+
+  let latest: { run: Hex; progress: Promise<ChangeProgress> } | undefined;
+  app.post('/v3/change-proposals', { onRequest: (request) => base.requireOperator(request, true), bodyLimit }, async (request) => {
+    requireSignedBody(request);
+    const { run, proposal } = readJsonBody(bodyBytes(request), changeProposalSchema);
+    if (latest?.run !== run) latest = { run, progress: proposer.propose(proposal) };
+    return { version: 3, progress: await Promise.race([latest.progress, delay(ANSWER_MS, { kind: 'running' }, { ref: false })]) };
+  });
+
+  const settle = async () => {
+    if (performance.now() < settleAtMs) return;
+    settleAtMs = performance.now() + FOLLOW_MS;
+    if (await answers.settle()) settleAtMs = performance.now() < eagerUntilMs ? 0 : performance.now() + POLL_MS;
+  };
+  let loops: Promise<void>[] = [];
+  return {
+    start() {
+      loops = [repeat(base, 'change-not-followed', settle, EAGER_POLL_MS), repeat(base, 'change-not-made', () => proposer.retry())];
+    },
+    stop: async () => void (await Promise.allSettled([...loops, latest?.progress])),
+  };
+}
+
+/** Repeats a step until the service stops. If the step keeps failing with the same error, that error is logged only once. */
+export async function repeat({ stopped, log }: AuthorityBase, event: string, step: () => Promise<void>, pauseMs = POLL_MS): Promise<void> {
+  let logged = '';
+  const onFailure = (error: unknown) => {
+    if (!stopped.aborted && String(error) !== logged) log({ event, data: { reason: String(error) } });
+    logged = String(error);
+  };
+  await keepDoing(step, onFailure, { everyMs: pauseMs, signal: stopped });
+}
