@@ -2,7 +2,7 @@
 import { resolve } from 'node:path';
 import { runMember } from '../services/member/running/server.ts';
 import { printEvent, printLog } from './output.ts';
-import { stopSignals } from './service-processes.ts';
+import { stopSignals } from './stop-signals.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
 
 /** Runs a member's program until a signal arrives. */
