@@ -10,6 +10,7 @@ import { english, say } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
 import { addressOf, hasJoined } from '../services/authority/home.ts';
 import { networkFolders } from '../services/network/folders.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { isUpgraded, upgradeNetwork } from '../services/operator/changes/upgrade.ts';
 import { createNetwork, networkShape } from '../services/operator/founding/creation.ts';
 import type { Founding } from '../services/operator/founding/founding.ts';
@@ -22,7 +23,7 @@ import type { MetricsOptions } from './metrics-option.ts';
 import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
 import { addEntries, addResult, formatSeconds, print, printError, printFields, tell, warnIgnored } from './output.ts';
 import { type ChangeOptions, change } from './proxy-actions.ts';
-import { asOperator, serveUntilStopped } from './service-actions.ts';
+import { serveUntilStopped } from './service-actions.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from './unlock.ts';
 

@@ -7,6 +7,7 @@ import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
+import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
 import { type CallContext, faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
@@ -24,7 +25,7 @@ import { ChainMemory } from './chain-memory.ts';
 import { ChainWatch } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Answers, Call, Member, MemberHost } from './member.ts';
-import { awaitAdmission } from './membership/admission.ts';
+import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export type { Call };
@@ -56,10 +57,13 @@ export async function openProgram(
   const shown = new Map<string, Shown>();
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
-  const agenda = await Agenda.open({
+  const agenda: Agenda = await Agenda.open({
     documents: participant.documents,
     clock: participant.clock,
-    run: (job, caller) => goOn(participant, job, caller),
+    run: async (job, caller) => {
+      await renewFirst(member, caller.signal);
+      return goOn(participant, job, caller);
+    },
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
     onChange: (name, view) => {
       const told = workOf(participant, name, view, shown);
@@ -91,7 +95,7 @@ export async function openProgram(
       agenda.begin();
       chainWatch.begin();
       await scheduleNewProofs(participant, (id) => agenda.add({ kind: 'dataset', id })).catch(fault);
-      awaitAdmission(member).catch(fault);
+      keepMembership(member, fault);
       watched.begin();
     },
     async cancelTask(id) {
@@ -109,6 +113,13 @@ export async function openProgram(
   };
 }
 
+/** Does what a command does before its first call. The background work does the same for a window. */
+export async function prepareForCommand({ participant, host }: Member): Promise<void> {
+  if (await isDroppedFromKeys(participant))
+    host.log("Your contribution is missing from the network's proving keys. Run `vouchsafe ceremony check` and tell the operators.");
+  await participant.membership.reportPseudonyms();
+}
+
 /** After one of these operations, the windows reload their data, even if the operation failed. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
@@ -124,6 +135,7 @@ function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): 
   };
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
+    if (needsLivePseudonym(name)) await renewFirst(member, signal);
     try {
       return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
         signal,

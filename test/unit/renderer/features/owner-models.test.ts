@@ -1,11 +1,12 @@
 /** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
 import type { DatasetView } from '../../../../core/operations/datasets.ts';
+import { goesOnByItself } from '../../../../core/operations/datasets.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
 import type { MatchView, RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
-import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
+import { datasetSteps, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
 import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
@@ -222,7 +223,7 @@ describe('an offer of the owner', () => {
 
 describe('money', () => {
   test('the balance includes the coins that the market owes, and is unknown while the network is offline', () => {
-    const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5' };
+    const pseudonym = { index: 0, address: address('a'), balance: '7', credit: '5', expires: null, isRevoked: false };
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
   });
@@ -253,7 +254,11 @@ describe('outside the sample network, the first-trade guide', () => {
 
   test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
     const datasets = [{ state: 'ready' } as DatasetView];
-    expect(next('owner', { identity: { state: 'pending', reason: '', roles: [], pseudonyms: [] } })).toBe('join');
+    expect(
+      next('owner', {
+        identity: { state: 'pending', reason: '', roles: [], pseudonyms: [], isRestorable: false, isRenewalDue: false, problem: null },
+      }),
+    ).toBe('join');
     expect(next('owner', {})).toBe('import');
     expect(next('owner', { datasets: [{ state: 'imported' } as DatasetView] })).toBe('record');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');

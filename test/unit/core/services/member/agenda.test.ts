@@ -1,10 +1,10 @@
 /** Tests the agenda, the stored list of unfinished work. Covers retries, scheduling, pausing and resuming. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { AppError } from '../../../../../core/base/app-error.ts';
+import { goesOnByItself } from '../../../../../core/operations/datasets.ts';
 import { Agenda, type AgendaPorts } from '../../../../../core/services/member/agenda/agenda.ts';
 import { isDue, verdictOf } from '../../../../../core/services/member/agenda/schedule.ts';
 import type { Job } from '../../../../../core/services/member/agenda/stored-jobs.ts';
-import { goesOnByItself } from '../../../../../renderer/features/datasets/dataset-progress.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
 const text = { what: 'It happened.', consequence: 'Nothing.', remedy: 'None.' };

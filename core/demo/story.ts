@@ -1,0 +1,94 @@
+/**
+ * Runs the demo against live services. The demo has ten stages, which roughly follow the stages of the paper (docs/paper-scheme.md).
+ * The owner and the buyer each have their own home.
+ * Every stage checks the existing state first, so an interrupted run resumes and repeats nothing.
+ */
+
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { HomeStore } from '../adapters/home/home-store.ts';
+import { isAppError } from '../base/app-error.ts';
+import type { Participant } from '../services/member/home/participant.ts';
+import { createParticipant, openParticipant } from '../services/member/home/participant-home.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
+import { entityRoles } from '../sharing/chain-reader.ts';
+import { tellSale } from './sale.ts';
+import type { StoryListener, StoryPlan } from './story-parts.ts';
+import { whenVisible } from './when-visible.ts';
+
+const ETHER = 10n ** 18n;
+/** The starting balance of the owner and of the buyer, in wei. */
+const FUNDS = 20n * ETHER;
+
+/** Runs all stages. @throws `DataNotFitting`, and AppErrors of the steps */
+export async function tellStory(plan: StoryPlan, listener: StoryListener): Promise<void> {
+  listener.stage(1, 'Join the network');
+  const names = plan.names ?? { owner: 'Ada Owner', consumer: 'Carl Consumer' };
+  const owner = await person(plan, 'owner', names.owner, entityRoles.owner, listener);
+  let consumer: Participant | undefined;
+  try {
+    consumer = await person(plan, 'consumer', names.consumer, entityRoles.consumer, listener);
+    await tellTrade(plan, owner, consumer, listener);
+  } finally {
+    await consumer?.close();
+    await owner.close();
+  }
+}
+
+async function tellTrade(plan: StoryPlan, owner: Participant, consumer: Participant, listener: StoryListener): Promise<void> {
+  listener.stage(2, 'Initialize');
+  const { parametersHash } = owner.network.pkg;
+  await owner.checkNetwork();
+  listener.check('the chain, the contracts and the verifying keys match the network file', true);
+  listener.check(
+    'the chain and the network file have the same hash of the public parameters',
+    (await owner.chain.parametersHash()) === parametersHash,
+  );
+
+  return tellSale(plan, owner, consumer, listener);
+}
+
+/** Opens or creates a person's home, then completes any missing steps: application, approval, funding, enrolment. */
+async function person(plan: StoryPlan, folder: string, name: string, roles: number, listener: StoryListener): Promise<Participant> {
+  const home = join(plan.folder, folder);
+  const networkHome = join(plan.folder, 'network');
+  const participant = await joined(home, plan, await readFile(join(networkHome, 'network.json'), 'utf8'));
+  try {
+    const { address } = participant.keysOf(0).account;
+    // Fund the account first, because enrolment costs coins on a chain with fees.
+    if ((await participant.market.balance(address)) < FUNDS / 4n) {
+      await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
+    }
+    if (participant.pseudonyms.length === 0) {
+      const { applicationId, state } = await participant.membership.apply({ name, contact: `${folder}@example.org`, roles });
+      if (state === 'pending') {
+        await asOperator({ networkHome, lock: plan.lock }, async (operator) => {
+          await operator.decide(applicationId, 'approve', '');
+        });
+      }
+      await participant.membership.enrol(1);
+    }
+    const entity = await whenVisible(() => participant.chain.entity(address));
+    // The message below omits the real name, because only the PKG may know which person is behind a pseudonym.
+    listener.check(`the ${folder} acts as pseudonym ${address}, enrolled on chain`, entity !== null && (entity.roles & roles) === roles);
+    return participant;
+  } catch (error) {
+    await participant.close();
+    throw error;
+  }
+}
+
+async function joined(home: string, plan: StoryPlan, networkFile: string): Promise<Participant> {
+  const { lock } = plan;
+  if (await HomeStore.exists(home)) {
+    try {
+      return await openParticipant({ home, lock });
+    } catch (error) {
+      // `HOME_NOT_A_PARTICIPANT` means that an earlier run was interrupted while it joined the network.
+      // The home then contains nothing of value, so delete it.
+      if (!isAppError(error, 'HOME_NOT_A_PARTICIPANT')) throw error;
+      await rm(home, { recursive: true });
+    }
+  }
+  return (await createParticipant({ home, lock, networkFile })).participant;
+}
