@@ -1,4 +1,4 @@
-/** The port for reading the chain. It reads only final blocks. `core/adapters/chain/ethers-chain-reader.ts` implements it over JSON-RPC. */
+/** The port for reading the chain. It reads only final blocks. `core/adapters/chain` implements it. */
 import type { Hex } from '../base/bytes.ts';
 
 /** Roles of an enrolled pseudonym, as bits (docs/formats-contracts.md). */

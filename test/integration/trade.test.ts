@@ -9,10 +9,10 @@ import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
-import { ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
-import { createEthersTrade } from '../../core/adapters/chain/ethers-trade.ts';
+import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
-import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
+import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
@@ -256,8 +256,7 @@ describe('a sale', () => {
       await expect.poll(states, { timeout: 300_000 }).toEqual(['paid', 'at-fault']);
     });
     expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
-    const provider = providerOf(owner.network);
-    const payments = await paymentReader(provider, owner.network)().finally(() => provider.destroy());
+    const payments = (await owner.index.payments({})).items.reverse();
     const [seller, payer] = [owner, buyer].map((person) => person.keysOf(0).account.address);
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
@@ -343,7 +342,8 @@ describe('a sale', () => {
   test('takes effect only when its block is final, and the judge downloads the data once and warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
-    const careful = createEthersTrade(provider, net.network.contracts, 1);
+    const network = { ...net.network, chain: { ...net.network.chain, confirmations: 1 } };
+    const careful = indexedMarkets(new ChainIndex(provider, { network }, null));
     expect([(await careful.offer(offerId))?.state, await careful.soldOffers()]).toEqual(['open', []]);
     await net.wait(1);
     expect(await careful.soldOffers()).toMatchObject([{ offerId, state: 'sold' }]);

@@ -5,8 +5,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { providerOf } from '../../core/adapters/chain/ethers-provider.ts';
-import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
@@ -72,8 +70,7 @@ test('after the upgrade, the unfinished trades can be completed, and the old mar
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);
-  const provider = providerOf(owner.network);
-  const payments = await paymentReader(provider, owner.network)().finally(() => provider.destroy());
+  const payments = (await owner.index.payments({})).items.reverse();
   expect(payments).toMatchObject(new Array(4).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
 });
 

@@ -1,8 +1,9 @@
 /** Builds the part of a PKG's configuration that comes from the network file, for tests that have no such file. */
 
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
-import { createEthersMarkets } from '../../core/adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import { systemRandom } from '../../core/adapters/system/system-random.ts';
 import { fromHex, toHex } from '../../core/base/bytes.ts';
 import { setUp } from '../../core/crypto/identity-encryption.ts';
@@ -31,7 +32,7 @@ export function pkgNetwork(home: string, contracts: Partial<Network['contracts']
   const followed = new FollowedNetwork(home, { ...file, network, text });
   const provider = new OfflineProvider(network.chain.rpcUrls, network.chain.chainId);
   const sender = new EthersTransactionSender(provider, network.contracts, 0);
-  return { home, followed, provider, sender, trade: createEthersMarkets(provider, followed), authorities: null };
+  return { home, followed, provider, sender, trade: indexedMarkets(new ChainIndex(provider, followed, null)), authorities: null };
 }
 
 /** Stores the secrets of a version 1 PKG, unless they are already stored. Returns the PKG's entry for the network file. */

@@ -20,7 +20,7 @@ import { type ChainDataRecord, entityRoles } from '../../core/sharing/chain-read
 import type { TradeMarket } from '../../core/sharing/network-file.ts';
 import { proxyShareLabel } from '../../core/sharing/proxy-messages.ts';
 import type { SaleState, TradeOffer, TradeRequest } from '../../core/sharing/trade/market.ts';
-import { acrossMarkets, type Markets } from '../../core/sharing/trade/markets.ts';
+import type { Markets } from '../../core/sharing/trade/markets.ts';
 import { generateIdentityKey } from './first-identity-key.ts';
 import { freshPseudonym, network, type World } from './services-scene.ts';
 
@@ -47,10 +47,7 @@ export class MemoryTrade {
 
   /** Returns a reader for a network that has only this market. */
   readerOf(market: TradeMarket): Markets {
-    return acrossMarkets(
-      () => [market],
-      () => this as unknown as Markets,
-    );
+    return Object.assign(Object.create(this), { markets: () => [market], at: () => this });
   }
 }
 

@@ -1,18 +1,17 @@
 /** Reads block timestamps over Ethereum JSON-RPC. */
-import type { JsonRpcProvider } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import { chainFailure } from './chain-failure.ts';
+import type { ChainIndex } from './index/chain-index.ts';
 
 /** EVM code that returns the current block's time: it stores TIMESTAMP at offset 0 and returns those 32 bytes. */
 const ANSWER_BLOCK_TIME = '0x4260005260206000f3';
 
 /** Reads a chain's time. Every method may throw `CHAIN_UNREACHABLE`. */
 export class BlockClock {
-  readonly #provider: JsonRpcProvider;
-  readonly #known = new Map<number, number>();
+  readonly #index: ChainIndex;
 
-  constructor(provider: JsonRpcProvider) {
-    this.#provider = provider;
+  constructor(index: ChainIndex) {
+    this.#index = index;
   }
 
   /** Returns the newest block's number and its time in Unix seconds. */
@@ -27,7 +26,7 @@ export class BlockClock {
    */
   async nowSeconds(): Promise<number> {
     try {
-      return Number(await this.#provider.call({ data: ANSWER_BLOCK_TIME, blockTag: 'pending' }));
+      return Number(await this.#index.provider.call({ data: ANSWER_BLOCK_TIME, blockTag: 'pending' }));
     } catch (error) {
       throw chainFailure(error);
     }
@@ -35,14 +34,13 @@ export class BlockClock {
 
   /** Returns the time of a block in Unix seconds. */
   async secondsOf(number: number): Promise<number> {
-    const known = this.#known.get(number) ?? (await this.#block(number)).timestamp;
-    this.#known.set(number, known);
-    return known;
+    const known = await this.#index.read((tables) => tables.eventUpTo(number)?.block);
+    return known?.number === number ? known.seconds : (await this.#block(number)).timestamp;
   }
 
   async #block(which: number | 'latest') {
     try {
-      const block = await this.#provider.getBlock(which);
+      const block = await this.#index.provider.getBlock(which);
       assert(block !== null, 'a final block must exist');
       return block;
     } catch (error) {

@@ -1,12 +1,9 @@
 /** Reads a pseudonym's history from the chain's events and calldata. A member needs this history to rebuild a lost home folder. */
 
-import { Contract, zeroPadValue } from 'ethers';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
-import { allRecords, type ContractName } from '../../sharing/chain.ts';
-import type { Network } from '../../sharing/network-file.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
-import { asking, type ContractEvent, finalEvents, hex, topicOf } from './contract-events.ts';
-import type { ChainProvider } from './ethers-provider.ts';
+import { asking } from './contract-events.ts';
+import type { ChainIndex } from './index/chain-index.ts';
+import type { StoredEvent } from './index/final-events.ts';
 
 /** {@link ChainHistory.saltIn} searches at most this many bytes of calldata. A direct call to one of our contracts is far smaller. */
 const CALLDATA_BYTES_MAX = 64 * 1024;
@@ -52,51 +49,39 @@ export interface ChainHistory {
   saltIn(transactionHash: Hex, fits: (salt: Hex) => boolean): Promise<Hex | null>;
 }
 
-export function createChainHistory(provider: ChainProvider, { contracts: addresses, markets, chain }: Network): ChainHistory {
-  const open = (name: ContractName, address: Hex) => new Contract(address, loadContractArtifact(name).abi, provider);
-  const market = open('sharingMarket', addresses.sharingMarket);
-  const dataRecords = allRecords(addresses).map((address) => open('dataRecords', address));
-  const trades = markets.map(({ address }) => open('tradeMarket', address));
-
-  const events = (contract: Contract, event: string, indexed: readonly (Hex | null)[]) =>
-    finalEvents(provider, contract, [topicOf(contract, event), ...indexed], chain.confirmations);
-  const eventsOfAll = async (contracts: readonly Contract[], event: string, indexed: readonly (Hex | null)[]) =>
-    (await Promise.all(contracts.map((contract) => events(contract, event, indexed)))).flat();
-  const word = (address: Hex): Hex => zeroPadValue(address, 32) as Hex;
+export function createChainHistory(index: ChainIndex): ChainHistory {
+  /** Returns the events in which `field` is the account. The index also links an account to the events of its trading partners. */
+  const own = async <Name extends StoredEvent['event']>(name: Name, field: string, account: Hex) =>
+    (await index.read((tables) => tables.named(name, account))).filter(({ args }) => Reflect.get(args, field) === account);
+  // An id can occur in several events, because an unsold offer can be made again.
+  const offerIds = (events: readonly { args: { offerId: bigint } }[]) => [...new Set(events.map(({ args }) => args.offerId))];
 
   return {
-    publications: asking(async (publisher) =>
-      (await events(market, 'RequirementPublished', [null, word(publisher)])).map(({ args, blockNumber }) => ({
-        requestId: hex(args.requestId),
-        escrow: BigInt(args.escrow),
-        blockNumber,
+    publications: async (publisher) =>
+      (await own('RequirementPublished', 'publisher', publisher)).map(({ args: { requestId, escrow }, block }) => ({
+        requestId,
+        escrow,
+        blockNumber: block.number,
       })),
-    ),
-    records: asking(async (owner) =>
-      (await eventsOfAll(dataRecords, 'DataRecorded', [null, word(owner)])).map(({ args, blockNumber, transactionHash }) => ({
-        datasetId: hex(args.datasetId),
+    records: async (owner) =>
+      (await own('DataRecorded', 'owner', owner)).map(({ args, block, transactionHash }) => ({
+        datasetId: args.datasetId,
         recordedAt: Number(args.recordedAt),
-        blockNumber,
+        blockNumber: block.number,
         transactionHash,
       })),
-    ),
-    offersMade: asking(async (owner) =>
-      (await events(market, 'OfferMade', [null, null, word(owner)])).map(({ args }) => BigInt(args.offerId)),
-    ),
-    acceptances: asking(async (consumer) =>
-      (await events(market, 'OfferAccepted', [null, null, word(consumer)])).map(({ args }) => BigInt(args.offerId)),
-    ),
-    requests: asking(async (buyer) =>
-      (await eventsOfAll(trades, 'Published', [null, word(buyer)])).map(({ args, blockNumber, transactionHash }) => ({
-        requestId: hex(args.requestId),
-        blockNumber,
+    offersMade: async (owner) => offerIds(await own('OfferMade', 'owner', owner)),
+    acceptances: async (consumer) => offerIds(await own('OfferAccepted', 'consumer', consumer)),
+    requests: async (buyer) =>
+      (await own('Published', 'buyer', buyer)).map(({ args, block, transactionHash }) => ({
+        requestId: args.requestId,
+        blockNumber: block.number,
         transactionHash,
       })),
-    ),
-    sales: asking(async (owner) => offerIds(await eventsOfAll(trades, 'Offered', [null, null, word(owner)]))),
-    bought: asking(async (buyer) => offerIds(await eventsOfAll(trades, 'Bought', [null, word(buyer)]))),
+    sales: async (owner) => offerIds(await own('Offered', 'owner', owner)),
+    bought: async (buyer) => offerIds(await own('Bought', 'buyer', buyer)),
     saltIn: asking(async (transactionHash, fits) => {
-      const transaction = await provider.getTransaction(transactionHash);
+      const transaction = await index.provider.getTransaction(transactionHash);
       const calldata = fromHex(transaction?.data.toLowerCase() ?? '0x').subarray(0, CALLDATA_BYTES_MAX);
       // Try every offset. If another contract relayed the call, the salt can be anywhere in the calldata.
       for (let offset = 4; offset + 32 <= calldata.length; offset++) {
@@ -106,9 +91,4 @@ export function createChainHistory(provider: ChainProvider, { contracts: address
       return null;
     }),
   };
-}
-
-/** Returns each offer id only once. An id can occur in several events, because an unsold offer can be made again. */
-function offerIds(events: readonly ContractEvent[]): bigint[] {
-  return [...new Set(events.map(({ args }) => BigInt(args.offerId)))];
 }

@@ -1,13 +1,15 @@
 /** Implements {@link AuthoritiesReader} with ethers. */
-import { Contract, isError, type JsonRpcProvider, ZeroHash } from 'ethers';
+import { Contract, isError, ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
-import { asking, finalBlock, hex } from './contract-events.ts';
+import { asking, hex } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { finalStateTag } from './finality.ts';
 
-export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex, confirmations: number): AuthoritiesReader {
+export function createAuthoritiesReader(provider: ChainProvider, address: Hex, confirmations: number): AuthoritiesReader {
   const contract = new Contract(address, loadContractArtifact('authorities').abi, provider);
-  const finalTag = async () => (confirmations === 0 ? 'latest' : finalBlock(provider, confirmations));
+  const finalTag = () => finalStateTag(provider, confirmations);
   const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
   /**
    * Reads the time and the contract's state from the same block.

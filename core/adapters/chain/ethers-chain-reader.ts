@@ -1,139 +1,69 @@
-/** Implements {@link ChainReader} with ethers: reads the state of final blocks over Ethereum JSON-RPC. */
-
-import { Contract, type JsonRpcProvider } from 'ethers';
-import { AppError, isAppError } from '../../base/app-error.ts';
-import type { Hex } from '../../base/bytes.ts';
-import { addressOf, type ContractAddresses, type ContractName, noContract } from '../../sharing/chain.ts';
-import {
-  type ChainDataRecord,
-  type ChainEntity,
-  type ChainGrant,
-  type ChainOffer,
-  type ChainReader,
-  offerStates,
-} from '../../sharing/chain-reader.ts';
-import { chainFailure } from './chain-failure.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
-import { hex } from './contract-events.ts';
+/** Implements {@link ChainReader} by asking the contracts for their state in the newest final block. */
+import { ZeroHash } from 'ethers';
+import { AppError } from '../../base/app-error.ts';
+import { addressOf, type ContractAddresses, noContract } from '../../sharing/chain.ts';
+import { type ChainReader, offerStates } from '../../sharing/chain-reader.ts';
+import { contractReader } from './contract-calls.ts';
+import { asking } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { finalStateTag } from './finality.ts';
 
 /** Queries time out, so that a service does not keep its clients waiting when the chain hangs. */
 const answerTimeoutMs = 15_000;
-const zeroAddress = `0x${'0'.repeat(40)}`;
-const zeroWord = `0x${'0'.repeat(64)}`;
 
-type Read = (contract: ContractName, method: string, ...values: readonly unknown[]) => Promise<Record<string, unknown>>;
+/** `confirmations` comes from the network file. */
+export function createEthersChainReader(provider: ChainProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
+  const registry = contractReader(provider, 'entityRegistry', addressOf(addresses, 'entityRegistry'));
+  const records = contractReader(provider, 'dataRecords', addressOf(addresses, 'dataRecords'));
+  const market = contractReader(provider, 'sharingMarket', addressOf(addresses, 'sharingMarket'));
+  const stateTag = () => finalStateTag(provider, confirmations);
 
-/**
- * Creates a reader of the chain's state. The reader uses the block that lies `confirmations` blocks before the newest block.
- * If `confirmations` is 0, the reader uses the newest block.
- */
-export function createEthersChainReader(provider: JsonRpcProvider, addresses: ContractAddresses, confirmations: number): ChainReader {
-  const contracts = new Map<ContractName, Contract>();
-  const contractOf = (name: ContractName): Contract => {
-    const known = contracts.get(name) ?? new Contract(addressOf(addresses, name), loadContractArtifact(name).abi, provider);
-    contracts.set(name, known);
-    return known;
+  return {
+    entity: inTime(async (pseudonym) => {
+      const { requestKey, messageKey, roles, expiry, revoked } = await registry('entity', [pseudonym], await stateTag());
+      return requestKey === ZeroHash ? null : { pseudonym, requestKey, messageKey, roles: Number(roles), expiry, revoked };
+    }),
+    dataRecord: inTime(async (datasetId) => {
+      const block = await stateTag();
+      const { owner, datasetRoot, headerHash, ciphertextHash, ciphertextSize } = await records('dataRecord', [datasetId], block);
+      if (owner === noContract) return null;
+      const holder = addresses.earlierRecords && { holder: await records('holderOf', [datasetId], block) };
+      return { ...holder, datasetId, owner, datasetRoot, headerHash, ciphertextHash, ciphertextSize };
+    }),
+    offer: inTime(async (offerId) => {
+      if (addresses.sharingMarket === noContract) return null;
+      const block = await stateTag();
+      const { requestId, datasetId, owner, ...offer } = await market('offerOf', [offerId], block);
+      const state = offerStates[Number(offer.state)];
+      if (state === undefined || state === 'none') return null;
+      return { offerId, state, requestId, datasetId, owner, consumer: (await market('requirementOf', [requestId], block)).publisher };
+    }),
+    grant: inTime(async (offerId) => {
+      if (addresses.sharingMarket === noContract) return null;
+      const block = await stateTag();
+      const { grantHash, threshold, proxies, liveUntil, revoked } = await market('grantOf', [offerId], block);
+      if (grantHash === ZeroHash) return null;
+      const live = await market('isGrantLive', [offerId], block);
+      return { grantHash, threshold: Number(threshold), proxies: Number(proxies), liveUntil, revoked, live };
+    }),
+    parametersHash: inTime(async () => registry('parametersHash', [], await stateTag())),
   };
+}
 
-  /** Runs one query. A query may need several contract calls, and all of them use the same block tag (a number or `latest`). */
-  async function atFinalBlock<Answer>(answer: (read: Read) => Promise<Answer>): Promise<Answer> {
-    const answering = async (): Promise<Answer> => {
-      const newest = await provider.getBlockNumber();
-      // On our own chain the latest block is final. On a chain that can reorganize, read an older block by number.
-      const blockTag = confirmations === 0 ? 'latest' : Math.max(0, newest - confirmations);
-      return answer((name, method, ...values) =>
-        contractOf(name)
-          .getFunction(method)
-          .staticCall(...values, { blockTag }),
-      );
-    };
+function inTime<Values extends unknown[], Answer>(ask: (...values: Values) => Promise<Answer>): (...values: Values) => Promise<Answer> {
+  return asking((...values) => {
     let timer: NodeJS.Timeout | undefined;
     const silence = new Promise<never>((_, reject) => {
-      timer = setTimeout(() => reject(chainSilent(new Error(`no answer in ${answerTimeoutMs} ms`))), answerTimeoutMs);
+      timer = setTimeout(() => reject(chainSilent()), answerTimeoutMs);
     });
-    try {
-      return await Promise.race([answering(), silence]);
-    } catch (error) {
-      const failure = chainFailure(error);
-      throw isAppError(failure, 'CHAIN_UNREACHABLE') ? chainSilent(error) : failure;
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-
-  return {
-    entity: (pseudonym) =>
-      atFinalBlock(async (read): Promise<ChainEntity | null> => {
-        const entity = await read('entityRegistry', 'entity', pseudonym);
-        return hex(entity.requestKey) === zeroWord ? null : chainEntity(pseudonym, entity);
-      }),
-    dataRecord: (datasetId) =>
-      atFinalBlock(async (read): Promise<ChainDataRecord | null> => {
-        const record = await read('dataRecords', 'dataRecord', datasetId);
-        if (hex(record.owner) === zeroAddress) return null;
-        return {
-          ...(addresses.earlierRecords && { holder: hex(await read('dataRecords', 'holderOf', datasetId)) }),
-          datasetId,
-          owner: hex(record.owner),
-          datasetRoot: BigInt(String(record.datasetRoot)),
-          headerHash: hex(record.headerHash),
-          ciphertextHash: hex(record.ciphertextHash),
-          ciphertextSize: BigInt(String(record.ciphertextSize)),
-        };
-      }),
-    offer: (offerId) =>
-      atFinalBlock(async (read): Promise<ChainOffer | null> => {
-        if (addresses.sharingMarket === noContract) return null;
-        const offer = await read('sharingMarket', 'offerOf', offerId);
-        const state = offerStates[Number(offer.state)];
-        if (state === undefined || state === 'none') return null;
-        const requirement = await read('sharingMarket', 'requirementOf', offer.requestId);
-        return {
-          offerId,
-          state,
-          requestId: hex(offer.requestId),
-          datasetId: hex(offer.datasetId),
-          owner: hex(offer.owner),
-          consumer: hex(requirement.publisher),
-        };
-      }),
-    grant: (offerId) =>
-      atFinalBlock(async (read): Promise<ChainGrant | null> => {
-        if (addresses.sharingMarket === noContract) return null;
-        const grant = await read('sharingMarket', 'grantOf', offerId);
-        if (hex(grant.grantHash) === zeroWord) return null;
-        return {
-          grantHash: hex(grant.grantHash),
-          threshold: Number(grant.threshold),
-          proxies: Number(grant.proxies),
-          liveUntil: BigInt(String(grant.liveUntil)),
-          revoked: grant.revoked === true,
-          live: (await read('sharingMarket', 'isGrantLive', offerId)) as unknown as boolean,
-        };
-      }),
-    parametersHash: () => atFinalBlock(async (read) => hex(await read('entityRegistry', 'parametersHash'))),
-  };
+    return Promise.race([ask(...values), silence]).finally(() => clearTimeout(timer));
+  });
 }
 
-function chainEntity(pseudonym: Hex, entity: Record<string, unknown>): ChainEntity {
-  return {
-    pseudonym,
-    requestKey: hex(entity.requestKey),
-    messageKey: hex(entity.messageKey),
-    roles: Number(entity.roles),
-    expiry: BigInt(String(entity.expiry)),
-    revoked: entity.revoked === true,
-  };
-}
-
-function chainSilent(cause: unknown): AppError {
-  return new AppError(
-    'CHAIN_UNREACHABLE',
-    {
-      what: 'The chain does not answer.',
-      consequence: 'Nothing was changed. You can repeat the request.',
-      remedy: 'Check that the validator is running and that its address is correct, then try again.',
-    },
-    { cause },
-  );
+function chainSilent(): AppError {
+  return new AppError('CHAIN_UNREACHABLE', {
+    what: 'The chain does not answer.',
+    consequence: 'Nothing was changed. You can repeat the request.',
+    remedy: 'Check that the validator is running and that its address is correct, then try again.',
+  });
 }

@@ -4,7 +4,7 @@ import { Contract, Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
 import type { Deployer } from './contract-deployment.ts';
-import { finalEvents, hex } from './contract-events.ts';
+import { hex, logsUpTo } from './contract-events.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
 /**
@@ -22,9 +22,10 @@ export async function adoptMembers({ provider, deployerKey, confirmations = 0 }:
   const current = new Contract(registry, abi, provider);
   const earlier = new Contract(await current.getFunction('earlier')(), abi, provider);
   // Expired pseudonyms are copied too, because they may still request the keys of their datasets.
-  const events = (await finalEvents(provider, earlier, [], 0)).filter(({ event }) => event === 'Enrolled' || event === 'Revoked');
+  const topics = [['Enrolled', 'Revoked'].map((event) => abi.encodeFilterTopics(event, [])[0] as string)];
+  const logs = await logsUpTo(provider, { address: earlier.target, topics }, await provider.getBlockNumber());
   const missing: Hex[] = [];
-  for (const pseudonym of new Set(events.map(({ args }) => hex(args.pseudonym)))) {
+  for (const pseudonym of new Set(logs.map((log) => hex(abi.parseLog(log)?.args.pseudonym)))) {
     const [original, copy] = await Promise.all([earlier, current].map((contract) => contract.getFunction('entity')(pseudonym)));
     if (!copy.revoked && (original.revoked || original.expiry > copy.expiry)) missing.push(pseudonym);
   }

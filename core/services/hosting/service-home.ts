@@ -9,8 +9,9 @@ import { z } from 'zod';
 import { createAuthoritiesReader } from '../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../adapters/chain/ethers-chain-reader.ts';
 import { providerOf } from '../../adapters/chain/ethers-provider.ts';
-import { createEthersMarkets } from '../../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../adapters/chain/index/indexed-trade.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { addressFor, type ListenAddress, type RunningService, type ServiceLog } from '../../adapters/http/server/http-service.ts';
@@ -291,7 +292,8 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
   const provider = providerOf(network, rpcUrl);
   const engine = await createMclEngine();
   const hasMarket = network.markets.length > 0;
-  const trade = createEthersMarkets(provider, followed);
+  const index = new ChainIndex(provider, followed, home);
+  const trade = indexedMarkets(index);
   const common = {
     listen: await listenAddress(description.listen, store),
     networkFile: () => followed.text,
@@ -307,6 +309,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
   const shutDown = async (running: RunningService): Promise<void> => {
     await followed.stop();
     await running.stop();
+    index.close();
     provider.destroy();
   };
   const onRenewed = () => {
@@ -343,7 +346,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     ...common,
     chain: withJudges(common.chain, followed),
     artifactsFolder,
-    ...(hasMarket && { sales: { trade } }),
+    ...(hasMarket && { sales: { trade, index } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
   });
   followed.start('proxy', log, onRenewed);

@@ -13,9 +13,9 @@ import { asking } from '../../adapters/chain/contract-events.ts';
 import { askValidators } from '../../adapters/chain/epoch-reader.ts';
 import { ChainProvider, providerOf } from '../../adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender, signWith } from '../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { changeRefused } from '../../adapters/chain/membership-orders.ts';
 import { type RecordedMisbehaviour, recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
-import { paymentReader } from '../../adapters/chain/trade-payments.ts';
 import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../adapters/home/home-store.ts';
 import { AuthorityOperatorClient } from '../../adapters/http/clients/authority.ts';
@@ -163,6 +163,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   const authority = new AuthorityOperatorClient(own, signer);
   const powers = new OperatorPowers({ provider, network, treasuryKey: keys.treasuryKey, authority, pkg });
   const members = () => membersAt(pkg, signer);
+  const index = new ChainIndex(provider, { network }, store.folder);
 
   const applicationOf = async (applicationId: Hex): Promise<OperatedApplication> => {
     const application = (await pkg.applications(signer)).find((entry) => entry.applicationId === applicationId);
@@ -175,7 +176,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
   };
 
   return {
-    ...booksOf(store, network, { provider, powers, members }),
+    ...booksOf(store, network, { provider, index, powers, members }),
     authority,
     ceremony: new CeremonyOperator(store, keys.treasuryKey, authority),
     members,
@@ -196,6 +197,7 @@ function operate(store: HomeStore, keys: OperatorKeys, network: Network, own: De
     blocks: (before, count) => blocksBelow(blockProvider, before, count),
     async close() {
       await powers.inTurn(async () => undefined);
+      index.close();
       provider.destroy();
       blockProvider.destroy();
       await store.close();
@@ -212,15 +214,15 @@ async function membersAt(pkg: PkgClient, signer: RequestSigner): Promise<Member[
 function booksOf(
   store: HomeStore,
   network: Network,
-  parts: { provider: ChainProvider; powers: OperatorPowers; members(): Promise<Member[]> },
+  parts: { provider: ChainProvider; index: ChainIndex; powers: OperatorPowers; members(): Promise<Member[]> },
 ) {
-  const { provider, powers, members } = parts;
+  const { provider, index, powers, members } = parts;
   const { wallet, inTurn, majority } = powers;
   const { genesisHash, confirmations } = network.chain;
   const documents = homeDocuments(store);
   const sender = new EthersTransactionSender(provider, network.contracts, confirmations);
   const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
-  const payments = paymentReader(provider, network);
+  const payments = async () => (await index.payments({})).items.reverse();
   return {
     startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: sender.deliver.bind(sender) }),
     settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),

@@ -21,6 +21,7 @@ import {
 } from '../../adapters/http/server/http-service.ts';
 import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
+import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
@@ -159,6 +160,23 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
   }
 }
 
+/** The start does not wait for the first deletion, because the index of the chain may have to be built first. */
+function deleteEndedDaily(app: FastifyInstance, sales: ProxySales, log: ServiceLog): void {
+  let isStopped = false;
+  const deleteEnded = () =>
+    sales.deleteEnded().catch((error: unknown) => {
+      if (isStopped) return;
+      if (isAppError(error, 'CHAIN_UNREACHABLE')) log({ event: 'chain-unreachable', data: { service: 'proxy' } });
+      else log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } });
+    });
+  const timer = setInterval(deleteEnded, deletionMs);
+  app.addHook('onClose', async () => {
+    isStopped = true;
+    clearInterval(timer);
+  });
+  void deleteEnded();
+}
+
 async function addProxy(config: ProxyConfig, database: DatabaseSync, app: FastifyInstance): Promise<() => Promise<ProxyStorage>> {
   const { clock, random, chain, network, engine, log } = config;
   const limits = { ...defaultProxyLimits, ...config.limits };
@@ -200,12 +218,8 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
       authenticateOwner,
       authenticateBuyer: authenticateParty,
     });
-    await sales.deleteEnded();
     sales.addRoutes(app);
-    const deletion = setInterval(() => {
-      sales?.deleteEnded().catch((error: unknown) => log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } }));
-    }, deletionMs);
-    app.addHook('onClose', async () => clearInterval(deletion));
+    deleteEndedDaily(app, sales, log);
   }
 
   const info: ProxyInfo = {

@@ -6,9 +6,10 @@
  */
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
 import { bodyBytes, readJsonBody, type ServiceLog, takeFromRate } from '../../adapters/http/server/http-service.ts';
 import type { RateLimiter } from '../../adapters/http/server/rate-limiter.ts';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { decodeGrantContext, type GrantContext } from '../../crypto/context.ts';
@@ -31,6 +32,7 @@ import type { ProxyKeys } from './state.ts';
 /** The markets that a proxy serves. */
 export interface SaleMarket {
   readonly trade: Markets;
+  readonly index: Pick<ChainIndex, 'reading'>;
 }
 
 interface SalesOptions extends SaleMarket {
@@ -63,9 +65,12 @@ CREATE TABLE sale_grant (
   share_box BLOB NOT NULL
 ) STRICT`;
 
-interface SaleRow {
+interface SaleIds {
   readonly offer_id: string;
   readonly request_id: Hex;
+}
+
+interface SaleRow extends SaleIds {
   readonly ciphertext_hash: string;
   readonly grant_hash: Hex;
   readonly encoded_grant: Uint8Array;
@@ -94,22 +99,19 @@ export class ProxySales {
     app.post('/v2/fragments', async (request) => this.#fragment(request));
   }
 
-  /** Deletes the shares of offers that have ended. Stops if the chain is unreachable. */
+  /** Deletes the shares of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
-    const { database, log } = this.#options;
-    for (const row of database.prepare('SELECT * FROM sale_grant').all() as unknown as SaleRow[]) {
-      try {
-        if ((await this.#boundUntil(row)) !== null) continue;
-      } catch (error) {
-        if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-        log({ event: 'chain-unreachable', data: { service: 'proxy' } });
-        return;
-      }
-      database.prepare('DELETE FROM sale_grant WHERE offer_id = ?').run(row.offer_id);
-      // Truncate the write-ahead log, because it still contains the deleted share.
-      database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
-      log({ event: 'share-deleted', data: { offerId: row.offer_id } });
-    }
+    const { database, index, log } = this.#options;
+    const ended: string[] = [];
+    await index.reading(async () => {
+      for (const row of database.prepare('SELECT offer_id, request_id FROM sale_grant').all() as unknown as SaleIds[])
+        if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
+    });
+    if (ended.length === 0) return;
+    database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(ended));
+    // Truncate the write-ahead log, because it still contains the deleted shares.
+    database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
+    for (const offerId of ended) log({ event: 'share-deleted', data: { offerId } });
   }
 
   /** Throws if a signed receipt still obliges the proxy to keep the file. @throws AppError `PROXY_FILE_PROMISED` */
@@ -138,7 +140,7 @@ export class ProxySales {
    * Returns the chain time until which the proxy must keep an offer's data. A sale of the offer can extend this time.
    * Returns null if the proxy may delete the data.
    */
-  async #boundUntil({ offer_id, request_id }: SaleRow): Promise<bigint | null> {
+  async #boundUntil({ offer_id, request_id }: SaleIds): Promise<bigint | null> {
     const { trade } = this.#options;
     // Read the time first and the offer second.
     // In the opposite order, the offer could be sold between the two reads, just before the deadline.

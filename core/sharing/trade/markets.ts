@@ -6,7 +6,6 @@
 
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
-import { noContract } from '../chain.ts';
 import type { TradeMarket } from '../network-file.ts';
 import { exclusiveConflict } from './exclusivity.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from './market.ts';
@@ -20,42 +19,6 @@ export interface Markets extends TradeReader {
   markets(): readonly TradeMarket[];
   /** Returns a reader of a single market. */
   at(address: Hex): TradeReader;
-}
-
-/** Creates the combined reader. It calls `markets` for every read, because markets can be added while a service runs. */
-export function acrossMarkets(markets: () => readonly TradeMarket[], open: (address: Hex) => TradeReader): Markets {
-  const readers = new Map<Hex, TradeReader>();
-  const at = (address: Hex): TradeReader => {
-    const reader = readers.get(address) ?? open(address);
-    readers.set(address, reader);
-    return reader;
-  };
-  const newest = () => at(markets().at(-1)?.address ?? noContract);
-  const ofAll = <Value>(ask: (market: TradeReader) => Promise<Value>) => Promise.all(markets().map(({ address }) => ask(at(address))));
-  const found = async <Value>(ask: (market: TradeReader) => Promise<Value | null>) =>
-    (await ofAll(ask)).find((value) => value !== null) ?? null;
-  const holderOf = async (ask: (market: TradeReader) => Promise<{ readonly market: Hex } | null>) => {
-    const held = markets().length > 1 ? await found(ask) : null;
-    return held === null ? newest() : at(held.market);
-  };
-  return {
-    markets,
-    at,
-    request: (requestId) => found((market) => market.request(requestId)),
-    requestWords: async (requestId) => (await holderOf((market) => market.request(requestId))).requestWords(requestId),
-    requestIds: async (filter) => (await ofAll((market) => market.requestIds(filter))).flat(),
-    offer: (offerId) => found((market) => market.offer(offerId)),
-    offerWords: async (offerId) => (await holderOf((market) => market.offer(offerId))).offerWords(offerId),
-    offerIds: async (filter) => (await ofAll((market) => market.offerIds(filter))).flat(),
-    soldOffers: async () => (await ofAll((market) => market.soldOffers())).flat().sort((left, right) => Number(left.dueAt - right.dueAt)),
-    usageOf: async (datasetId) => jointUse(await ofAll((market) => market.usageOf(datasetId))),
-    isProved: (summary) => newest().isProved(summary),
-    readingsOf: (prover, summary) => newest().readingsOf(prover, summary),
-    balanceOf: async (account) => (await ofAll((market) => market.balanceOf(account))).reduce((sum, wei) => sum + wei, 0n),
-    blockSeconds: () => newest().blockSeconds(),
-    timeSeconds: () => newest().timeSeconds(),
-    timeline: async (offer) => (await holderOf((market) => market.request(offer.requestId))).timeline(offer),
-  };
 }
 
 export function jointUse(uses: readonly DatasetUse[]): DatasetUse {

@@ -6,12 +6,14 @@
 
 import { join } from 'node:path';
 import type { z } from 'zod';
+import { type AccountBalances, accountBalances } from '../../../adapters/chain/account-balances.ts';
 import { BlockClock } from '../../../adapters/chain/block-clock.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
-import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
 import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
-import { createEthersMarkets } from '../../../adapters/chain/ethers-trade.ts';
 import { EthersTransactionSender } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
+import { indexedChainReader } from '../../../adapters/chain/index/indexed-chain-reader.ts';
+import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
 import { datasetPaths, settleFolders } from '../../../adapters/datasets/home-folders.ts';
 import { TableDatasets, type TableWorkshop } from '../../../adapters/datasets/table-datasets.ts';
@@ -107,6 +109,8 @@ export class Participant {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly documents: Documents;
+  /** The index of the chain. `chain`, `market`, `trade` and `blockClock` answer from it. */
+  readonly index: ChainIndex;
   readonly chain: ChainReader;
   readonly market: MarketReader;
   /** The markets of version 2. */
@@ -158,10 +162,11 @@ export class Participant {
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
     this.outbox = new Outbox(this.documents, this.#checkedSender());
-    this.chain = createEthersChainReader(provider, network.contracts, confirmations);
-    this.market = createEthersMarket(provider, network.contracts, confirmations);
-    this.trade = createEthersMarkets(provider, { network });
-    this.blockClock = new BlockClock(provider);
+    this.index = new ChainIndex(provider, { network }, parts.store.folder);
+    this.chain = indexedChainReader(this.index);
+    this.market = createEthersMarket(this.index);
+    this.trade = indexedMarkets(this.index);
+    this.blockClock = new BlockClock(this.index);
     this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
     this.#proxyClients = proxyClients(network, network.proxies);
     const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
@@ -231,7 +236,7 @@ export class Participant {
     return this.#checkingKeys(() => checkContributions(new Workspace(join(this.home, 'keys-check'), this.documents, this), market, watch));
   }
 
-  /** Returns a sender that signs nothing until {@link checkNetwork} has passed. */
+  /** Returns a sender that signs nothing until {@link checkNetwork} has passed, and that tells the index about final blocks. */
   #checkedSender(): TransactionSender {
     const sender = this.#sender;
     return {
@@ -241,7 +246,11 @@ export class Participant {
       },
       prepare: (call, privateKey, nonce) => sender.prepare(call, privateKey, nonce),
       carries: (transaction, call) => sender.carries(transaction, call),
-      deliver: (transaction, signal) => sender.deliver(transaction, signal),
+      deliver: async (...values) => {
+        const fate = await sender.deliver(...values);
+        if (fate.kind === 'final') this.index.expect(fate.transaction.blockNumber);
+        return fate;
+      },
     };
   }
 
@@ -329,6 +338,11 @@ export class Participant {
     return this.membership.identity.phrase;
   }
 
+  /** Returns the coins and the market balance of each account. One call to the chain covers many accounts. */
+  balances(accounts: readonly Hex[]): Promise<AccountBalances[]> {
+    return accountBalances(this.#provider, this.network, accounts);
+  }
+
   /** Returns an account's total balance on all markets, in wei. */
   async credit(address: Hex): Promise<bigint> {
     return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
@@ -367,6 +381,7 @@ export class Participant {
   /** Stops the prover, erases the home's encryption key from memory, and releases the home's lock. */
   async close(): Promise<void> {
     await this.prover.close();
+    this.index.close();
     this.#sender.provider.destroy();
     await this.#store.close();
   }

@@ -8,9 +8,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { z } from 'zod';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
-import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import { renameDurably, writing } from '../../../adapters/system/atomic-file.ts';
 import { AppError } from '../../../base/app-error.ts';
@@ -28,7 +26,6 @@ import { noContract } from '../../../sharing/chain.ts';
 import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
 import { restoreFirstOffer, restoreFirstPurchase, restoreFirstRequirement } from '../../../version-1/restore.ts';
@@ -73,66 +70,60 @@ interface RestoreOptions {
 }
 
 /**
- * Opens a home, rebuilds its history, and returns the open home. Errors from a proxy or the PKG go into the report.
- * If the caller cancels the restore, the function throws `signal.reason`.
- * @throws AppError `CHAIN_UNREACHABLE`, and the errors of {@link openParticipant}
+ * Opens a home, rebuilds its history, and returns the open home.
+ * @throws the errors of {@link restoreParticipant} and {@link openParticipant}
  */
 export async function restoreHome(
   config: ParticipantConfig,
   options: RestoreOptions = {},
 ): Promise<{ participant: Participant; report: RestoreReport }> {
-  const report: RestoreReport = { restored: [], missing: [] };
   let participant = await openParticipant(config);
   try {
     await participant.checkNetwork();
-    const isRenewed = await participant.renewNetwork(true);
-    if ((await findPseudonyms(participant, report, options)) || isRenewed) {
-      // Reopen the home, because a home's markets and pseudonyms are read only when the home is opened.
+    if (await participant.renewNetwork(true)) {
+      // Reopen the home, because a home's markets are read only when the home is opened.
       await participant.close();
       participant = await openParticipant(config);
     }
-    const provider = providerOf(participant.network, config.rpcUrl);
-    try {
-      const history = createChainHistory(provider, participant.network);
-      await new Restoration(participant, config.home, history, report, options).run();
-      await restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why }));
-    } finally {
-      provider.destroy();
-    }
-    return { participant, report };
+    return { participant, report: await restoreParticipant(participant, options) };
   } catch (error) {
     await participant.close();
     throw error;
   }
 }
 
-/** The part of the identity document that `findPseudonyms` updates. */
-const identityShape = z.looseObject({ pseudonyms: z.array(z.strictObject({ index: z.int().min(0), address: hexOfLength(20) })) });
-
 /**
- * Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG.
- * Returns whether any of the pseudonyms were new to this home.
+ * Rebuilds the history of an open home, which must have the newest network file. Errors from a proxy or the PKG go into the report.
+ * If the caller cancels the restore, the function throws `signal.reason`.
+ * @throws AppError `CHAIN_UNREACHABLE`
  */
-async function findPseudonyms({ chain, documents, keysOf }: Participant, report: RestoreReport, options: RestoreOptions): Promise<boolean> {
-  const identity = await documents.load('identity', identityShape);
-  const known = new Map(identity?.pseudonyms.map(({ index, address }) => [index, address]));
-  const before = known.size;
+export async function restoreParticipant(participant: Participant, options: RestoreOptions = {}): Promise<RestoreReport> {
+  const report: RestoreReport = { restored: [], missing: [] };
+  const { index } = participant;
+  await participant.checkNetwork();
+  await index.reading(() => findPseudonyms(participant, report, options));
+  await new Restoration(participant, report, options).run();
+  await index.reading(() => restoreTerms(participant, (kind, id, what, why) => report.missing.push({ kind, id, what, why })));
+  return report;
+}
+
+/** Searches the chain for the pseudonyms that derive from the recovery phrase, and saves them in the home. Does not need the PKG. */
+async function findPseudonyms(participant: Participant, report: RestoreReport, options: RestoreOptions): Promise<void> {
+  const known = new Set(participant.pseudonyms.map(({ index }) => index));
+  const found: { index: number; address: Hex }[] = [];
   let end = PSEUDONYM_GAP;
   for (let index = 0; index < end; index++) {
     options.signal?.throwIfAborted();
     options.onProgress?.({ step: 'pseudonyms', done: index, total: end });
-    const { address } = keysOf(index).account;
-    const entity = await chain.entity(address);
+    const { address } = participant.keysOf(index).account;
+    const entity = await participant.chain.entity(address);
     if (entity === null) continue;
     end = index + 1 + PSEUDONYM_GAP;
     report.restored.push({ kind: 'pseudonym', id: address, state: entity.revoked ? 'revoked' : 'enrolled', known: known.has(index) });
-    known.set(index, address);
+    if (!known.has(index)) found.push({ index, address });
   }
   options.onProgress?.({ step: 'pseudonyms', done: end, total: end });
-  if (known.size === before) return false;
-  const pseudonyms = [...known].map(([index, address]) => ({ index, address })).sort((left, right) => left.index - right.index);
-  await documents.save('identity', identityShape, { ...identity, pseudonyms });
-  return true;
+  if (found.length > 0) await participant.membership.add(found);
 }
 
 interface OwnFolder {
@@ -145,15 +136,13 @@ interface OwnFolder {
 /** Restores the requests, datasets, offers and purchases of all the user's pseudonyms. */
 class Restoration {
   readonly #participant: Participant;
-  readonly #home: string;
   readonly #history: ChainHistory;
   readonly #report: RestoreReport;
   readonly #options: RestoreOptions;
 
-  constructor(participant: Participant, home: string, history: ChainHistory, report: RestoreReport, options: RestoreOptions) {
+  constructor(participant: Participant, report: RestoreReport, options: RestoreOptions) {
     this.#participant = participant;
-    this.#home = home;
-    this.#history = history;
+    this.#history = createChainHistory(participant.index);
     this.#report = report;
     this.#options = options;
   }
@@ -222,16 +211,16 @@ class Restoration {
   ): Promise<void> {
     const { signal, onProgress } = this.#options;
     const found: Keyed<Item>[] = [];
-    for (const { index, address } of this.#participant.pseudonyms) {
-      signal?.throwIfAborted();
-      for (const item of await find(address)) found.push({ keys: this.#participant.keysOf(index), item });
-    }
+    const { index: chainIndex, pseudonyms, keysOf } = this.#participant;
+    await chainIndex.reading(async () => {
+      for (const { index, address } of pseudonyms) for (const item of await find(address)) found.push({ keys: keysOf(index), item });
+    });
     for (const [done, keyed] of found.entries()) {
       signal?.throwIfAborted();
       onProgress?.({ step, done, total: found.length });
       const id = idOf(keyed.item);
       try {
-        this.#report.restored.push({ kind, id, ...(await restore.call(this, keyed)) });
+        this.#report.restored.push({ kind, id, ...(await chainIndex.reading(() => restore.call(this, keyed))) });
       } catch (error) {
         signal?.throwIfAborted();
         // Without the chain, no further item can be restored. Other AppErrors affect only this item.
@@ -344,7 +333,7 @@ class Restoration {
       throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
     await (await this.#participant.firstFiles).unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
-    const place = join(this.#home, 'datasets', datasetId.slice(2));
+    const place = join(this.#participant.home, 'datasets', datasetId.slice(2));
     await writing(place, async () => {
       await mkdir(dirname(place), { recursive: true, mode: 0o700 });
       await renameDurably(tables.receivedFolder(offerId), place);

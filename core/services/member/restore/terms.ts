@@ -8,7 +8,6 @@ import { ownListing } from '../catalogue/catalogue.ts';
 import { attachedDocument, termsChoiceSchema } from '../catalogue/terms-of-use.ts';
 import { datasets } from '../datasets/datasets.ts';
 import type { Participant } from '../home/participant.ts';
-import { sales } from '../trade/selling.ts';
 
 /**
  * Attaches terms of use to each restored dataset. The terms come from the dataset's newest offer.
@@ -16,9 +15,10 @@ import { sales } from '../trade/selling.ts';
  */
 export async function restoreTerms(participant: Participant, miss: Miss): Promise<void> {
   const { documents } = participant;
+  const attached = new Set(await documents.list(attachedDocument('0x')));
   for (const dataset of await datasets(participant)) {
     const { datasetId, version, state } = dataset;
-    if (version !== 2 || state !== 'ready' || (await documents.list(attachedDocument(datasetId))).length > 0) continue;
+    if (version !== 2 || state !== 'ready' || attached.has(attachedDocument(datasetId))) continue;
     try {
       const terms = (await termsOfNewestOffer(participant, dataset)) ?? (await ownListing(participant, datasetId))?.terms ?? null;
       await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
@@ -29,8 +29,7 @@ export async function restoreTerms(participant: Participant, miss: Miss): Promis
   }
 }
 
-async function termsOfNewestOffer(participant: Participant, { datasetId, owner }: DatasetWork): Promise<Hex | null> {
-  const own = new Set((await sales(participant)).flatMap((sale) => (sale.datasetId === datasetId ? sale.offerId : [])));
-  const newest = (await participant.trade.offerIds({ owner })).findLast((offerId) => own.has(String(offerId)));
-  return newest === undefined ? null : statedIn((await participant.trade.offerWords(newest)).words).terms;
+async function termsOfNewestOffer({ index }: Participant, { datasetId }: DatasetWork): Promise<Hex | null> {
+  const [newest] = (await index.offers({ datasetId }, { limit: 1 })).items;
+  return newest === undefined ? null : statedIn(newest.words).terms;
 }

@@ -8,8 +8,9 @@ import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
 import { createEthersChainReader } from '../../../adapters/chain/ethers-chain-reader.ts';
 import { type ChainProvider, providerOf } from '../../../adapters/chain/ethers-provider.ts';
-import { createEthersMarkets } from '../../../adapters/chain/ethers-trade.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import { HomeStore } from '../../../adapters/home/home-store.ts';
 import { loopbackHosts } from '../../../adapters/http/server/http-service.ts';
@@ -134,7 +135,8 @@ async function applyChange(operating: Operating, change: AuthoritiesChange): Pro
   let faulty: string[] = [];
   if (isNew) {
     const registry = createEthersChainReader(provider, known.network.contracts, known.network.chain.confirmations);
-    await requireJudgeStays(known.network, next, createEthersMarkets(provider, known), registry);
+    const index = new ChainIndex(provider, known, operator.folder);
+    await requireJudgeStays(known.network, next, indexedMarkets(index), registry).finally(() => index.close());
     if (state.networkFile === null) await requireUpdatedValidators(known.network);
     await documents.save(lastDocument, lastSchema, { version: 1, removed, renewal: renews ? number : null });
     const file = signNetworkFile(contentWithList(known.text, next), fromHex(keys.networkKey));

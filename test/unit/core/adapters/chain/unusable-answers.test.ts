@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
+import { ChainIndex } from '../../../../../core/adapters/chain/index/chain-index.ts';
 import { readCertificate } from '../../../../../core/adapters/http/certificates/service-certificate.ts';
 import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
 import { systemClock } from '../../../../../core/adapters/system/system-clock.ts';
@@ -50,7 +51,9 @@ test.each([
 ])('the chain client reports %s as CHAIN_UNREACHABLE', async (_, status, body) => {
   const provider = new ChainProvider([await answering(status, body)], 5);
   try {
-    const market = createEthersMarket(provider, contracts, 0);
+    const market = createEthersMarket(
+      new ChainIndex(provider, { network: { contracts, markets: [], chain: { chainId: 5, confirmations: 0 } } }, null),
+    );
     const sender = new EthersTransactionSender(provider, contracts, 0);
     expect(await codeOf(market.requirementIds())).toBe('CHAIN_UNREACHABLE');
     expect(await codeOf(market.marketOffer(5n))).toBe('CHAIN_UNREACHABLE');

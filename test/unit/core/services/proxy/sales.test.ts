@@ -58,7 +58,8 @@ describe('a proxy', () => {
   let asked: AskedRequest;
   let client: ProxyClient;
 
-  const start = (limits: ProxyConfig['limits'] = {}) => world.startProxy({ sales: { trade: trade.readerOf(market) }, limits });
+  const start = (limits: ProxyConfig['limits'] = {}) =>
+    world.startProxy({ sales: { trade: trade.readerOf(market), index: { reading: async (work) => work() } }, limits });
   beforeEach(async () => {
     service = await start();
     const anybody = await world.proxyClient(service.url);

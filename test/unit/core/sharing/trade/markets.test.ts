@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { DatasetUse, TradeReader, TradeRequest } from '../../../../../core/sharing/trade/market.ts';
-import { acrossMarkets, requireFreeElsewhere } from '../../../../../core/sharing/trade/markets.ts';
+import { type Markets, requireFreeElsewhere } from '../../../../../core/sharing/trade/markets.ts';
 
 const NOW = 100n;
 const markets = [{ address: '0x01' }, { address: '0x02' }] as unknown as TradeMarket[];
@@ -16,12 +16,12 @@ test.each<[string, boolean, string, Partial<DatasetUse>]>([
   ['reserved until a second ago', false, 'free', { sold: true, exclusiveUntil: NOW - 1n }],
 ])('checks a dataset that is %s in another market (exclusive request: %s): %s', async (_, isExclusive, expected, elsewhere) => {
   const own = { running: 1, exclusiveUntil: 2n ** 64n - 1n };
-  const open = (address: string) => {
+  const at = (address: string) => {
     const use = { running: 0, sold: false, exclusiveUntil: 0n, ...(address === '0x01' ? elsewhere : own) };
-    return { usageOf: async () => use, timeSeconds: async () => NOW } as unknown as TradeReader;
+    return { usageOf: async () => use } as unknown as TradeReader;
   };
   const request = { market: '0x02', exclusiveUntil: isExclusive ? 2n * NOW : 0n } as unknown as TradeRequest;
-  const trade = acrossMarkets(() => markets, open);
+  const trade = { markets: () => markets, at, timeSeconds: async () => NOW } as Markets;
   const result = await requireFreeElsewhere(trade, request, '0x03').catch(({ code }) => code);
   expect(result ?? 'free').toBe(expected);
 });

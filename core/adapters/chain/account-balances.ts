@@ -1,0 +1,67 @@
+/** Reads the coins and market balances of many accounts with one `eth_call`, because a member can have many pseudonyms. */
+import { makeError } from 'ethers';
+import type { Hex } from '../../base/bytes.ts';
+import { noContract } from '../../sharing/chain.ts';
+import type { Network } from '../../sharing/network-file.ts';
+import { encodeCall } from './contract-calls.ts';
+import { asking } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+
+/** In wei. `credit` is the sum of the account's balances on all markets. */
+export interface AccountBalances {
+  readonly coins: bigint;
+  readonly credit: bigint;
+}
+
+/** The call runs as a contract's creation, whose result costs 200 gas a byte. This many accounts stay within a guest's gas. */
+const ACCOUNTS_MAX = 128;
+
+const op = {
+  add: '01',
+  balance: '31',
+  returnDataCopy: '3e',
+  pop: '50',
+  load: '51',
+  store: '52',
+  gas: '5a',
+  return: 'f3',
+  staticCall: 'fa',
+};
+
+/** Returns the EVM code that pushes a number, or up to 32 bytes. */
+function push(value: Hex | number): string {
+  const digits = typeof value === 'number' ? value.toString(16).padStart(4, '0') : value.slice(2);
+  return (0x5f + digits.length / 2).toString(16) + digits;
+}
+
+/** Returns the EVM code that calls a getter with one argument, and adds its result to the top of the stack. Uses 64 bytes of memory. */
+function addResult(contract: Hex, data: Hex): string {
+  const input = push(`0x${data.slice(2, 10)}`) + push(0) + op.store + push(`0x${data.slice(10)}`) + push(32) + op.store;
+  const call = push(0) + push(0) + push(36) + push(28) + push(contract) + op.gas + op.staticCall + op.pop;
+  // Copying fails if the getter returned nothing.
+  return input + call + push(32) + push(0) + push(0) + op.returnDataCopy + push(0) + op.load + op.add;
+}
+
+/** Returns the balances in the newest block, in the order of `accounts`. @throws AppError `CHAIN_UNREACHABLE` */
+export const accountBalances = asking(
+  async (provider: ChainProvider, { markets, contracts }: Pick<Network, 'markets' | 'contracts'>, accounts: readonly Hex[]) => {
+    const balances: AccountBalances[] = [];
+    const atOnce = Math.ceil(ACCOUNTS_MAX / (markets.length + 1));
+    for (let first = 0; first < accounts.length; first += atOnce) {
+      const asked = accounts.slice(first, first + atOnce);
+      const steps = asked.map((account, position) => {
+        const credits = markets.map(({ address }) => addResult(address, encodeCall('tradeMarket', 'balanceOf', [account])));
+        if (contracts.sharingMarket !== noContract)
+          credits.push(addResult(contracts.sharingMarket, encodeCall('sharingMarket', 'creditOf', [account])));
+        const place = 64 * (position + 1);
+        return push(account) + op.balance + push(place) + op.store + push(0) + credits.join('') + push(place + 32) + op.store;
+      });
+      const answer = await provider.call({ data: `0x${steps.join('')}${push(64 * asked.length)}${push(64)}${op.return}` });
+      const words = answer.slice(2).match(/.{64}/g) ?? [];
+      if (words.length !== 2 * asked.length) throw makeError('eth_call returned too few balances', 'BAD_DATA', { value: answer });
+      for (const position of asked.keys())
+        balances.push({ coins: BigInt(`0x${words[2 * position]}`), credit: BigInt(`0x${words[2 * position + 1]}`) });
+    }
+    return balances;
+  },
+);

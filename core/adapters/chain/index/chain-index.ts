@@ -1,0 +1,413 @@
+/**
+ * The index of the chain (docs/chain-index.md). It follows the final blocks, and answers lookups from its own tables.
+ * Invariant: a lookup sees every block that was final when the lookup began. Only {@link ChainIndex.reading} relaxes this.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { AppError, isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import type {
+  ChainChanges,
+  EventFilter,
+  Found,
+  IndexedEvent,
+  IndexedOffer,
+  IndexedPayment,
+  IndexedRequest,
+  IndexPage,
+  IndexStatus,
+  OfferFilter,
+  PaymentFilter,
+  RequestFilter,
+} from '../../../sharing/chain-index.ts';
+import type { SaleState } from '../../../sharing/trade/market.ts';
+import { retry } from '../../system/polling.ts';
+import { systemClock } from '../../system/system-clock.ts';
+import { chainFailure } from '../chain-failure.ts';
+import { asking } from '../contract-events.ts';
+import type { ChainProvider } from '../ethers-provider.ts';
+import type { Subjects } from './event-effects.ts';
+import {
+  type BlockMark,
+  contractsOf,
+  FinalEvents,
+  type Header,
+  type IndexedNetwork,
+  NodeBehind,
+  type StoredEvent,
+} from './final-events.ts';
+import { faultOf } from './index-file.ts';
+import { IndexStore } from './index-store.ts';
+import type { IndexTables } from './index-tables.ts';
+import { timelineEntry } from './timeline-entry.ts';
+
+export const indexFileName = 'chain-index.sqlite';
+
+/** How long a lagging node may take to catch up. After that, a shorter chain counts as a chain that went back. */
+const LAG_MS = 3000;
+/** For this long after our own transaction, a chain without that transaction's block is refused. */
+const OWN_BLOCK_MS = 60_000;
+/** How long a reader that accepts old data waits for the chain. */
+const PATIENCE_MS = 3000;
+
+export interface ReadingOptions {
+  /** Answer from the stored index if the chain is away or slow. {@link ChainIndex.status} then says how old the answer is. */
+  readonly orOld?: boolean;
+  /** Skip catching up if the index matched the chain this recently. */
+  readonly freshMs?: number;
+}
+
+interface Reading extends ReadingOptions {
+  /** Nested readings share this object. `own` is the own block that was expected when the catch-up began. */
+  readonly shared: { isOver: boolean; own?: OwnBlock; caughtUp?: Promise<unknown>; waited?: Promise<void> | undefined };
+}
+
+interface OwnBlock {
+  readonly number: number;
+  readonly untilMs: number;
+}
+
+export class ChainIndex {
+  readonly provider: ChainProvider;
+  readonly #held: { readonly network: IndexedNetwork };
+  #path: string | null;
+  readonly #chain: FinalEvents;
+  readonly #readings = new AsyncLocalStorage<Reading | undefined>();
+  readonly #listeners = new Set<(changes: ChainChanges) => void>();
+  readonly #remembered = new Map<string, { readonly events: number; readonly answer: Promise<unknown> }>();
+  readonly #inTurn = takeTurns();
+  /** The catch-up that has not begun yet. Callers cannot share a running one, because it may have missed their block. */
+  #next: Promise<BlockMark> | undefined;
+  #opened: { readonly store: IndexStore; readonly network: IndexedNetwork } | undefined;
+  #own: OwnBlock = { number: 0, untilMs: 0 };
+  #isCurrent = false;
+  #trouble: IndexStatus['trouble'] = null;
+  #building: IndexStatus['reading'] = null;
+  #revision = 0;
+  #isClosed = false;
+
+  /**
+   * @param held The index reads `held.network` at each use, because a running service can get a newer network file.
+   * @param home The folder of the index's file. If it is null, the index is kept in memory.
+   */
+  constructor(provider: ChainProvider, held: { readonly network: IndexedNetwork }, home: string | null) {
+    this.provider = provider;
+    this.#held = held;
+    this.#path = home === null ? null : join(home, indexFileName);
+    this.#chain = new FinalEvents(provider);
+  }
+
+  get network(): IndexedNetwork {
+    return this.#held.network;
+  }
+
+  /** Fetches the new final blocks, and returns the newest one. @throws AppError `CHAIN_UNREACHABLE` */
+  catchUp(): Promise<BlockMark> {
+    // Leave the caller's reading, so that listeners do not inherit it.
+    this.#next ??= this.#readings.run(undefined, this.#inTurn<BlockMark>, async () => {
+      this.#next = undefined;
+      try {
+        return await this.#followPatiently();
+      } catch (error) {
+        const failure = error instanceof NodeBehind || faultOf(error) === 'content' ? nodeBehind(error) : chainFailure(error);
+        this.#isCurrent = false;
+        this.#trouble = isAppError(failure) && failure.data?.busy === true ? 'busy' : 'offline';
+        throw failure;
+      } finally {
+        this.#building = null;
+      }
+    });
+    return this.#next;
+  }
+
+  /** Calls `listener` after the index has moved, or has become current again. Returns a function that removes the listener. */
+  onChange(listener: (changes: ChainChanges) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  /** Makes every later lookup wait for this block, in which our own transaction is final. */
+  expect(block: number): void {
+    const nowMs = systemClock.nowMs();
+    this.#own = { number: Math.max(block, nowMs < this.#own.untilMs ? this.#own.number : 0), untilMs: nowMs + OWN_BLOCK_MS };
+  }
+
+  /** Runs `work`, whose lookups share one catch-up. Use it for lists and screens, and not for steps that wait or decide. */
+  async reading<Result>(work: () => Promise<Result> | Result, options: ReadingOptions = {}): Promise<Result> {
+    const outer = this.#reading;
+    const reading = { shared: { isOver: false }, ...outer, ...options };
+    try {
+      return await this.#readings.run(reading, work);
+    } finally {
+      if (outer === undefined) reading.shared.isOver = true;
+    }
+  }
+
+  get isReading(): boolean {
+    return this.#reading !== undefined;
+  }
+
+  status(): IndexStatus {
+    const { cursor, checkedAtMs } = this.#store.progress;
+    const isCurrent = this.#isCurrent && checkedAtMs !== null;
+    const place = { block: cursor?.number ?? null, blockSeconds: cursor?.seconds ?? null };
+    return { ...place, checkedAtMs, isCurrent, trouble: this.#trouble, reading: this.#building };
+  }
+
+  /** Returns a number that changes whenever the events in the index change. */
+  revision(): Promise<number> {
+    return this.read(() => this.#revision);
+  }
+
+  /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
+  async timeSeconds(): Promise<bigint> {
+    const seconds = this.isReading
+      ? await this.read((_, cursor) => cursor.seconds)
+      : await asking(async () => (await this.provider.getBlock('latest'))?.timestamp ?? 0)();
+    return BigInt(Math.max(seconds, Math.floor(systemClock.nowMs() / 1000)));
+  }
+
+  /**
+   * Returns the requests whose words match their hash. `isMatch` is slow, so its verdicts are stored.
+   * Pass only lists that are the same for all members. Otherwise the stored verdicts would show which requests are the member's.
+   */
+  withMatchingWords(requests: readonly IndexedRequest[], isMatch: (request: IndexedRequest) => boolean): Promise<IndexedRequest[]> {
+    return this.read((tables) =>
+      tables.file.inTransaction(() =>
+        requests.filter((request) => {
+          const known = tables.item('wordsMatch', request.requestId);
+          const verdict = known ?? isMatch(request);
+          if (known === undefined) tables.putItem('wordsMatch', request.requestId, verdict);
+          return verdict;
+        }),
+      ),
+    );
+  }
+
+  requests(filter: RequestFilter, page?: IndexPage): Promise<Found<IndexedRequest>> {
+    return this.read((tables) => tables.requests(filter, page));
+  }
+
+  offers(filter: OfferFilter, page?: IndexPage): Promise<Found<IndexedOffer>> {
+    return this.read((tables) => tables.offers(filter, page));
+  }
+
+  offerCounts(filter: OfferFilter): Promise<Partial<Record<SaleState, number>>> {
+    return this.read((tables) => tables.offerCounts(filter));
+  }
+
+  payments(filter: PaymentFilter, page?: IndexPage): Promise<Found<IndexedPayment>> {
+    return this.read((tables) => tables.payments(filter, page));
+  }
+
+  async events(filter: EventFilter, page?: IndexPage): Promise<Found<IndexedEvent>> {
+    const { items, total } = await this.read((tables) => tables.events(filter, page));
+    return { items: items.map(indexedEvent), total };
+  }
+
+  /** Catches up as needed, and then looks into the tables. @throws AppError `CHAIN_UNREACHABLE` */
+  async read<Answer>(look: (tables: IndexTables, cursor: BlockMark) => Answer): Promise<Answer> {
+    await this.#caughtUp();
+    for (let faults = 0; ; await this.catchUp()) {
+      const { tables, progress } = this.#store;
+      try {
+        if (progress.checkedAtMs !== null && progress.cursor !== null) return look(tables, progress.cursor);
+      } catch (error) {
+        if (faults++ > 0 || !this.#replaceAfter(error)) throw error;
+      }
+    }
+  }
+
+  /**
+   * Asks a contract for state that does not follow from events. A reading reuses the answer until a new event concerns `subject`.
+   * The answers stay in memory, because on disk they would show which accounts are the member's.
+   */
+  async remembered<Answer>(subject: Hex | bigint, question: string, ask: () => Promise<Answer>): Promise<Answer> {
+    if (!this.isReading) return ask();
+    const events = await this.read((tables) => tables.eventCount(subject));
+    const key = `${question} ${subject}`;
+    const known = this.#remembered.get(key);
+    if (known?.events === events) return known.answer as Promise<Answer>;
+    const answer = ask();
+    this.#remembered.set(key, { events, answer });
+    answer.catch(() => this.#remembered.delete(key));
+    return answer;
+  }
+
+  /** Closes the file. A running catch-up ends with an error. */
+  close(): void {
+    this.#isClosed = true;
+    this.#release();
+  }
+
+  get #reading(): Reading | undefined {
+    const reading = this.#readings.getStore();
+    return reading?.shared.isOver ? undefined : reading;
+  }
+
+  /** Opens the store at its first use. If the network has other contracts than the store, the store starts again. */
+  get #store(): IndexStore {
+    if (this.#isClosed) throw indexClosed();
+    const { network } = this;
+    if (this.#opened?.network === network) return this.#opened.store;
+    const source = JSON.stringify([network.chain.chainId, ...contractsOf(network)]);
+    if (this.#opened?.store.progress.source !== source) this.#release();
+    this.#opened = { network, store: this.#opened?.store ?? IndexStore.open(this.#path, source) };
+    return this.#opened.store;
+  }
+
+  #release(): void {
+    this.#opened?.store.tables.file.close();
+    this.#opened = undefined;
+  }
+
+  /** Starts an empty store if `error` comes from the present one. Returns false for any other error. */
+  #replaceAfter(error: unknown): boolean {
+    const fault = faultOf(error);
+    if (fault === undefined) return false;
+    const { source } = this.#store.progress;
+    this.#release();
+    if (fault === 'disk') this.#path = null;
+    this.#opened = { network: this.network, store: IndexStore.open(this.#path, source, true) };
+    return true;
+  }
+
+  async #caughtUp(): Promise<unknown> {
+    const reading = this.#reading;
+    if (reading === undefined) return this.catchUp();
+    const { shared, orOld = false, freshMs = 0 } = reading;
+    if (shared.own !== this.#own) {
+      const { block, checkedAtMs, trouble } = this.status();
+      const ageMs = systemClock.nowMs() - (checkedAtMs ?? 0);
+      const isFresh = trouble === null && checkedAtMs !== null && ageMs >= 0 && ageMs < freshMs && (block ?? 0) >= this.#own.number;
+      Object.assign(shared, { own: this.#own, caughtUp: isFresh ? Promise.resolve() : this.catchUp(), waited: undefined });
+    }
+    if (!orOld || this.#store.progress.checkedAtMs === null) return shared.caughtUp;
+    shared.waited ??= this.#waitBriefly(shared.caughtUp);
+    return shared.waited;
+  }
+
+  async #waitBriefly(caughtUp: Promise<unknown> | undefined): Promise<void> {
+    const timer = new AbortController();
+    try {
+      const late = delay(PATIENCE_MS, 'late', { signal: timer.signal });
+      if ((await Promise.race([caughtUp, late])) === 'late') this.#isCurrent = false;
+    } catch (error) {
+      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    } finally {
+      timer.abort();
+    }
+  }
+
+  /** Gives a lagging node time, and tries the other nodes. Builds a damaged index again, once. */
+  async #followPatiently(): Promise<BlockMark> {
+    const isLag = (error: unknown) => {
+      if (error instanceof NodeBehind) this.provider.askAnother();
+      return error instanceof NodeBehind;
+    };
+    try {
+      return await retry(() => this.#follow(false), isLag, { everyMs: 100, mostMs: 800, forMs: LAG_MS });
+    } catch (error) {
+      if (!(error instanceof NodeBehind) && !this.#replaceAfter(error)) throw error;
+      return this.#follow(true);
+    }
+  }
+
+  async #follow(mayGoBack: boolean): Promise<BlockMark> {
+    const [store, network, own] = [this.#store, this.network, this.#own];
+    const head = await this.#chain.head(network.chain.confirmations);
+    const checkedAtMs = systemClock.nowMs();
+    if (head.number < own.number && checkedAtMs < own.untilMs) throw new NodeBehind();
+    const { cursor } = store.progress;
+    if (cursor !== null && head.number < cursor.number && !mayGoBack) throw new NodeBehind();
+    const kept = cursor === null || (await this.#isOnChain(cursor, head)) ? cursor : await this.#lastCommonBlock(store, head);
+    // A reader may replace the store, or the network file may change, while this method waits for the node.
+    if (store !== this.#store) return this.#follow(mayGoBack);
+    if (kept !== cursor) store.rewind(kept);
+    const isNew = store.progress.checkedAtMs === null;
+    const first = kept === null ? this.provider.firstBlock : kept.number + 1;
+    for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
+      const { events, end } = await this.#chain.batch(contractsOf(network), from, head);
+      if (store !== this.#store) return this.#follow(mayGoBack);
+      const subjects = store.append(events, end);
+      from = end.number + 1;
+      this.#building = { done: end.number - first, total: head.number - first };
+      if (events.length > 0) this.#revision++;
+      if (isNew) continue;
+      if (end === head) this.#markCurrent(store, checkedAtMs);
+      this.#tell(changesOf(end.number, subjects, events));
+    }
+    if (isNew) {
+      this.#remembered.clear();
+      this.#revision++;
+    }
+    if (this.#markCurrent(store, checkedAtMs) || isNew) this.#tell({ ...changesOf(head.number, [], []), everything: isNew });
+    return head;
+  }
+
+  /** Returns true if the index was not current before. */
+  #markCurrent(store: IndexStore, checkedAtMs: number): boolean {
+    const wasCurrent = this.#isCurrent;
+    store.markChecked(checkedAtMs);
+    [this.#isCurrent, this.#trouble, this.#building] = [true, null, null];
+    return !wasCurrent;
+  }
+
+  async #isOnChain({ number, hash }: BlockMark, head: Header): Promise<boolean> {
+    if (number >= head.number) return hash === head.hash;
+    return hash === (number === head.number - 1 ? head.parentHash : (await this.#chain.header(number)).hash);
+  }
+
+  /** Looks back in growing steps for a stored block that the chain still has. */
+  async #lastCommonBlock(store: IndexStore, head: Header): Promise<BlockMark | null> {
+    for (let [upTo, step] = [head.number, 1]; store === this.#store; step *= 2) {
+      const block = store.tables.eventUpTo(upTo)?.block;
+      if (block === undefined || (await this.#isOnChain(block, head))) return block ?? null;
+      upTo = block.number - step;
+    }
+    return null;
+  }
+
+  #tell(changes: ChainChanges): void {
+    for (const listener of this.#listeners) listener(changes);
+  }
+}
+
+function indexedEvent(event: StoredEvent): IndexedEvent {
+  return { ...timelineEntry(event), atSeconds: event.block.seconds };
+}
+
+function changesOf(block: number, subjects: readonly Subjects[], events: readonly StoredEvent[]): ChainChanges {
+  const all = <Key extends keyof Subjects>(key: Key) => subjects.map((each) => each[key]).filter((id) => id !== undefined);
+  return {
+    block,
+    everything: false,
+    requests: new Set(all('requestId')),
+    offers: new Set(all('offerId')),
+    datasets: new Set(all('datasetId')),
+    accounts: new Set([...all('owner'), ...all('buyer')]),
+    events: events.map(indexedEvent),
+  };
+}
+
+function nodeBehind(cause: unknown): AppError {
+  return new AppError(
+    'CHAIN_UNREACHABLE',
+    {
+      what: 'The chain node lacks blocks or events that are already recorded.',
+      consequence: 'Its answers were not used. Your data is unchanged.',
+      remedy: 'Wait until the node has caught up, or use another node. Then repeat the step.',
+    },
+    { cause },
+  );
+}
+
+function indexClosed(): AppError {
+  return new AppError('CHAIN_UNREACHABLE', {
+    what: 'The program stopped while it was reading the chain.',
+    consequence: 'Your data is unchanged.',
+    remedy: 'Start the program again, then repeat the step.',
+  });
+}

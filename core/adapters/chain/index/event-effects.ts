@@ -1,0 +1,133 @@
+/** Repeats in the index what each event did in its contract. The rules mirror contracts/TradeMarket.sol. */
+import type { Hex } from '../../../base/bytes.ts';
+import { type DatasetUse, depositOf, saleStates } from '../../../sharing/trade/market.ts';
+import type { StoredEvent } from './final-events.ts';
+import { IndexDamaged } from './index-file.ts';
+import { type IndexTables, type OfferSubjects, subjectOf } from './index-tables.ts';
+
+/** What an event concerns. */
+export type Subjects = Partial<OfferSubjects>;
+
+export const unusedDataset: DatasetUse = { running: 0, sold: false, exclusiveUntil: 0n };
+/** A dataset's `exclusiveUntil` while an exclusive offer is active. */
+const FOREVER = 2n ** 64n - 1n;
+
+type EventOf<Contract> = Extract<StoredEvent, { contract: Contract }>;
+
+/** Applies the event at position `seq`. Returns what it concerns, followed by the offers that it changed indirectly. */
+export function applyEvent(tables: IndexTables, event: StoredEvent, seq: number): Subjects[] {
+  const subjects = effectOf(tables, event);
+  const { offerId, requestId, datasetId, owner, buyer } = subjects;
+  for (const subject of [offerId, requestId, datasetId, owner, buyer])
+    if (subject !== undefined) tables.addConcern(subject, event.event, seq);
+  if (event.event !== 'Closed') return [subjects];
+  // An open offer has the deadline of its request.
+  const open = tables.offers({ requestId, states: ['open'] }).items;
+  for (const offer of open) tables.putOffer({ ...offer, dueAt: BigInt(event.block.seconds) });
+  return [subjects, ...open];
+}
+
+function effectOf(tables: IndexTables, event: StoredEvent): Subjects {
+  if (event.contract === 'tradeMarket') return marketEffect(tables, event);
+  if (event.contract === 'sharingMarket') return firstMarketEffect(tables, event);
+  if (event.event === 'DataRecorded') {
+    const { recordedAt: _, ...record } = event.args;
+    tables.putItem('record', event.address + record.datasetId, record);
+    return { datasetId: record.datasetId, owner: record.owner };
+  }
+  if (event.event === 'Enrolled') {
+    const { pseudonym, requestKey, messageKey, roles, expiry } = event.args;
+    tables.putItem('entity', pseudonym, { pseudonym, requestKey, messageKey, roles: Number(roles), expiry, revoked: false });
+    return { owner: pseudonym };
+  }
+  if (event.event !== 'Revoked') return {};
+  const entity = tables.item('entity', event.args.pseudonym);
+  if (entity !== undefined) tables.putItem('entity', entity.pseudonym, { ...entity, revoked: true });
+  return { owner: event.args.pseudonym };
+}
+
+function marketEffect(tables: IndexTables, event: EventOf<'tradeMarket'>): Subjects {
+  const { address: market, transactionHash } = event;
+  const { number: blockNumber, seconds: atSeconds } = event.block;
+  const changeUse = (datasetId: Hex, change: (use: DatasetUse) => Partial<DatasetUse>) => {
+    const use = tables.item('use', market + datasetId) ?? unusedDataset;
+    tables.putItem('use', market + datasetId, { ...use, ...change(use) });
+  };
+  switch (event.event) {
+    case 'Published': {
+      const { terms, ...published } = event.args;
+      tables.putRequest({ market, ...published, ...terms, blockNumber, transactionHash, atSeconds });
+      return published;
+    }
+    case 'Closed': {
+      const request = earlier(tables.request(event.args.requestId));
+      tables.putRequest({ ...request, deadline: BigInt(atSeconds) });
+      return request;
+    }
+    case 'Offered': {
+      const { summaries: _, ...made } = event.args;
+      const { buyer, price, deadline, exclusiveUntil } = earlier(tables.request(made.requestId));
+      tables.putOffer({ market, ...made, buyer, price, state: 'open', dueAt: deadline, blockNumber, atSeconds });
+      changeUse(made.datasetId, ({ running }) => ({ running: running + 1, ...(exclusiveUntil !== 0n && { exclusiveUntil: FOREVER }) }));
+      return introduce(tables, 'Published', { ...made, buyer });
+    }
+    case 'Bought': {
+      const offer = earlier(tables.offer(event.args.offerId));
+      tables.putOffer({ ...offer, state: 'sold', dueAt: event.args.dueAt });
+      changeUse(offer.datasetId, () => ({ sold: true }));
+      return offer;
+    }
+    case 'Ended': {
+      const offer = earlier(tables.offer(event.args.offerId));
+      const { offerId, requestId, datasetId, owner, buyer, price } = offer;
+      const { exclusiveUntil } = earlier(tables.request(requestId));
+      const state = earlier(saleStates[Number(event.args.state)]);
+      tables.putOffer({ ...offer, state, dueAt: BigInt(atSeconds) });
+      const exclusive = exclusiveUntil !== 0n && { exclusiveUntil: state === 'paid' ? exclusiveUntil : 0n };
+      changeUse(datasetId, ({ running }) => ({ running: running - 1, ...exclusive }));
+      const paid = { version: 2, offerId, requestId, datasetId, atSeconds } as const;
+      if (state === 'paid') tables.addPayment({ ...paid, kind: 'price', from: buyer, to: owner, wei: price });
+      if (state === 'at-fault') tables.addPayment({ ...paid, kind: 'deposit', from: owner, to: buyer, wei: depositOf(offer) });
+      return offer;
+    }
+    case 'Withdrawn':
+      return { owner: event.args.account };
+    default:
+      return {};
+  }
+}
+
+/** For version 1, the index keeps only the parties and the payments. The states are read from the contract. */
+function firstMarketEffect(tables: IndexTables, event: EventOf<'sharingMarket'>): Subjects {
+  if (event.event === 'RequirementPublished') tables.putItem('firstPublisher', event.args.requestId, event.args.publisher);
+  if (event.event === 'OfferMade') {
+    const { offerId, requestId, datasetId, owner } = event.args;
+    const offer = { offerId, requestId, datasetId, owner, buyer: earlier(tables.item('firstPublisher', requestId)) };
+    tables.putItem('firstOffer', subjectOf(offerId), offer);
+    return introduce(tables, 'RequirementPublished', offer);
+  }
+  const { args } = event;
+  if ('account' in args) return { owner: args.account };
+  if ('publisher' in args) return { requestId: args.requestId, buyer: args.publisher };
+  if (!('offerId' in args)) return {};
+  const offer = earlier(tables.item('firstOffer', subjectOf(args.offerId)));
+  if (event.event === 'OfferConfirmed' || event.event === 'OfferClaimed') {
+    const { owner, buyer, ...ids } = offer;
+    const atSeconds = event.block.seconds;
+    tables.addPayment({ version: 1, ...ids, kind: 'price', from: buyer, to: owner, wei: event.args.price, atSeconds });
+  }
+  return offer;
+}
+
+/** Makes the request's publication part of the owner's history, and the dataset's record part of the buyer's. */
+function introduce(tables: IndexTables, publication: string, offer: OfferSubjects): Subjects {
+  tables.shareConcern(offer.requestId, publication, offer.owner);
+  tables.shareConcern(offer.requestId, publication, offer.datasetId);
+  tables.shareConcern(offer.datasetId, 'DataRecorded', offer.buyer);
+  return offer;
+}
+
+function earlier<Item>(item: Item | undefined): Item {
+  if (item === undefined) throw new IndexDamaged('an event refers to an earlier event that the index lacks');
+  return item;
+}

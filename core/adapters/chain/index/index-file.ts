@@ -1,0 +1,104 @@
+/** Opens the index's SQLite file, and detects damage. The file is a cache, so it is replaced instead of repaired or migrated. */
+import { closeSync, openSync, rmSync, statSync, utimesSync } from 'node:fs';
+import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
+import { deserialize, serialize } from 'node:v8';
+import { crc32 } from 'node:zlib';
+
+/**
+ * A full check of the file takes too long for every start. Closing the file rounds its modification time to a multiple of this step.
+ * Any other time means that a crash, a copy or another program came later, and only then is the whole file checked.
+ */
+const CLOSED_STEP_MS = 100_000;
+
+/** SQLite's result codes for a file with wrong content: ERROR (such as a missing table), CORRUPT, CONSTRAINT and NOTADB. */
+const damageCodes = [1, 11, 19, 26];
+
+/** The index has another format, or contradicts itself. */
+export class IndexDamaged extends Error {}
+
+/** Returns whether an error comes from the index's content, from the disk, or from neither. */
+export function faultOf(error: unknown): 'content' | 'disk' | undefined {
+  if (error instanceof IndexDamaged) return 'content';
+  if (!(error instanceof Error)) return undefined;
+  if ('errcode' in error) return damageCodes.includes(Number(error.errcode) & 0xff) ? 'content' : 'disk';
+  return 'syscall' in error && 'path' in error ? 'disk' : undefined;
+}
+
+/** Encodes a row's value with a checksum, because SQLite does not notice changed bytes inside a value. */
+export function pack(value: unknown): Uint8Array {
+  const bytes = Buffer.concat([Buffer.alloc(4), serialize(value)]);
+  bytes.writeUInt32BE(crc32(bytes.subarray(4)));
+  return bytes;
+}
+
+function unpack(stored: unknown): unknown {
+  const bytes = stored instanceof Uint8Array ? Buffer.from(stored.buffer, stored.byteOffset, stored.length) : Buffer.alloc(0);
+  if (bytes.length < 4 || bytes.readUInt32BE() !== crc32(bytes.subarray(4))) throw new IndexDamaged('a row has a wrong checksum');
+  try {
+    return deserialize(bytes.subarray(4));
+  } catch (cause) {
+    throw new IndexDamaged('a row was written by a newer program', { cause });
+  }
+}
+
+export function removeIndexFile(path: string): void {
+  for (const suffix of ['-wal', '-shm', '']) rmSync(path + suffix, { force: true });
+}
+
+export class IndexFile {
+  readonly #path: string | null;
+  readonly #database: DatabaseSync;
+  readonly #statements = new Map<string, StatementSync>();
+
+  /** Opens or creates the file. If `path` is null, the index is kept in memory. */
+  constructor(path: string | null, format: number, schema: string) {
+    this.#path = path;
+    if (path !== null) closeSync(openSync(path, 'a', 0o600));
+    const isSuspect = path !== null && statSync(path).mtimeMs % CLOSED_STEP_MS !== 0;
+    this.#database = new DatabaseSync(path ?? ':memory:');
+    try {
+      // A power cut may lose the last transactions, which are fetched again. It cannot leave half of one.
+      this.#database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
+      const found = this.rows('PRAGMA user_version')[0]?.user_version;
+      if (found === 0) this.#database.exec(`BEGIN; ${schema}; PRAGMA user_version = ${format}; COMMIT`);
+      else if (found !== format) throw new IndexDamaged(`the index has format ${found}`);
+      else if (isSuspect && this.rows('PRAGMA integrity_check(1)')[0]?.integrity_check !== 'ok') throw new IndexDamaged('the check failed');
+    } catch (error) {
+      this.#database.close();
+      throw error;
+    }
+  }
+
+  rows(sql: string, ...values: SQLInputValue[]): Record<string, unknown>[] {
+    const statement = this.#statements.get(sql) ?? this.#database.prepare(sql);
+    this.#statements.set(sql, statement);
+    return statement.all(...values);
+  }
+
+  /** Runs a query for the column `body`, and returns the values that were stored there with {@link pack}. */
+  bodies<Body>(sql: string, ...values: SQLInputValue[]): Body[] {
+    return this.rows(sql, ...values).map(({ body }) => unpack(body) as Body);
+  }
+
+  inTransaction<Result>(work: () => Result): Result {
+    this.#database.exec('BEGIN');
+    try {
+      const result = work();
+      this.#database.exec('COMMIT');
+      return result;
+    } finally {
+      if (this.#database.isTransaction) this.#database.exec('ROLLBACK');
+    }
+  }
+
+  close(): void {
+    this.#database.close();
+    if (this.#path === null) return;
+    const closedAt = new Date(Date.now() - (Date.now() % CLOSED_STEP_MS));
+    try {
+      utimesSync(this.#path, closedAt, closedAt);
+    } catch (error) {
+      if (faultOf(error) !== 'disk') throw error; // without the mark, the next start checks the file
+    }
+  }
+}

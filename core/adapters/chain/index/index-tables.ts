@@ -1,0 +1,258 @@
+/**
+ * The tables of the index: the events, the state that follows from them, and the lookups.
+ * The tables hold the events of all members alike, so they do not show whose home they are in.
+ */
+import type { SQLInputValue } from 'node:sqlite';
+import type { Hex } from '../../../base/bytes.ts';
+import type {
+  EventFilter,
+  Found,
+  IndexedOffer,
+  IndexedPayment,
+  IndexedRequest,
+  IndexPage,
+  OfferFilter,
+  PaymentFilter,
+  RequestFilter,
+} from '../../../sharing/chain-index.ts';
+import type { ChainDataRecord, ChainEntity } from '../../../sharing/chain-reader.ts';
+import type { DatasetUse, SaleState } from '../../../sharing/trade/market.ts';
+import type { BlockMark, StoredEvent } from './final-events.ts';
+import { IndexFile, pack } from './index-file.ts';
+
+/** Raise this number after any change of the tables or of their content. */
+const FORMAT = 1;
+
+/** `body` holds the whole item. The other columns serve lookups, and `seq` orders the items as the chain does. */
+const schema = `
+CREATE TABLE event (seq INTEGER PRIMARY KEY, block INTEGER, body BLOB) STRICT;
+CREATE INDEX event_block ON event (block);
+CREATE TABLE concern (subject TEXT, name TEXT, seq INTEGER, PRIMARY KEY (subject, name, seq)) STRICT, WITHOUT ROWID;
+CREATE TABLE request (seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, buyer TEXT, deadline INTEGER, body BLOB) STRICT;
+CREATE INDEX request_deadline ON request (deadline, market);
+CREATE INDEX request_buyer ON request (buyer, deadline, market);
+CREATE TABLE offer (
+  seq INTEGER PRIMARY KEY, id TEXT UNIQUE, market TEXT, request TEXT, dataset TEXT, owner TEXT, buyer TEXT, state TEXT, body BLOB
+) STRICT;
+CREATE INDEX offer_request ON offer (request, state);
+CREATE INDEX offer_dataset ON offer (dataset, state);
+CREATE INDEX offer_owner ON offer (owner, state);
+CREATE INDEX offer_buyer ON offer (buyer, state);
+CREATE INDEX offer_state ON offer (state);
+CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, body BLOB) STRICT;
+CREATE INDEX payment_payer ON payment (payer, kind, seconds);
+CREATE INDEX payment_payee ON payment (payee, kind, seconds);
+CREATE TABLE item (kind TEXT, id TEXT, body BLOB, PRIMARY KEY (kind, id)) STRICT`;
+
+/** How far the index has got. */
+export interface Progress {
+  /** Names the chain and the contracts whose events the index holds. */
+  readonly source: string;
+  /** The index holds all events up to this block. */
+  readonly cursor: BlockMark | null;
+  readonly checkedAtMs: number | null;
+}
+
+/** The request, dataset and parties of an offer of either version. */
+export interface OfferSubjects {
+  readonly offerId: bigint;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  readonly owner: Hex;
+  readonly buyer: Hex;
+}
+
+/** The items that are looked up only by their id. The id of a use or record is the contract's address, followed by the dataset's id. */
+interface Items {
+  readonly progress: Progress;
+  readonly use: DatasetUse;
+  readonly record: ChainDataRecord;
+  readonly entity: ChainEntity;
+  readonly wordsMatch: boolean;
+  readonly firstPublisher: Hex;
+  readonly firstOffer: OfferSubjects;
+}
+
+/** A condition in SQL, and the value of each `?` in it. A condition without a value is left out. */
+type Condition = readonly [sql: string, value: SQLInputValue | readonly string[] | undefined];
+const among = 'IN (SELECT value FROM json_each(?))';
+
+/** Returns the name under which an account or id is stored. An offer's id is written as 32 bytes, like the other ids. */
+export function subjectOf(id: Hex | bigint): Hex {
+  return typeof id === 'bigint' ? `0x${id.toString(16).padStart(64, '0')}` : (id.toLowerCase() as Hex);
+}
+
+export class IndexTables {
+  readonly file: IndexFile;
+
+  constructor(path: string | null) {
+    this.file = new IndexFile(path, FORMAT, schema);
+  }
+
+  item<Kind extends keyof Items>(kind: Kind, id = ''): Items[Kind] | undefined {
+    return this.file.bodies<Items[Kind]>('SELECT body FROM item WHERE kind = ? AND id = ?', kind, id)[0];
+  }
+
+  request(requestId: Hex): IndexedRequest | undefined {
+    return this.file.bodies<IndexedRequest>('SELECT body FROM request WHERE id = ?', subjectOf(requestId))[0];
+  }
+
+  offer(offerId: bigint): IndexedOffer | undefined {
+    return this.file.bodies<IndexedOffer>('SELECT body FROM offer WHERE id = ?', subjectOf(offerId))[0];
+  }
+
+  requests({ openAt, buyers, markets }: RequestFilter, page?: IndexPage): Found<IndexedRequest> {
+    const conditions: Condition[] = [
+      ['deadline >= ?', openAt],
+      [`buyer ${among}`, buyers],
+      [`market ${among}`, markets],
+    ];
+    return this.#found('request', 'request', conditions, page);
+  }
+
+  offers(filter: OfferFilter, page?: IndexPage): Found<IndexedOffer> {
+    return this.#found('offer', 'offer', offerConditions(filter), page);
+  }
+
+  offerCounts(filter: OfferFilter): Partial<Record<SaleState, number>> {
+    const { where, values } = whereOf(offerConditions(filter));
+    const rows = this.file.rows(`SELECT state, COUNT(*) AS total FROM offer WHERE ${where} GROUP BY +state`, ...values);
+    return Object.fromEntries(rows.map(({ state, total }) => [state, total]));
+  }
+
+  payments({ from, to, kind, sinceSeconds, beforeSeconds }: PaymentFilter, page?: IndexPage): Found<IndexedPayment> {
+    const conditions: Condition[] = [
+      [`payer ${among}`, from],
+      [`payee ${among}`, to],
+      ['kind = ?', kind],
+      ['seconds >= ?', sinceSeconds],
+      ['seconds < ?', beforeSeconds],
+    ];
+    return this.#found('payment', 'payment', conditions, page);
+  }
+
+  events({ about, names, except }: EventFilter, page?: IndexPage): Found<StoredEvent> {
+    const conditions: Condition[] = [
+      [`subject ${among}`, about.map(subjectOf)],
+      [`name ${among}`, names],
+      [`name NOT ${among}`, except],
+    ];
+    return this.#found('event', 'concern', conditions, page);
+  }
+
+  /** Returns the events of one name that concern `subject`, oldest first. */
+  named<Name extends StoredEvent['event']>(name: Name, subject: Hex | bigint): Extract<StoredEvent, { event: Name }>[] {
+    const sql = 'SELECT body FROM concern JOIN event USING (seq) WHERE subject = ? AND name = ? ORDER BY seq';
+    return this.file.bodies(sql, subjectOf(subject), name);
+  }
+
+  /** Returns a dataset's record, a request's publication and an offer's own events, oldest first. */
+  timeline(
+    market: 'sharingMarket' | 'tradeMarket',
+    { offerId, requestId, datasetId }: Omit<OfferSubjects, 'owner' | 'buyer'>,
+  ): StoredEvent[] {
+    const publication = market === 'tradeMarket' ? 'Published' : 'RequirementPublished';
+    // A request's id may stand in for `offerId`. Compare the first field, to get the request's events without those of its offers.
+    const isOwn = ({ contract, args }: StoredEvent) => contract === market && subjectOf(Object.values(args)[0]) === subjectOf(offerId);
+    const own = this.events({ about: [offerId] })
+      .items.filter(isOwn)
+      .reverse();
+    const events = [...this.named('DataRecorded', datasetId), ...this.named(publication, requestId), ...own];
+    return events.sort((left, right) => left.block.number - right.block.number);
+  }
+
+  /** Returns the ids of all requirements or offers of version 1, oldest first. */
+  firstIds(kind: 'firstPublisher' | 'firstOffer'): Hex[] {
+    return this.file.rows('SELECT id FROM item WHERE kind = ? ORDER BY rowid', kind).map(({ id }) => id as Hex);
+  }
+
+  /** Returns the newest event at or below a block. */
+  eventUpTo(block: number): StoredEvent | undefined {
+    return this.file.bodies<StoredEvent>('SELECT body FROM event WHERE block <= ? ORDER BY block DESC LIMIT 1', block)[0];
+  }
+
+  /** Returns a number that grows with each event that concerns `subject`. */
+  eventCount(subject: Hex | bigint): number {
+    return Number(this.file.rows('SELECT COUNT(*) AS total FROM concern WHERE subject = ?', subjectOf(subject))[0]?.total);
+  }
+
+  putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind]): void {
+    this.file.rows('INSERT OR REPLACE INTO item VALUES (?, ?, ?)', kind, id, pack(item));
+  }
+
+  putRequest(request: IndexedRequest): void {
+    const sql =
+      'INSERT INTO request VALUES (NULL, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET deadline = excluded.deadline, body = excluded.body';
+    this.file.rows(sql, request.requestId, request.market, request.buyer, request.deadline, pack(request));
+  }
+
+  putOffer(offer: IndexedOffer): void {
+    const { offerId, market, requestId, datasetId, owner, buyer, state } = offer;
+    const sql =
+      'INSERT INTO offer VALUES (NULL, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT (id) DO UPDATE SET state = excluded.state, body = excluded.body';
+    this.file.rows(sql, subjectOf(offerId), market, requestId, datasetId, owner, buyer, state, pack(offer));
+  }
+
+  addPayment(payment: IndexedPayment): void {
+    const { from, to, kind, atSeconds } = payment;
+    this.file.rows('INSERT INTO payment VALUES (NULL, ?, ?, ?, ?, ?)', from, to, kind, atSeconds, pack(payment));
+  }
+
+  /** Stores an event and returns its position. */
+  addEvent(event: StoredEvent): number {
+    return Number(this.file.rows('INSERT INTO event VALUES (NULL, ?, ?) RETURNING seq', event.block.number, pack(event))[0]?.seq);
+  }
+
+  addConcern(subject: Hex | bigint, name: string, seq: number): void {
+    this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', subjectOf(subject), name, seq);
+  }
+
+  /** Records that the events of one name that concern `subject` also concern `other`. */
+  shareConcern(subject: Hex, name: string, other: Hex): void {
+    this.file.rows('INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?', other, subject, name);
+  }
+
+  /** Deletes the events above a block, and all state. Yields the remaining events with their positions, oldest first. */
+  *cutAt(block: number): Generator<readonly [StoredEvent, number]> {
+    this.file.rows('DELETE FROM event WHERE block > ?', block);
+    for (const table of ['concern', 'request', 'offer', 'payment', 'item']) this.file.rows(`DELETE FROM ${table}`);
+    for (let seq = 1; ; seq++) {
+      const [event] = this.file.bodies<StoredEvent>('SELECT body FROM event WHERE seq = ?', seq);
+      if (event === undefined) return;
+      yield [event, seq];
+    }
+  }
+
+  /** Finds the matching positions in `searched`, and reads only one page of them from `table`. */
+  #found<Item>(table: string, searched: string, conditions: readonly Condition[], { offset = 0, limit }: IndexPage = {}): Found<Item> {
+    const { where, values } = whereOf(conditions);
+    // The plus sign keeps SQLite from walking the whole table in the order of `seq`.
+    const matching = `SELECT DISTINCT +seq AS position FROM ${searched} WHERE ${where}`;
+    const sql = `SELECT body FROM ${table} WHERE seq IN (${matching} ORDER BY position DESC LIMIT ? OFFSET ?) ORDER BY seq DESC`;
+    const items = this.file.bodies<Item>(sql, ...values, limit ?? -1, offset);
+    if (offset === 0 && items.length < (limit ?? Number.POSITIVE_INFINITY)) return { items, total: items.length };
+    return { items, total: Number(this.file.rows(`SELECT COUNT(*) AS total FROM (${matching})`, ...values)[0]?.total) };
+  }
+}
+
+function offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets }: OfferFilter): Condition[] {
+  return [
+    [`owner ${among}`, owners],
+    [`buyer ${among}`, buyers],
+    [`(owner ${among} OR buyer ${among})`, parties],
+    ['request = ?', requestId && subjectOf(requestId)],
+    ['dataset = ?', datasetId && subjectOf(datasetId)],
+    [`state ${among}`, states],
+    [`market ${among}`, markets],
+  ];
+}
+
+function whereOf(conditions: readonly Condition[]): { where: string; values: SQLInputValue[] } {
+  const given = conditions.filter(([, value]) => value !== undefined);
+  return {
+    where: given.map(([sql]) => sql).join(' AND ') || 'TRUE',
+    values: given.flatMap(([sql, value]) =>
+      Array.from(sql.matchAll(/\?/g), () => (Array.isArray(value) ? JSON.stringify(value) : (value as SQLInputValue))),
+    ),
+  };
+}

@@ -1,0 +1,29 @@
+/** Implements a member's {@link ChainReader} with the index. State that does not follow from events is read from the contracts. */
+import { allRecords } from '../../../sharing/chain.ts';
+import type { ChainReader } from '../../../sharing/chain-reader.ts';
+import { createEthersChainReader } from '../ethers-chain-reader.ts';
+import type { ChainIndex } from './chain-index.ts';
+import { subjectOf } from './index-tables.ts';
+
+export function indexedChainReader(index: ChainIndex): ChainReader {
+  const { contracts, chain } = index.network;
+  const direct = createEthersChainReader(index.provider, contracts, chain.confirmations);
+  const isSplit = contracts.earlierRecords !== undefined;
+  return {
+    ...direct,
+    // The registry of a split PKG has adopted the earlier members without events.
+    entity: (pseudonym) =>
+      isSplit
+        ? index.remembered(pseudonym, 'entity', () => direct.entity(pseudonym))
+        : index.read((tables) => tables.item('entity', subjectOf(pseudonym)) ?? null),
+    dataRecord: (datasetId) =>
+      index.read((tables) => {
+        for (const holder of allRecords(contracts).reverse()) {
+          const record = tables.item('record', holder + subjectOf(datasetId));
+          if (record !== undefined) return { ...(isSplit && { holder }), ...record };
+        }
+        return null;
+      }),
+    offer: (offerId) => index.remembered(offerId, 'offer', () => direct.offer(offerId)),
+  };
+}

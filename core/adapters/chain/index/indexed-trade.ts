@@ -1,0 +1,87 @@
+/** Implements the readers of version 2 markets with the index. Only balances and proofs of readings are read from the contract. */
+import type { Hex } from '../../../base/bytes.ts';
+import { noContract } from '../../../sharing/chain.ts';
+import type { IndexedOffer, IndexedRequest } from '../../../sharing/chain-index.ts';
+import type { TradeOffer, TradeReader, TradeRequest } from '../../../sharing/trade/market.ts';
+import { jointUse, type Markets } from '../../../sharing/trade/markets.ts';
+import { contractReader } from '../contract-calls.ts';
+import { asking } from '../contract-events.ts';
+import { finalStateTag } from '../finality.ts';
+import type { ChainIndex } from './chain-index.ts';
+import { unusedDataset } from './event-effects.ts';
+import { timelineEntry } from './timeline-entry.ts';
+
+/** Creates a reader of all markets. Each query uses the network's current list of markets. */
+export function indexedMarkets(index: ChainIndex): Markets {
+  const markets = () => index.network.markets;
+  return {
+    ...indexedTrade(index, () => markets().map(({ address }) => address)),
+    markets,
+    at: (address) => indexedTrade(index, () => [address]),
+  };
+}
+
+function indexedTrade(index: ChainIndex, markets: () => Hex[]): TradeReader {
+  const { provider } = index;
+  const stateTag = () => finalStateTag(provider, index.network.chain.confirmations);
+  const contract = (address = markets().at(-1) ?? noContract) => contractReader(provider, 'tradeMarket', address);
+  const here = <Item extends { readonly market: Hex }>(item: Item | undefined) => (item && markets().includes(item.market) ? item : null);
+  const request = (requestId: Hex) => index.read((tables) => here(tables.request(requestId)));
+  const offer = (offerId: bigint) => index.read((tables) => here(tables.offer(offerId)));
+  const balanceAt = asking(async (market: Hex, account: Hex) => contract(market)('balanceOf', [account], await stateTag()));
+
+  return {
+    request: (requestId) => request(requestId).then((found) => found && tradeRequest(found)),
+    requestWords: async (requestId) => (await request(requestId))?.words ?? '',
+    async requestIds({ buyer } = {}) {
+      const { items } = await index.requests({ buyers: buyer && [buyer], markets: markets() });
+      return items.map(({ requestId }) => requestId).reverse();
+    },
+    offer: (offerId) => offer(offerId).then((found) => found && tradeOffer(found)),
+    async offerWords(offerId) {
+      const found = await offer(offerId);
+      if (found === null) throw new TypeError('the market has no such offer');
+      return { grantHash: found.grantHash, answer: found.answer, words: found.words };
+    },
+    async offerIds({ requestId, owner }) {
+      const { items } = await index.offers({ requestId, owners: owner && [owner], markets: markets() });
+      return items.map(({ offerId }) => offerId).reverse();
+    },
+    async soldOffers() {
+      const { items } = await index.offers({ states: ['sold'], markets: markets() });
+      return items
+        .map(tradeOffer)
+        .reverse()
+        .sort((left, right) => Number(left.dueAt - right.dueAt));
+    },
+    usageOf: (datasetId) =>
+      index.read((tables) => jointUse(markets().map((market) => tables.item('use', market + datasetId) ?? unusedDataset))),
+    isProved: asking(async (summary) => contract()('isProved', [summary], await stateTag())),
+    readingsOf: asking(async (prover, summary) => contract()('readingsOf', [prover, summary], await stateTag())),
+    async balanceOf(account) {
+      const balances = markets().map((market) => index.remembered(account, `balance ${market}`, () => balanceAt(market, account)));
+      return (await Promise.all(balances)).reduce((sum, wei) => sum + wei, 0n);
+    },
+    blockSeconds: () => index.read((_, cursor) => BigInt(cursor.seconds)),
+    timeSeconds: () => index.timeSeconds(),
+    timeline: ({ offerId, requestId, datasetId }) =>
+      index.read((tables) => tables.timeline('tradeMarket', { offerId, requestId, datasetId }).map(timelineEntry)),
+  };
+}
+
+function tradeRequest({
+  market,
+  requestId,
+  buyer,
+  deadline,
+  everyReading,
+  price,
+  exclusiveUntil,
+  requirementHash,
+}: IndexedRequest): TradeRequest {
+  return { market, requestId, buyer, deadline, everyReading, price, exclusiveUntil, requirementHash };
+}
+
+function tradeOffer({ market, offerId, requestId, datasetId, state, owner, buyer, dueAt }: IndexedOffer): TradeOffer {
+  return { market, offerId, requestId, datasetId, state, owner, buyer, dueAt };
+}
