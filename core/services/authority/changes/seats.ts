@@ -1,0 +1,156 @@
+/**
+ * A seat is the role that an authority has when the list of authorities changes. The two roles are member and newcomer.
+ * A member is an authority that already belongs to a network. A member checks each proposal against that network.
+ * A newcomer is an authority that has no network yet. A newcomer relies on its operator's approval.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { z } from 'zod';
+import { isKnownCode } from '../../../adapters/chain/code-check.ts';
+import { asking } from '../../../adapters/chain/contract-events.ts';
+import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
+import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import type { AuthoritiesCall } from '../../../sharing/authorities/calls.ts';
+import {
+  type Attempt,
+  type ChangeTerms,
+  changeInvalid,
+  type Proposal,
+  proposalSchema,
+  termsId,
+  termsOf,
+} from '../../../sharing/authorities/changes/document.ts';
+import { hasCard, requireOnlyListChanged, wrongCard } from '../../../sharing/authorities/changes/list.ts';
+import type { AuthoritiesState } from '../../../sharing/authorities/reader.ts';
+import { hexUpTo } from '../../../sharing/enrolment.ts';
+import { type AuthorityCard, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
+import { requireKnownContracts } from '../../network/renewal.ts';
+import type { AuthorityBase, AuthorityContext } from '../context.ts';
+import type { Signatures } from '../signatures.ts';
+
+/**
+ * An invited authority stores the invitation together with its new share.
+ * The invitation tells the authority which chain to watch until the change is final.
+ */
+export const invitationSchema = z.strictObject({ proposal: proposalSchema, parameters: hexUpTo(1024) });
+type Invitation = z.infer<typeof invitationSchema>;
+
+export interface Seat {
+  /** Returns the current authorities, or null for a newcomer. */
+  present(): readonly AuthorityCard[] | null;
+  /**
+   * Checks an attempt before the operator sees the proposal. A member returns the state of the contract `Authorities`.
+   * A newcomer returns null, because a newcomer contacts a chain only after its operator has approved the proposal.
+   */
+  check(attempt: Pick<Attempt, 'proposal' | 'proposer'>, terms: ChangeTerms): Promise<AuthoritiesState | null>;
+  state(proposal: Proposal): Promise<AuthoritiesState>;
+  /** Returns the PKG's public parameters after the change has become final. */
+  parameters(terms: ChangeTerms): Promise<Hex | undefined>;
+  /** Applies the changes that have become final on the chain. A member also returns the state of the contract `Authorities`. */
+  follow(): Promise<AuthoritiesState | undefined>;
+  /** Sends a contract call with the authorities' signatures, and waits until the call is final. Only a member has this method. */
+  make?(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void>;
+}
+
+export function memberSeat({ followed, authorities, keeper }: AuthorityContext, signatures: Signatures): Seat {
+  const present = () => followed.network.authorities?.members ?? [];
+  const isBehind = ({ networkFile }: AuthoritiesState) => networkFile !== null && networkFile !== networkFileHash(followed.text);
+  const otherNetwork = () => changeInvalid(say`This authority already belongs to the network "${followed.network.name}".`);
+  const follow = async () => {
+    if (authorities === null) return undefined;
+    const now = await authorities.state();
+    await keeper.currentTwins(now); // As a side effect, this call deletes the shares that a change has replaced.
+    if (isBehind(now)) await followed.refresh();
+    return now;
+  };
+  const state = async (proposal: Proposal) => {
+    const now = termsOf(proposal).contract === followed.network.authorities?.contract ? await follow() : undefined;
+    if (now === undefined) throw otherNetwork();
+    return now;
+  };
+  return {
+    present,
+    state,
+    follow,
+    async check({ proposal, proposer }, terms) {
+      if (proposal.kind === 'founding') throw otherNetwork();
+      const now = await state(proposal);
+      if (isBehind(now)) throw changeInvalid(say`This authority cannot fetch the current network file.`);
+      if (!hasCard(present(), proposer)) throw notProposer();
+      requireOnlyListChanged(followed.text, proposal.file, terms.next);
+      return now;
+    },
+    parameters: async () => followed.network.pkg.parameters,
+    make: (call, ordered) => signatures.make(call, ordered),
+  };
+}
+
+export function newcomerSeat(base: AuthorityBase, card: AuthorityCard, onJoined: (file: string) => unknown): Seat {
+  let checked: Proposal | undefined;
+  return {
+    present: () => null,
+    async check(_, { next }) {
+      if (!hasCard(next, card)) throw wrongCard(card.name);
+      return null;
+    },
+    async state(proposal) {
+      if (!isDeepStrictEqual(checked, proposal)) await requireKnownCode(proposal, base);
+      checked = proposal;
+      return invitedState(termsOf(proposal), base);
+    },
+    parameters: async (terms) =>
+      (await finalInvitations(base)).find(({ proposal }) => termsId(termsOf(proposal)) === termsId(terms))?.parameters,
+    async follow() {
+      const [file] = (await finalInvitations(base)).flatMap(({ proposal }) => (proposal.kind === 'change' ? proposal.file : []));
+      if (file !== undefined && !base.stopped.aborted) await onJoined(file);
+      return undefined;
+    },
+  };
+}
+
+/**
+ * Returns the invitations whose change has become final on the inviting company's chain. Also deletes the shares that can never be used.
+ */
+export async function finalInvitations(base: AuthorityBase): Promise<Invitation[]> {
+  const { keeper } = base;
+  const checks = (await keeper.pending()).map(async ({ published, invitation: stored }) => {
+    if (stored === undefined) return [];
+    const invitation = invitationSchema.parse(stored);
+    const state = await invitedState(termsOf(invitation.proposal), base);
+    await keeper.discardIfUnusable(published, state);
+    return state.shares === published ? [invitation] : [];
+  });
+  const results = await Promise.allSettled(checks);
+  const final = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
+  // If the founders abandoned a network, its chain may be unreachable. Ignore that error if another invitation has led to a final change.
+  for (const result of results) if (result.status === 'rejected' && (final.length === 0 || !isAppError(result.reason))) throw result.reason;
+  return final;
+}
+
+function invitedState({ network, contract }: ChangeTerms, { rpcUrl }: AuthorityBase): Promise<AuthoritiesState> {
+  const provider = providerOf(network, rpcUrl);
+  const reader = createAuthoritiesReader(provider, contract, network.chain.confirmations);
+  return reader.state().finally(() => provider.destroy());
+}
+
+/**
+ * Checks that every contract in an invitation has bytecode that this program knows.
+ * Otherwise the inviting company could deploy a forged `EntityRegistry`, and then request the keys of any owner.
+ */
+async function requireKnownCode(proposal: Proposal, { rpcUrl }: AuthorityBase): Promise<void> {
+  if (proposal.kind === 'change') {
+    const { network } = readNetworkFile(proposal.file);
+    return asking(requireKnownContracts)(network, { ...network, markets: [], authorities: undefined }, rpcUrl);
+  }
+  const { network, contract } = proposal;
+  const provider = providerOf(network, rpcUrl);
+  const isKnown = await asking(isKnownCode)(provider, 'authorities', contract).finally(() => provider.destroy());
+  if (!isKnown) throw changeInvalid(say`The contract in the invitation has code that this program does not know.`);
+}
+
+export function notProposer(): Error {
+  return changeInvalid(say`Only an authority of this network can propose a change.`);
+}
