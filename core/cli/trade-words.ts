@@ -14,9 +14,9 @@ import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked 
 import type { Participant } from '../services/member/home/participant.ts';
 import type { Call } from '../services/member/program.ts';
 import { requireUpgraded } from '../services/member/trade/tools.ts';
-import type { Network } from '../sharing/network-file.ts';
-import type { SaleState, TradeOffer } from '../sharing/trade/market.ts';
-import { type TradeSide, turnOf } from '../sharing/trade/turn.ts';
+import type { OfferView, TradeTrustView } from '../operations/offers.ts';
+import type { SaleState } from '../sharing/trade/market.ts';
+import { stateSentences, type TradeSide } from '../sharing/trade/turn.ts';
 import { timeInWords } from './arguments.ts';
 import { addResult, formatSeconds, print, tell } from './output.ts';
 import { checkClause, judgesClause } from './trust-words.ts';
@@ -53,40 +53,27 @@ export function stateWord(state: SaleState, side: TradeSide): string {
   }[state];
 }
 
-export const stateSentences: Readonly<Record<SaleState, string>> = {
-  none: 'The offer is not recorded yet.',
-  open: 'The offer has not been bought.',
-  sold: 'The offer has been bought.',
-  paid: 'The owner has received the price.',
-  'at-fault': 'The data did not match what the owner recorded, so the buyer got the price and the deposit.',
-  'no-verdict': 'Nobody confirmed or checked the data in time. The buyer got the price back, and the owner got the deposit back.',
-  unsold: 'The offer was taken back or not bought in time. The owner got the deposit back.',
-};
-
 /** Describes how a trade has ended. */
 export function endWords(state: SaleState, side: TradeSide): string {
-  return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${stateSentences[state]}`}`;
+  return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
 }
 
 /** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
-export function turnWords(network: Network, offer: TradeOffer | null, offerId: string, side: TradeSide, now: bigint, home: string): string {
-  if (offer === null)
-    return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${command(`offer continue ${offerId}`, home)}` : "The owner's turn."}`;
-  const { actions, until } = turnOf(side, offer, now);
-  const [action] = actions;
-  const by = until === null ? '' : `, until ${formatSeconds(until)}`;
-  if (action === 'settle')
-    return `The offer has timed out. Settle it with: ${command(`${side === 'owner' ? 'offer continue' : 'purchase receive'} ${offerId}`, home)}`;
-  if (action === 'buy') return `Your turn${by}: ${command(`purchase accept ${offerId}`, home)}`;
-  if (action === 'receive')
-    return `If you do nothing, ${checkClause(network, offer.market)}. Your turn${by}: ${command(`purchase confirm ${offerId}`, home)}`;
-  if (action === 'take-back')
-    return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${command(`offer revoke ${offerId}`, home)}`;
-  if (until !== null)
-    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(network, offer.market) ?? 'the operator checks the data'}.`;
-  const end = offer.state === 'paid' ? 'Paid.' : endWords(offer.state, side);
-  if (repaid[side].includes(offer.state)) return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
-  return offer.state === 'paid' ? `${end} Get the data with: ${command(`purchase receive ${offerId}`, home)}` : end;
+export function turnWords({ offerId, sale }: OfferView, side: TradeSide, trust: TradeTrustView, home: string): string {
+  const run = (words: string) => command(`${words} ${offerId}`, home);
+  if (sale === undefined) return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : "The owner's turn."}`;
+  const { state, hasTimedOut, isEarlierMarket } = sale;
+  if (hasTimedOut) return `The offer has timed out. Settle it with: ${run(side === 'owner' ? 'offer continue' : 'purchase receive')}`;
+  if (state === 'open' || state === 'sold') {
+    const by = `, until ${formatSeconds(BigInt(sale.atSeconds))}`;
+    if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
+    if (state === 'open') return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
+    if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
+    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
+  }
+  const end = state === 'paid' ? 'Paid.' : endWords(state, side);
+  if (repaid[side].includes(state)) return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
+  return state === 'paid' ? `${end} Get the data with: ${run('purchase receive')}` : end;
 }
 
 /** The outcomes in which the market credits coins to each side. */

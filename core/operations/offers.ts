@@ -1,19 +1,28 @@
 /** An owner's operations on offers, and the view of a trade that both sides share. */
 
 import { z } from 'zod';
+import { visibleText } from '../base/visible-text.ts';
 import { COLUMNS_MAX } from '../dataset/table/constants.ts';
 import { SLOTS_MAX } from '../proofs/conditions/words.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
 import { tradeSteps } from '../version-1/market.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
+import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
+import { pageRequest, pageView, searchRequest } from './page.ts';
+import { termsOfUseView } from './catalogue.ts';
+import { extentShape } from '../dataset/table/extent.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
-import { address, errorView, final, id32, line, nothing, offerIdText, offerRef, requirementRef, roleName, seconds, wei } from './shapes.ts';
+import { address, errorView, final, id32, line, nothing, offerIdText, offerRef, requirementRef, roleName, said, seconds, wei } from './shapes.ts';
 
 export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);
 export const tradeStepName = z.enum([...tradeSteps.owner, ...tradeSteps.consumer]);
+/** The offered columns and their precision, as the owner describes them. Null if that description does not match the proof. */
+const offeredColumns = z
+  .array(z.strictObject({ title: line(titleLengthMax), unit: line(unitLengthMax), decimals: z.int(), rounded: z.boolean() }))
+  .nullable();
 /** One trade, as this profile sees it. */
 export const offerView = z.strictObject({
   offerId: offerIdText,
@@ -33,23 +42,59 @@ export const offerView = z.strictObject({
   price: wei,
   deposit: wei,
   words: requirementWordsView.nullable(),
-  /**
-   * The offered columns and their precision, as the owner describes them. Null if that description does not match the proof.
-   * Always null in version 1.
-   */
-  answer: z
-    .array(z.strictObject({ title: line(titleLengthMax), unit: line(unitLengthMax), decimals: z.int(), rounded: z.boolean() }))
-    .nullable(),
+  /** Null in `offer.list`, and in version 1. */
+  answer: offeredColumns,
   outcome: line(40).nullable(),
   /** The steps that the chain would accept from this profile now. */
   possibleSteps: z.array(tradeStepName),
   obstacle: errorView.nullable(),
   received: z.boolean(),
+  /** The offer on its market. Missing if the offer is not recorded, if the chain was not read, and in version 1. */
+  sale: z
+    .strictObject({
+      state: z.enum(saleStates),
+      /** The roles that this profile has in the trade. */
+      sides: z.array(roleName),
+      /** The deadline of the state, or the time at which the trade ended. */
+      atSeconds: seconds,
+      hasTimedOut: z.boolean(),
+      /** Whether the market dates from before the PKG was split. Such a market has another judge. */
+      isEarlierMarket: z.boolean(),
+    })
+    .exactOptional(),
+  /** What the home has stored besides `workState`. `reason` says why the buyer refused the data. Missing in version 1. */
+  record: z.strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() }).exactOptional(),
 });
 export type OfferView = z.infer<typeof offerView>;
 /** A paid trade and the time of its payment. */
 export const paymentView = z.strictObject({ offer: offerView, atSeconds: seconds });
 export type PaymentView = z.infer<typeof paymentView>;
+
+/** What an owner says about an offer, and the notes on its columns (core/sharing/trade/offer-notes.ts). Only `columns` is proved. */
+export const statedView = z.strictObject({
+  columns: offeredColumns,
+  terms: termsOfUseView,
+  extent: extentShape.nullable(),
+  notes: z.strictObject({ doubts: z.array(said), rounding: z.array(said), isRounded: z.boolean() }).nullable(),
+  /** The hash of this description. An owner can replace an open offer, so a buyer names the description that it agrees to. */
+  described: id32.exactOptional(),
+});
+export type StatedView = z.infer<typeof statedView>;
+
+/** The parties that an owner or a buyer must trust. */
+const tradeTrustView = z.strictObject({
+  /** `needed` of these companies check the data if the buyer has not confirmed it after `days` days. */
+  judges: z.strictObject({ names: z.array(z.string()), needed: z.int(), days: z.int() }),
+  /** The company that judges sales on markets from before the PKG was split. Null if there is none. */
+  earlierJudge: z.string().nullable(),
+  contributors: z.array(contributorView),
+  /** Whether the home has an offer or a purchase. */
+  hasTraded: z.boolean(),
+});
+export type TradeTrustView = z.infer<typeof tradeTrustView>;
+
+/** A month such as `2026-03` or a year, in this machine's time zone. */
+export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 
 const place = z
   .int()
@@ -57,14 +102,18 @@ const place = z
   .max(COLUMNS_MAX - 1);
 
 export const offerOperations = {
-  'requirement.offers': query(requirementRef, z.array(offerView)),
+  /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
+  'requirement.offers': query(
+    requirementRef.extend({ everybody: z.boolean().exactOptional() }),
+    z.array(offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() })),
+  ),
   /**
    * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
-   * If `columns` is null, the vault matches the columns by their titles.
+   * If `columns` is null, the program matches the columns by their titles.
    */
   'offer.dryRun': query(
     z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
-    dryRunView,
+    dryRunView.extend({ words: requirementWordsView }),
   ),
   'offer.make': task(
     z.strictObject({
@@ -76,8 +125,29 @@ export const offerOperations = {
     offerView,
   ),
   'offer.continue': task(offerRef, offerView),
-  'offer.list': query(nothing, z.array(offerView)),
-  'offer.payments': query(nothing, z.array(paymentView)),
-  'offer.get': query(offerRef, offerView),
+  /** Lists the trades of both sides. `wei` is the sum of the prices of all trades that pass the filters (offer-states.ts). */
+  'offer.list': query(
+    searchRequest.extend({
+      side: roleName.optional(),
+      state: z.enum(['running', 'under-way', 'my-turn', 'locked', 'ended', 'paid']).optional(),
+      offerId: offerIdText.optional(),
+      datasetId: id32.optional(),
+      requestId: id32.optional(),
+      person: address.optional(),
+      /** Lists only the home's records of version 2, by id and without names and conditions. `side` is then the only filter. */
+      records: z.enum(['alone', 'with-chain']).optional(),
+    }),
+    pageView(offerView).extend({ wei }),
+  ),
+  /** Lists the paid trades, newest first. Without `limit` this is a statement, which fails if the chain is unreachable. */
+  'offer.payments': query(pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }), pageView(paymentView).extend({ wei })),
+  /** Sums the paid trades by month, newest first. A year with several months has an entry too. `isFound` says that a trade has the words of `search`. */
+  'offer.earnings': query(
+    z.strictObject({ side: roleName, search: z.string().optional() }),
+    z.array(z.strictObject({ period: periodText, count: z.int(), wei, isFound: z.boolean() })),
+  ),
+  'offer.get': query(offerRef.extend({ side: roleName.exactOptional(), everybody: z.boolean().exactOptional() }), offerView),
+  'offer.trust': query(nothing, tradeTrustView),
+  /** Ends a trade. Fails unless the trade has ended in the way that the step asks for. */
   'offer.step': task(z.strictObject({ offerId: offerIdText, step: tradeStepName }), final, false),
 } as const;

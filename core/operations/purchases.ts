@@ -5,10 +5,11 @@ import { exportFormats } from '../dataset/table/exported.ts';
 import { extentShape } from '../dataset/table/extent.ts';
 import { termsOfUseView } from './catalogue.ts';
 import { columnView } from './datasets.ts';
-import { offerView } from './offers.ts';
-import { query, task } from './operation.ts';
+import { offerView, statedView } from './offers.ts';
+import { action, query, task } from './operation.ts';
+import { pageView, searchRequest } from './page.ts';
 import { requirementWordsView } from './requests.ts';
-import { address, id32, languageName, line, nothing, offerIdText, offerRef, path, said, sentenceLengthMax, wei } from './shapes.ts';
+import { address, done, id32, languageName, line, offerIdText, offerRef, path, said, sentenceLengthMax, wei } from './shapes.ts';
 
 export const receivedView = z.strictObject({
   offerId: offerIdText,
@@ -21,18 +22,12 @@ export const receivedView = z.strictObject({
   columns: z.array(columnView),
   owner: address,
   state: line(40),
+  words: requirementWordsView.nullable(),
 });
 export type ReceivedView = z.infer<typeof receivedView>;
 /** The result of comparing received data with the values on the chain. The local values are recomputed for every call. */
 export const checksView = z.strictObject({
   checks: z.array(z.strictObject({ what: line(80), local: line(200), chain: line(200), holds: z.boolean() })),
-});
-
-/** The details of an offer that the owner states but does not prove, and the notes on its columns (core/sharing/trade/offer-notes.ts). */
-export const statedView = z.strictObject({
-  terms: termsOfUseView,
-  extent: extentShape.nullable(),
-  notes: z.strictObject({ doubts: z.array(said), rounding: z.array(said), isRounded: z.boolean() }).nullable(),
 });
 
 /** The origin of received data (core/services/member/trade/origin.ts). */
@@ -53,34 +48,44 @@ export const originView = z
 
 /**
  * A note next to a saved file says where the file comes from. This schema describes the input for that note.
- * `conditions` is the request's text as the window shows it.
+ * `conditions` is the request's text as the window or the command shows it.
  */
-export const noteWordsView = z.strictObject({ language: languageName, conditions: line(40_000) });
+export const noteWordsView = z.strictObject({ language: languageName, conditions: z.string().max(100_000) });
+
+export const notePathOf = (file: string): string => `${file}.about.txt`;
+
+/** `keepsExisting` refuses to replace a file. */
+const saving = offerRef.extend({ path, note: noteWordsView.exactOptional(), keepsExisting: z.boolean().exactOptional() });
+/** In the app, `path` is null if the user cancels the save dialog. */
+const saved = z.strictObject({ path: path.nullable(), bytes: z.int().exactOptional() });
 
 export const purchaseOperations = {
+  /** Remembers the descriptions that the user has seen. Buying one of these offers fails if its owner has replaced it since. */
+  'purchase.read': action(z.strictObject({ offers: z.array(offerRef.extend({ described: id32 })) }), done),
   'purchase.fetch': task(offerRef, offerView),
-  /** `terms` is the hash of the terms of use that the buyer agrees to. */
-  'purchase.accept': task(offerRef.extend({ terms: id32.exactOptional(), described: id32.exactOptional() }), offerView),
+  /**
+   * `terms` is the hash of the terms of use that the buyer agrees to, and `described` is as in `purchase.read`.
+   * The purchase is confirmed once the data passes its checks, unless `confirms` is false.
+   */
+  'purchase.accept': task(
+    offerRef.extend({ terms: id32.exactOptional(), described: id32.exactOptional(), confirms: z.boolean().exactOptional() }),
+    offerView,
+  ),
   'purchase.receive': task(offerRef, offerView),
   'purchase.confirm': task(offerRef, offerView),
-  'received.list': query(nothing, z.array(receivedView)),
+  /** Lists received data, newest first. */
+  'received.list': query(searchRequest.extend({ offerId: offerIdText.optional() }), pageView(receivedView)),
   'received.check': task(offerRef, checksView),
-  /** Copies the received file. In the app, the answer has no path if the user cancels the save dialog. */
-  'received.save': task(
-    offerRef.extend({ path, note: noteWordsView.exactOptional() }),
-    z.strictObject({ path: z.string().max(4096).nullable() }),
-  ),
-  /** Like `received.save`, but converts the table to `format`. Also writes a description of the table's columns next to the saved file. */
+  /** Copies the received file. `name` is the owner's name for it. */
+  'received.save': task(saving, saved.extend({ name: z.string().exactOptional(), sha256: id32.exactOptional() })),
+  /**
+   * Converts the table to `format`, and writes a `description` of its columns next to the file.
+   * With `forPrograms`, the names of the columns have the codes of their units.
+   */
   'received.export': task(
-    z.strictObject({
-      offerId: offerIdText,
-      path,
-      format: z.enum(exportFormats),
-      asRequested: z.boolean().exactOptional(),
-      note: noteWordsView.exactOptional(),
-    }),
-    z.strictObject({ path: z.string().max(4096).nullable(), notes: z.array(said).exactOptional() }),
+    saving.extend({ format: z.enum(exportFormats), asRequested: z.boolean().exactOptional(), forPrograms: z.boolean().exactOptional() }),
+    saved.extend({ notes: z.array(said).exactOptional(), description: z.string().nullable().exactOptional() }),
   ),
-  'market.stated': query(offerRef, statedView.extend({ described: id32.exactOptional() })),
+  'market.stated': query(offerRef, statedView),
   'market.origin': query(offerRef, originView),
 } as const;

@@ -2,6 +2,7 @@
  * Determines who acts next in a trade, which actions are possible, and the deadline.
  * The command line, the services and the app's window all use these rules.
  */
+import { type Sentence, say } from '../../base/sentence.ts';
 import { isPast } from '../terms.ts';
 import type { MarketOutcome, SaleState } from './market.ts';
 
@@ -28,3 +29,15 @@ export function turnOf(side: TradeSide, { state, dueAt }: { readonly state: Sale
   const actions: readonly TradeAction[] = state === 'open' ? [side === 'buyer' ? 'buy' : 'take-back'] : side === 'buyer' ? ['receive'] : [];
   return { waitsFor: 'buyer', actions, until: dueAt, silence };
 }
+
+/** Describes each state in a sentence. */
+export const stateSentences: Readonly<Record<SaleState, Sentence>> = {
+  none: say`The offer is not recorded yet.`,
+  open: say`The offer has not been bought.`,
+  sold: say`The offer has been bought.`,
+  paid: say`The owner has received the price.`,
+  'at-fault': say`The data did not match what the owner recorded, so the buyer got the price and the deposit.`,
+  'no-verdict': say`Nobody confirmed or checked the data in time. The buyer got the price back, and the owner got the deposit back.`,
+  unsold: say`The offer was taken back or not bought in time. The owner got the deposit back.`,
+};
+

@@ -3,13 +3,10 @@
 import type { Hex } from '../../../base/bytes.ts';
 import type { TermsOfUseView } from '../../../operations/catalogue.ts';
 import type { ResponseOf } from '../../../operations/table.ts';
-import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import { listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../catalogue/catalogue.ts';
 import { attachTerms, termsOfDataset, termsText } from '../catalogue/terms-of-use.ts';
 import type { Answers, Member } from '../member.ts';
-import { offerSeen } from '../trade/buying.ts';
-import { columnNotes, originOf } from '../trade/origin.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { tradesByVersion2 } from '../trade/tools.ts';
 import { knownRequest } from './requests.ts';
@@ -17,7 +14,7 @@ import { knownRequest } from './requests.ts';
 /** The maximum number of recent requests to list. Buyers use these requests as templates and to compare prices. */
 const PAST_REQUESTS_MAX = 200;
 
-export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.' | 'market.'> {
+export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.' | 'market.requests' | 'market.pastTrades'> {
   const { participant } = member;
   const { trade } = participant;
   const isNew = tradesByVersion2(participant);
@@ -40,28 +37,6 @@ export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.
     'terms.text': async ({ hash }) => ({ text: await termsText(participant, hash as Hex) }),
     'market.requests': () => (isNew ? pastRequests(member) : []),
     'market.pastTrades': ({ owner }) => (isNew ? pastTrades(trade, { owner: owner as Hex }) : { paid: 0, buyers: 0, atFault: 0 }),
-    'market.stated': async ({ offerId }) => {
-      const offer = isNew ? await trade.offer(BigInt(offerId)) : null;
-      const known = offer && (await knownRequest(member, offer.requestId));
-      if (!offer || !known) return { terms: null, extent: null, notes: null };
-      const { terms, extent, described, notes } = await offerSeen(participant, offer, known.requirement);
-      return withTerms({ terms, extent, described, notes });
-    },
-    'market.origin': async ({ offerId }) => {
-      const origin = await originOf(participant, offerId);
-      if (origin === null) return null;
-      const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
-      const renamed = positions === null ? [] : renamedColumns({ requirement, positions }, columns);
-      return withTerms({
-        words: requirement,
-        price: String(request.price),
-        extent,
-        isAsStated,
-        terms: stated.terms,
-        ...columnNotes(origin),
-        renamed,
-      });
-    },
   };
 }
 
@@ -77,7 +52,7 @@ async function pastRequests(member: Member): Promise<ResponseOf<'market.requests
   return found;
 }
 
-function termsView(hash: Hex | null): TermsOfUseView {
+export function termsView(hash: Hex | null): TermsOfUseView {
   return hash === null ? null : { hash, licence: licenceOf(hash) };
 }
 

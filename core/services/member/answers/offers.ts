@@ -1,197 +1,134 @@
-/** Answers the operations on offers and purchases of version 2. */
+/** Answers the operations on offers. Every step that changes a trade runs as a job of the agenda. */
 
-import { existsSync } from 'node:fs';
-import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import type { OfferView } from '../../../operations/offers.ts';
-import type { DryRunView } from '../../../operations/requests.ts';
-import { readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
-import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
-import { tryColumns } from '../../../proofs/conditions/trial.ts';
-import type { Requirement } from '../../../proofs/conditions/words.ts';
-import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import type { OfferView, StatedView, TradeTrustView } from '../../../operations/offers.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { judgesOf } from '../../../sharing/authorities/judges.ts';
+import { contributorsOf } from '../../../sharing/ceremony.ts';
 import type { TimelineEntry } from '../../../sharing/timeline.ts';
-import type { TradeOffer } from '../../../sharing/trade/market.ts';
-import { depositOf, marketOutcomes } from '../../../sharing/trade/market.ts';
-import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
-import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
-import type { BoughtWork } from '../../../sharing/trade/purchase-workflow.ts';
-import type { Turn } from '../../../sharing/trade/turn.ts';
-import { turnOf } from '../../../sharing/trade/turn.ts';
-import type { CallContext } from '../../hosting/link.ts';
-import { datasets } from '../datasets/datasets.ts';
+import { depositOf } from '../../../sharing/trade/market.ts';
+import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
+import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
-import type { Member } from '../member.ts';
-import { isOwn, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../member.ts';
-import { boughtNamed, boughtOffers, requests } from '../trade/buying.ts';
+import type { Participant } from '../home/participant.ts';
+import type { Answers, Member } from '../member.ts';
+import { type Caller, watchFor } from '../progress.ts';
+import { type OfferSeen, requests } from '../trade/buying.ts';
+import { endingBlock, endTrade, requireDone } from '../trade/ending.ts';
+import { pastTrades } from '../trade/past-trades.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
-import { draftSale, sales, takeBack } from '../trade/selling.ts';
-import { knownRequest, offersOf, timeNow } from './requests.ts';
+import { draftSale, saleNamed, tryRequest } from '../trade/selling.ts';
+import { requireUpgraded } from '../trade/tools.ts';
+import { termsView } from './catalogue.ts';
+import { listOffers } from './offer-list.ts';
+import { columnsView, findTrade, offerGet } from './offer-views.ts';
+import { listEarnings, listPayments } from './payments.ts';
 import { trialView } from './trial-view.ts';
 
-export const nobody: Hex = `0x${'00'.repeat(20)}`;
-
-/** Reads an offer from the chain. The result is cached until the next block. */
-export function offerOnChain({ participant, chain }: Member, offerId: string): Promise<TradeOffer | null> {
-  return chain.once(`sale ${offerId}`, () => participant.trade.offer(BigInt(offerId)));
-}
-
-/** Returns the owner's description of the offered columns, or null if that description does not match the proof. */
-function answerOnChain({ participant, chain }: Member, offerId: string, requirement: Requirement): Promise<OfferView['answer']> {
-  return chain.once(`answer ${offerId}`, async () => {
-    const { words, answer } = await participant.trade.offerWords(BigInt(offerId));
-    const read = readPublishedAnswer(words, requirement, answer, await loadPoseidon());
-    return read?.columns.map(({ position: _, ...column }) => column) ?? null;
-  });
-}
-
-/**
- * Checks on this machine whether a dataset meets a request.
- * If `columns` is null, the dataset's columns are matched to the requested columns by title.
- */
-export async function saleDryRun(
-  member: Member,
-  requestId: Hex,
-  datasetId: Hex,
-  columns: readonly (number | null)[] | null,
-  { signal, onProgress }: CallContext,
-): Promise<DryRunView> {
+export function offerAnswers(member: Member): Answers<'requirement.offers' | 'offer.' | 'market.stated'> {
   const { participant } = member;
-  const watch = { signal, onTransfer: progressOf('check', onProgress) };
-  const { requirement } = await requestNamed(participant, requestId);
-  const known = await member.matcher.columnsOf(await tableOfDataset(participant, datasetId, watch));
-  return trialView(tryColumns(requirement, known, columns ?? columnsAsked(requirement, known)), known);
+  return {
+    'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
+    'offer.dryRun': async ({ requestId, datasetId, columns }, caller) => {
+      requireUpgraded(participant);
+      const { requirement } = await requestNamed(participant, requestId as Hex);
+      const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
+      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined);
+      return { ...trialView(trial.slots, trial.columns), words: requirement };
+    },
+    'offer.make': (asked, caller) => makeOffer(member, asked, caller),
+    'offer.continue': async ({ offerId }, caller) => {
+      await saleNamed(participant, offerId);
+      return continueOffer(member, offerId, caller);
+    },
+    'offer.list': (asked, caller) => listOffers(member, asked, caller),
+    'offer.payments': (asked) => listPayments(member, asked),
+    'offer.earnings': (asked) => listEarnings(member, asked),
+    'offer.get': ({ offerId, ...sought }, caller) => offerGet(member, offerId, sought, caller),
+    'offer.trust': () => trustIn(participant),
+    'offer.step': (asked, caller) => takeStep(member, asked, caller),
+    // A window must not take an unreachable chain for an offer without terms, so this answer fails as it does for a command.
+    'market.stated': async ({ offerId }) =>
+      statedView((await findTrade(member, offerId, { everybody: true }, { isCommand: true }))?.seen ?? null),
+  };
 }
 
-/** Offers a dataset for a request. The agenda runs the remaining steps of the sale. */
-export async function saleMake(
+async function makeOffer(
   member: Member,
-  {
-    requestId,
-    datasetId,
-    columns,
-    acceptUnits = false,
-  }: { readonly requestId: Hex; readonly datasetId: Hex; readonly columns: readonly number[] | null; readonly acceptUnits?: boolean },
-  context: CallContext,
+  { requestId, datasetId, columns, acceptUnits = false }: RequestOf<'offer.make'>,
+  caller: Caller,
 ): Promise<OfferView> {
-  const { datasetId: table, state } = await tableOfDataset(member.participant, datasetId, { signal: context.signal });
-  if (state !== 'ready') await member.agenda.attend({ kind: 'dataset', id: table }, watchOf(context));
-  const { offerId } = await draftSale(member.participant, requestId, table, { columns: columns ?? undefined, acceptUnits });
+  const { participant, agenda } = member;
+  requireUpgraded(participant);
+  const { datasetId: table, state } = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
+  // The window has told the user that the offer records the dataset. A script must ask for that with `dataset publish`.
+  if (state !== 'ready' && !caller.isCommand) await agenda.attend({ kind: 'dataset', id: table }, caller);
+  const { offerId } = await draftSale(participant, requestId as Hex, table, { columns: columns ?? undefined, acceptUnits });
   member.changed('offers', 'datasets');
-  await member.agenda.attend({ kind: 'offer', id: offerId }, watchOf(context));
-  return (await saleGet(member, offerId)) as OfferView;
+  const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
+  caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
+  return continueOffer(member, offerId, caller);
 }
 
-/** Takes back an offer that nobody bought. */
-export async function saleTakeBack(member: Member, offerId: string): Promise<{ blockNumber: number }> {
-  await takeBack(member.participant, offerId);
-  return { blockNumber: (await member.participant.blockClock.newest()).number };
+async function continueOffer(member: Member, offerId: string, caller: Caller): Promise<OfferView> {
+  await member.agenda.attend({ kind: 'offer', id: offerId }, caller);
+  return offerGet(member, offerId, { side: 'owner' }, caller);
+}
+
+async function takeStep(member: Member, { offerId, step }: RequestOf<'offer.step'>, caller: Caller): Promise<ResponseOf<'offer.step'>> {
+  const { participant, agenda } = member;
+  if (step === 'post' || step === 'acknowledge' || step === 'notDelivered')
+    throw new AppError('OFFER_WRONG_STATE', {
+      what: 'This step exists only for trades of version 1.',
+      consequence: 'Nothing was changed.',
+      remedy: 'Look up the id in the list, and try again.',
+    });
+  const [kind, side] = step === 'refund' ? (['purchase', 'consumer'] as const) : (['offer', 'owner'] as const);
+  const offer = await endTrade(participant, step, offerId, () => agenda.attend({ kind, id: offerId }, caller));
+  // A command prints the trade even if it has not ended as asked.
+  caller.onProgress({ step, fraction: null, note: { trade: await offerGet(member, offerId, { side }, caller) } });
+  requireDone(step, offer);
+  return { blockNumber: await endingBlock(participant, offer) };
+}
+
+async function offersForRequest(
+  member: Member,
+  { requestId, everybody }: RequestOf<'requirement.offers'>,
+  caller: Caller,
+): Promise<ResponseOf<'requirement.offers'>> {
+  const { trade } = member.participant;
+  const offers: ResponseOf<'requirement.offers'> = [];
+  for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
+    const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);
+    if (found === undefined) continue;
+    const { paid, atFault } = await pastTrades(trade, { owner: found.view.owner as Hex });
+    offers.push({ ...found.view, stated: statedView(found.seen), sales: { paid, atFault } });
+  }
+  return offers;
+}
+
+function statedView(seen: OfferSeen | null): StatedView {
+  if (seen === null) return { columns: null, terms: null, extent: null, notes: null };
+  const { terms, extent, described, notes } = seen;
+  return { columns: columnsView(seen), terms: termsView(terms), extent, described, notes };
+}
+
+export async function trustIn({ network, documents }: Pick<Participant, 'network' | 'documents'>): Promise<TradeTrustView> {
+  const earlier = network.authorities?.members.find(({ account }) => account === network.earlier?.enrolmentAddress);
+  const records = [await documents.list(saleDocument('')), await documents.list(boughtDocument(''))];
+  return {
+    judges: judgesOf(network),
+    earlierJudge: earlier?.name ?? null,
+    contributors: contributorsOf(network.markets.at(-1)?.ceremony),
+    hasTraded: records.some((names) => names.length > 0),
+  };
 }
 
 /** Lists the profile's sales and purchases. */
 export async function saleList(member: Member): Promise<OfferView[]> {
-  const { participant } = member;
-  const ids = new Set([...(await sales(participant)), ...(await boughtOffers(participant))].map(({ offerId }) => offerId));
-  await whileOnline(async () => {
-    for (const { requestId, state } of await requests(participant))
-      if (state === 'published') for (const offerId of await offersOf(member, requestId)) ids.add(String(offerId));
-  }, undefined);
-  return viewsOf(member, ids);
+  return (await listOffers(member, {}, {})).items;
 }
-
-/** Lists the offers for a request. */
-export async function requestOffers(member: Member, requestId: Hex): Promise<OfferView[]> {
-  return viewsOf(member, (await offersOf(member, requestId)).map(String));
-}
-
-/** Returns the view of one of this profile's version 2 trades. Returns undefined for any other trade. */
-export async function saleGet(member: Member, offerId: string): Promise<OfferView | undefined> {
-  return (await viewsOf(member, [offerId]))[0];
-}
-
-/**
- * Continues a purchase. Accepting the offer and confirming the data each need the user's approval, which is passed in `decided`.
- * The purchase stops before a step that the user has not approved.
- */
-export async function boughtGoOn(
-  member: Member,
-  offerId: string,
-  decided: { readonly accept?: boolean; readonly confirm?: boolean },
-  context: CallContext,
-): Promise<OfferView> {
-  await member.agenda.attend({ kind: 'purchase', id: offerId }, watchOf(context), decided);
-  member.changed('received');
-  return (await saleGet(member, offerId)) as OfferView;
-}
-
-async function viewsOf(member: Member, offerIds: Iterable<string>): Promise<OfferView[]> {
-  const own = new Map((await datasets(member.participant)).map((work) => [work.datasetId, work]));
-  const views = await Promise.all([...offerIds].map((offerId) => viewOf(member, offerId, own)));
-  return views.filter((view) => view !== undefined);
-}
-
-async function viewOf(member: Member, offerId: string, own: ReadonlyMap<Hex, DatasetWork>): Promise<OfferView | undefined> {
-  const { participant } = member;
-  const sale = await participant.documents.load(saleDocument(offerId), saleWorkSchema);
-  const bought = sale === undefined ? await boughtNamed(participant, offerId) : undefined;
-  const offer = await whileOnline(() => offerOnChain(member, offerId), null);
-  const subject = sale ?? bought ?? offer;
-  if (subject === null || subject === undefined) return undefined;
-  const side = sale !== undefined || (offer !== null && bought === undefined && isOwn(member, offer.owner)) ? 'owner' : 'consumer';
-  if (sale === undefined && bought === undefined && (offer === null || !(isOwn(member, offer.owner) || isOwn(member, offer.buyer))))
-    return undefined;
-  const { requestId, datasetId } = subject;
-  const known = await whileOnline(() => knownRequest(member, requestId), undefined);
-  const now = await timeNow(member);
-  const dataset = own.get(datasetId);
-  const price = known?.request.price ?? 0n;
-  const turn = offer === null ? null : turnOf(side === 'owner' ? 'owner' : 'buyer', offer, now);
-  return {
-    offerId,
-    side,
-    requestId,
-    datasetId,
-    datasetName: dataset?.name ?? null,
-    workState: (sale ?? bought)?.state ?? null,
-    chainState: offer?.state ?? 'none',
-    waitsFor: waitsFor(side, turn, bought),
-    dueAt: offer === null || turn?.silence == null ? null : secondsView(offer.dueAt),
-    owner: offer?.owner ?? dataset?.owner ?? nobody,
-    consumer: offer?.buyer ?? known?.request.buyer ?? nobody,
-    price: String(price),
-    deposit: String(depositOf({ price })),
-    words: known?.requirement ?? null,
-    answer: offer === null || known === undefined ? null : await whileOnline(() => answerOnChain(member, offerId, known.requirement), null),
-    outcome: outcomeOf(offer, sale, bought),
-    possibleSteps: turn?.actions.includes('take-back') ? ['revoke'] : [],
-    obstacle: obstacleOf(member, { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId }),
-    received: isReceived(member, offerId),
-  };
-}
-
-/**
- * Whether the data has been received. It is enough to check that the data's folder exists,
- * because the folder has a temporary name until the data is complete and checked.
- */
-export function isReceived({ participant }: Member, offerId: string): boolean {
-  return existsSync(participant.receivedFolder(offerId));
-}
-
-function outcomeOf(offer: TradeOffer | null, sale: SaleWork | undefined, bought: BoughtWork | undefined): string | null {
-  const onChain = marketOutcomes.find((outcome) => outcome === offer?.state);
-  if (onChain !== undefined) return onChain;
-  const work = sale ?? bought;
-  return work?.state === 'ended' ? work.outcome : null;
-}
-
-function waitsFor(side: OfferView['side'], turn: Turn | null, bought: BoughtWork | undefined): OfferView['waitsFor'] {
-  if (turn === null) return 'me';
-  if (bought?.state === 'refused' && turn.waitsFor !== 'nobody') return 'pkg';
-  const party = ({ owner: 'owner', buyer: 'consumer', judge: 'pkg', nobody: 'nobody' } as const)[turn.waitsFor];
-  return party === side ? 'me' : party;
-}
-
-// History
 
 /** Returns the events of this profile's trades of version 2. */
 export async function saleTimeline(member: Member, ofDataset?: Hex): Promise<TimelineEntry[]> {

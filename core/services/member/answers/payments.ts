@@ -1,22 +1,66 @@
-/** Lists a profile's paid trades, each with the time of its payment. */
+/** Lists and sums the member's paid trades. The parameter `older` takes the payments from an earlier market. */
 
-import type { OfferView, PaymentView } from '../../../operations/offers.ts';
-import { type Member, secondsView } from '../member.ts';
-import { offerOnChain, saleList } from './offers.ts';
+import { monthOf } from '../../../operations/offer-states.ts';
+import type { PaymentView } from '../../../operations/offers.ts';
+import { pageOf } from '../../../operations/page.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { Member } from '../member.ts';
+import { ownTrades } from '../trade/own-trades.ts';
+import { completeViews, type Listed, olderListed, searched, sortedTrades, sumOf } from './offer-list.ts';
 
-/**
- * If an offer's view was built while the chain was unreachable, its `chainState` is `none`, even if the offer is paid.
- * So `paymentList` asks the chain about each such offer again.
- * If the chain is still unreachable, `paymentList` throws. An account statement therefore never omits a payment.
- */
-const mayBePaid = ({ chainState }: OfferView) => chainState === 'paid' || chainState === 'none';
+interface Payment extends Listed {
+  readonly atSeconds: number;
+  readonly month: string;
+}
 
-/** Lists the payments, newest first. @throws AppError `CHAIN_UNREACHABLE` */
-export async function paymentList(member: Member): Promise<PaymentView[]> {
-  const payments: PaymentView[] = [];
-  for (const offer of (await saleList(member)).filter(mayBePaid)) {
-    const held = await offerOnChain(member, offer.offerId);
-    if (held?.state === 'paid') payments.push({ offer, atSeconds: secondsView(held.dueAt) });
-  }
-  return payments.sort((left, right) => right.atSeconds - left.atSeconds);
+const paidAt = (entry: Listed, atSeconds: number): Payment => ({ ...entry, atSeconds, month: monthOf(atSeconds) });
+const paidAmong = new WeakMap<readonly Listed[], readonly Payment[]>();
+
+/** Lists the payments, newest first. The home's records alone could omit a payment. @throws AppError `CHAIN_UNREACHABLE` */
+async function payments(member: Member, older: readonly PaymentView[]): Promise<readonly Payment[]> {
+  const { ended } = sortedTrades(member, await ownTrades(member.participant));
+  const paid =
+    paidAmong.get(ended) ?? ended.flatMap((entry) => (entry.view.sale?.state === 'paid' ? paidAt(entry, entry.view.sale.atSeconds) : []));
+  paidAmong.set(ended, paid);
+  if (older.length === 0) return paid;
+  return [...paid, ...older.map(({ offer, atSeconds }) => paidAt(olderListed(offer), atSeconds))].sort(
+    (left, right) => right.atSeconds - left.atSeconds,
+  );
+}
+
+export async function listPayments(
+  member: Member,
+  asked: RequestOf<'offer.payments'>,
+  older: readonly PaymentView[] = [],
+): Promise<ResponseOf<'offer.payments'>> {
+  const { side, period = '', limit } = asked;
+  const read = () => payments(member, older);
+  // A statement must not come from an old index.
+  const paid = await (limit === undefined ? member.participant.index.reading(read, { orOld: false }) : read());
+  const all = paid.filter(({ view, month }) => view.side === (side ?? view.side) && month.startsWith(period));
+  const { items, total } = pageOf(all, asked);
+  const offers = await completeViews(member, items);
+  return { items: offers.map((offer, place) => ({ offer, atSeconds: (items[place] as Payment).atSeconds })), total, wei: sumOf(all) };
+}
+
+export async function listEarnings(
+  member: Member,
+  { side, search }: RequestOf<'offer.earnings'>,
+  older: readonly PaymentView[] = [],
+): Promise<ResponseOf<'offer.earnings'>> {
+  const all = (await payments(member, older)).filter(({ view }) => view.side === side);
+  const found = search ? new Set((await searched(member, all, search)).map(({ month }) => month)) : undefined;
+  const months = [...Map.groupBy(all, ({ month }) => month)].map(([period, paid]) => ({
+    period,
+    count: paid.length,
+    price: BigInt(sumOf(paid)),
+    isFound: found?.has(period) ?? true,
+  }));
+  return [...Map.groupBy(months, ({ period }) => period.slice(0, 4))]
+    .flatMap(([period, parts]) => {
+      const count = parts.reduce((sum, month) => sum + month.count, 0);
+      const year = { period, count, price: BigInt(sumOf(parts)), isFound: parts.some(({ isFound }) => isFound) };
+      return parts.length > 1 ? [...parts, year] : parts;
+    })
+    .map(({ price, ...sums }) => ({ ...sums, wei: String(price) }));
 }

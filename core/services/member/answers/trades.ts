@@ -2,9 +2,11 @@
 
 import type { Answers, Member } from '../member.ts';
 import { withVersion1 } from '../version-1/overlay.ts';
-import { offerAnswers } from './offer-answers.ts';
+import { offerAnswers } from './offers.ts';
+import { purchaseAnswers } from './purchases.ts';
+import { receivedAnswers } from './received.ts';
 import { requestAnswers } from './request-answers.ts';
 
-export function tradeAnswers(member: Member): Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'version1.'> {
-  return withVersion1(member, { ...requestAnswers(member), ...offerAnswers(member) });
+export function tradeAnswers(member: Member): Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin' | 'version1.'> {
+  return withVersion1(member, { ...requestAnswers(member), ...offerAnswers(member), ...purchaseAnswers(member), ...receivedAnswers(member) });
 }

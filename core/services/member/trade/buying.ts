@@ -5,7 +5,6 @@ import type { Exported, ExportTarget } from '../../../adapters/export/export-tab
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
 import { AppError } from '../../../base/app-error.ts';
-import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Answer, readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
@@ -116,19 +115,6 @@ export interface OfferSeen extends TradeOffer, Stated {
   readonly described: Hex;
   /** Null if `answer` is null. */
   readonly notes: OfferNotes | null;
-}
-
-/** Lists the offers made for a request. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function offersFor(participant: Participant, requestId: Hex): Promise<OfferSeen[]> {
-  const { trade } = participant;
-  const { requirement } = await requestNamed(participant, requestId);
-  return Promise.all(
-    (await trade.offerIds({ requestId })).map(async (offerId) => {
-      const offer = await trade.offer(offerId);
-      assert(offer !== null, 'a published offer must be on the chain');
-      return offerSeen(participant, offer, requirement);
-    }),
-  );
 }
 
 /** Reads the description of an offer. `requirement` belongs to the offer's request. */

@@ -15,6 +15,7 @@ import { type Extent, isSameExtent } from '../../../dataset/table/extent.ts';
 import { roundingNote } from '../../../dataset/table/rounding.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import { readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
+import { notePathOf } from '../../../operations/purchases.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { askedColumns } from '../../../sharing/trade/as-requested.ts';
@@ -111,10 +112,10 @@ export function columnNotes({ requirement, positions, columns, stated }: Origin)
   };
 }
 
-/** Functions that render a note in the user's language. */
+/** The words of a note in the user's language. */
 export interface NoteWords {
   readonly spoken: (said: Said) => string;
-  readonly conditions: (origin: Origin) => string;
+  readonly conditions: string;
 }
 
 /** A file with bought data. `notes` says how the file differs from the received table. */
@@ -123,15 +124,15 @@ export interface SavedFile {
   readonly notes?: readonly Said[];
 }
 
-/** Writes the note next to a saved file, and returns the path of the note. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
-export async function writeOriginNote(participant: Participant, offerId: string, file: SavedFile, words: NoteWords): Promise<string> {
+/** Writes the note next to a saved file. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+export async function writeOriginNote(participant: Participant, offerId: string, file: SavedFile, words: NoteWords): Promise<void> {
   const origin = await originOf(participant, offerId);
   const terms = origin?.stated.terms ?? null;
   const paragraphs = [
     [say`${basename(file.path)} was bought with Vouchsafe in the network "${participant.network.name}".`],
     [...(origin === null ? [] : tradeLines(origin)), say`Offer: ${offerId}`],
     [
-      ...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions(origin)}`]),
+      ...(origin === null ? [] : [say`Conditions that the data meets: ${words.conditions}`]),
       say`Checked after delivery: the data is exactly what the owner recorded.`,
       ...(origin?.isAsStated === true ? [say`Rows and period are as the offer stated.`] : []),
       ...(origin?.isAsStated === false ? [say`Rows or period differ from what the offer stated.`] : []),
@@ -147,9 +148,7 @@ export async function writeOriginNote(participant: Participant, offerId: string,
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => visibleLine(words.spoken(line))).join('\n'));
   const ending = terms === null ? '' : `${visibleText(words.spoken(await termsOrReason(participant, terms)))}\n`;
-  const path = `${file.path}.about.txt`;
-  await writeFileAtomically(path, utf8(`${text.join('\n\n')}\n${ending}`));
-  return path;
+  await writeFileAtomically(notePathOf(file.path), utf8(`${text.join('\n\n')}\n${ending}`));
 }
 
 function roundingLines(origin: Origin): Said[] {

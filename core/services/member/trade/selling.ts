@@ -9,6 +9,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
+import type { Column } from '../../../dataset/table/table.ts';
 import { answerOf } from '../../../proofs/conditions/answer.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
 import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
@@ -23,7 +24,7 @@ import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import { endOf } from '../../../sharing/trade/tools.ts';
-import { transferOf, type Watch } from '../../../sharing/watch.ts';
+import { type Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { leaveTerms, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
@@ -37,6 +38,8 @@ import { provingKeyOf, tradeTools } from './tools.ts';
 export interface Trial {
   readonly holds: boolean;
   readonly slots: readonly TriedSlot[];
+  /** All columns of the dataset. */
+  readonly columns: readonly Column[];
 }
 
 /**
@@ -49,16 +52,15 @@ export async function tryRequest(
   requestId: Hex,
   datasetId: Hex,
   chosen?: readonly (number | null)[],
-  watch: Watch = {},
 ): Promise<Trial> {
   const { requirement } = await requestNamed(participant, requestId);
   const dataset = await datasetNamed(participant, datasetId);
   const tables = await participant.tables;
   const { columns } = await tables.document(datasetId);
-  const committed = (await tables.commitment(dataset, transferOf(participant, watch))).columns;
-  const known = columns.map((column, position) => ({ ...column, facts: committed[position]?.facts ?? [] }));
+  const facts = await tables.facts(dataset);
+  const known = columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
   const slots = tryColumns(requirement, known, chosen ?? columnsAsked(requirement, columns));
-  return { holds: isMet(slots), slots };
+  return { holds: isMet(slots), slots, columns };
 }
 
 /**
@@ -124,10 +126,11 @@ async function requireFree(participant: Participant, requestId: Hex, datasetId: 
   // Also check the datasets with the same rows, because the market cannot detect that the owner has recorded rows twice.
   const copies = (await sharedRowsFinder(participant))(datasetId);
   // First settle the expired offers, which ends them on the chain. The market treats an expired offer as open until it is settled.
-  for (const { state, datasetId: offered, offerId, pseudonymIndex } of await sales(participant)) {
-    const offer = state === 'offered' && copies.includes(offered) ? await trade.offer(BigInt(offerId)) : null;
-    if (offer !== null) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(pseudonymIndex).account);
-  }
+  for (const copy of copies)
+    for (const offer of (await participant.index.offers({ datasetId: copy, states: ['open', 'sold'] })).items) {
+      const own = participant.pseudonyms.find(({ address }) => address === offer.owner);
+      if (own !== undefined) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(own.index).account);
+    }
   const uses = await Promise.all(copies.map((copy) => trade.usageOf(copy)));
   const use = jointUse(uses);
   const refuse = (what: Sentence, remedy: Sentence) => {
@@ -235,21 +238,24 @@ async function proveAnswer(
   return { statement: await proveStatement(participant.prover, 'requirement', statement, { signal, key }), words };
 }
 
-/** Takes back an offer that nobody bought. */
-export async function takeBack(participant: Participant, offerId: string): Promise<void> {
+/** Takes back an offer that nobody bought. `goOn` advances the offer's workflow. */
+export async function takeBack(
+  participant: Participant,
+  offerId: string,
+  goOn: () => Promise<unknown> = () => advanceSale(participant, offerId),
+): Promise<void> {
   const work = await saleNamed(participant, offerId);
   const { account } = participant.keysOf(work.pseudonymIndex);
   const { request } = await requestNamed(participant, work.requestId);
   // After a crash, the offer may be on the chain although the home has not recorded that. Update the offer's stored state first.
-  // Otherwise the final `advanceSale` below would publish the offer again.
-  if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open')
-    await advanceSale(participant, offerId);
+  // Otherwise the final `goOn` below would publish the offer again.
+  if (work.state === 'granted' && (await participant.trade.offer(BigInt(offerId)))?.state === 'open') await goOn();
   await tradeTools(participant, {}, request.market).outbox.performAgain(`take-back-${offerId}`, account, {
     contract: 'tradeMarket',
     method: 'takeBack',
     arguments: [offerId],
   });
-  await advanceSale(participant, offerId);
+  await goOn();
 }
 
 function unknownHere(id: string): never {

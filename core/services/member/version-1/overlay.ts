@@ -14,7 +14,9 @@ import { offers } from '../../../version-1/offers.ts';
 import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import { requirementSentence } from '../../../version-1/requirement-words.ts';
 import { requirementDocumentName } from '../../../version-1/requirement-workflow.ts';
-import { withNote } from '../answers/offer-answers.ts';
+import { listOffers } from '../answers/offer-list.ts';
+import { listEarnings, listPayments } from '../answers/payments.ts';
+import { listReceived, withNote } from '../answers/received.ts';
 import { unknownRequirement } from '../answers/request-answers.ts';
 import { requestDiscard } from '../answers/requests.ts';
 import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
@@ -33,7 +35,7 @@ import {
   requirementOffers,
 } from './trades.ts';
 
-type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.'>;
+type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin'>;
 type Newer = Omit<TradeAnswers, 'requirement.reclaim'>;
 
 export function withVersion1(member: Member, newer: Newer): TradeAnswers & Answers<'version1.'> {
@@ -48,12 +50,10 @@ function longerLists(member: Member, newer: Newer): Partial<Newer> {
       ...(await newer['requirement.mine'](asked, context)),
       ...(await ownRequirements(member)),
     ],
-    'offer.list': async (asked, context) => [...(await newer['offer.list'](asked, context)), ...(await offerList(member))],
-    'offer.payments': async (asked, context) =>
-      [...(await newer['offer.payments'](asked, context)), ...(await paymentList(member))].sort(
-        (left, right) => right.atSeconds - left.atSeconds,
-      ),
-    'received.list': async (asked, context) => [...(await newer['received.list'](asked, context)), ...(await receivedList(member))],
+    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await offerList(member)),
+    'offer.payments': async (asked) => listPayments(member, asked, await paymentList(member)),
+    'offer.earnings': async (asked) => listEarnings(member, asked, await paymentList(member)),
+    'received.list': async (asked) => listReceived(member, asked, await receivedList(member)),
   };
 }
 

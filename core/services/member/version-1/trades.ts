@@ -22,7 +22,7 @@ import { requirementSeen } from '../../../version-1/requirements-seen.ts';
 import { possibleSteps, trade } from '../../../version-1/trade-steps.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { columnView } from '../answers/column-view.ts';
-import { unknownOffer } from '../answers/offer-answers.ts';
+import { unknownOffer } from '../answers/offer-views.ts';
 import { timeNow } from '../answers/requests.ts';
 import { datasets } from '../datasets/datasets.ts';
 import { isOwn, type Member, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../member.ts';
@@ -110,6 +110,7 @@ export async function receivedList(member: Member): Promise<ReceivedView[]> {
       columns: schema.columns.map(columnView),
       owner: await ownerOf(member, offerId, work),
       state,
+      words: (await offerGet(member, offerId)).words,
     });
   }
   return found.reverse();

@@ -1,0 +1,37 @@
+/** Classifies a trade by its view. The lists of the member's program and the screens use the same rules. */
+
+import { offerOutcomes } from '../sharing/chain-reader.ts';
+import { marketOutcomes } from '../sharing/trade/market.ts';
+import type { OfferView } from './offers.ts';
+
+const ended: ReadonlySet<OfferView['chainState']> = new Set([...offerOutcomes, ...marketOutcomes]);
+const locked: ReadonlySet<OfferView['chainState']> = new Set(['sold', 'accepted', 'granted', 'delivered', 'disputed']);
+
+/** Returns whether the trade has ended. If the chain is unreachable, this function uses `workState`, which is stored on this computer. */
+export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
+  return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
+}
+
+/** Returns true if the user must act before the trade can end, or can collect money that is due. */
+export function isMyTurn(offer: OfferView): boolean {
+  if (isOver(offer)) return false;
+  return offer.waitsFor === 'me' || offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
+}
+
+/** The filters of `offer.list`. */
+export const offerFilters = {
+  running: (offer) => !isOver(offer),
+  /** Running, or paid for while the buyer does not have the data yet. */
+  'under-way': (offer) => !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received),
+  'my-turn': isMyTurn,
+  /** The market holds the buyer's price. */
+  locked: ({ chainState }) => locked.has(chainState),
+  ended: isOver,
+  paid: ({ outcome }) => outcome === 'paid',
+} as const satisfies Record<string, (offer: OfferView) => boolean>;
+
+/** Converts a Unix time to a month such as `2026-03`, using the local time zone. */
+export function monthOf(seconds: number): string {
+  const day = new Date(seconds * 1000);
+  return `${day.getFullYear()}-${String(day.getMonth() + 1).padStart(2, '0')}`;
+}

@@ -1,0 +1,126 @@
+/** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
+
+import { offerFilters, isMyTurn, isOver } from '../../../operations/offer-states.ts';
+import type { OfferView } from '../../../operations/offers.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { type Member, whileOnline } from '../member.ts';
+import type { Caller } from '../progress.ts';
+import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
+import { namesOf } from './history.ts';
+import { briefView, isReceived, listedView } from './offer-views.ts';
+
+/** An entry of a list. */
+export interface Listed {
+  readonly view: OfferView;
+  readonly price: bigint;
+  /** Set if `view` is complete. Otherwise it is brief. */
+  readonly isComplete?: boolean;
+}
+
+interface SortedTrades {
+  readonly running: readonly OwnTrade[];
+  /** Newest first. */
+  readonly ended: readonly Listed[];
+}
+
+/** The view of an ended trade does not depend on the time, so it is built once for each result of `ownTrades`. */
+const sorted = new WeakMap<readonly OwnTrade[], SortedTrades>();
+
+function listed(member: Member, trade: OwnTrade, now: bigint): Listed {
+  const received = trade.side === 'consumer' && isReceived(member, trade.offerId);
+  return { view: briefView(member, trade, now, received), price: trade.offer?.price ?? 0n };
+}
+
+export function sortedTrades(member: Member, trades: readonly OwnTrade[]): SortedTrades {
+  const known = sorted.get(trades);
+  if (known !== undefined) return known;
+  const running: OwnTrade[] = [];
+  const ended: Listed[] = [];
+  for (const trade of trades) {
+    const entry = listed(member, trade, 0n);
+    if (isOver(entry.view)) ended.push(entry);
+    else running.push(trade);
+  }
+  ended.sort((left, right) => (right.view.sale?.atSeconds ?? 0) - (left.view.sale?.atSeconds ?? 0));
+  sorted.set(trades, { running, ended });
+  return { running, ended };
+}
+
+/** Reads the trades. If the chain is unreachable, a window gets the records of the home. */
+export async function tradesFor({ participant }: Member, { isCommand }: Pick<Caller, 'isCommand'>): Promise<readonly OwnTrade[]> {
+  if (isCommand) return ownTrades(participant);
+  return (await whileOnline(() => ownTrades(participant), null)) ?? ownTrades(participant, false);
+}
+
+/** Returns the chain's time, if one of the trades needs it. */
+async function timeFor({ participant }: Member, trades: readonly OwnTrade[]): Promise<bigint> {
+  return trades.some(({ offer }) => offer !== null) ? participant.trade.timeSeconds() : 0n;
+}
+
+export const olderListed = (view: OfferView): Listed => ({ view, price: BigInt(view.price), isComplete: true });
+
+export async function completeViews(member: Member, entries: readonly Listed[]): Promise<OfferView[]> {
+  const views: OfferView[] = [];
+  for (const { view, isComplete } of entries) views.push(isComplete ? view : await listedView(member, view));
+  return views;
+}
+
+export function sumOf(entries: readonly Pick<Listed, 'price'>[]): string {
+  return String(entries.reduce((sum, { price }) => sum + price, 0n));
+}
+
+/** Keeps the entries whose dataset, request, id or other party has all words of `search`. */
+export async function searched<Entry extends Listed>(member: Member, entries: readonly Entry[], search?: string): Promise<readonly Entry[]> {
+  if (!search) return entries;
+  const [views, names] = [await completeViews(member, entries), await namesOf(member)];
+  return entries.filter((_, place) => {
+    const { side, owner, consumer, datasetName, words, offerId } = views[place] as OfferView;
+    const other = (side === 'owner' ? consumer : owner) as Hex;
+    return matches(search, datasetName, other, names.get(other), words?.title, offerId, ...(words?.slots ?? []).map(({ asks }) => asks));
+  });
+}
+
+/** Lists trades in brief: first those that wait for the member, then the running ones by deadline, then the others, newest first. */
+export async function listedTrades(
+  member: Member,
+  { side, state, offerId, datasetId, requestId, person }: RequestOf<'offer.list'>,
+  caller: Pick<Caller, 'isCommand'>,
+  older: readonly OfferView[] = [],
+): Promise<Listed[]> {
+  const { running, ended } = sortedTrades(member, await tradesFor(member, caller));
+  const now = await timeFor(member, running);
+  const passes = ({ view }: Listed) =>
+    (side === undefined || view.side === side) &&
+    (state === undefined || offerFilters[state](view)) &&
+    (offerId === undefined || view.offerId === offerId) &&
+    (datasetId === undefined || view.datasetId === datasetId) &&
+    (requestId === undefined || view.requestId === requestId) &&
+    (person === undefined || view.owner === person || view.consumer === person);
+  const earlier = older.map(olderListed).filter(passes);
+  const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
+  return [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))]
+    .sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right))
+    .concat(ended.filter(passes), earlier.filter(({ view }) => isOver(view)));
+}
+
+export async function listOffers(
+  member: Member,
+  asked: RequestOf<'offer.list'>,
+  caller: Pick<Caller, 'isCommand'>,
+  older: readonly OfferView[] = [],
+): Promise<ResponseOf<'offer.list'>> {
+  if (asked.records !== undefined) return listRecords(member, asked);
+  const all = await searched(member, await listedTrades(member, asked, caller, older), asked.search);
+  const { items, total } = pageOf(all, asked);
+  return { items: await completeViews(member, items), total, wei: sumOf(all) };
+}
+
+async function listRecords(member: Member, asked: RequestOf<'offer.list'>): Promise<ResponseOf<'offer.list'>> {
+  const all = await ownTrades(member.participant, asked.records === 'with-chain');
+  const trades = all.filter(({ side, work }) => work !== undefined && side === (asked.side ?? side));
+  const now = await timeFor(member, trades);
+  const entries = trades.map((trade) => listed(member, trade, now));
+  return { ...pageOf(entries.map(({ view }) => view), asked), wei: sumOf(entries) };
+}

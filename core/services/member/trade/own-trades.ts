@@ -1,0 +1,119 @@
+/**
+ * Joins the member's offers on the chain with its records of sales and purchases.
+ * The result stays in memory. Only offers that a new block names are read again, so finished trades cost no lookup.
+ */
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
+import type { RoleName } from '../../../operations/shapes.ts';
+import type { TradeOffer } from '../../../sharing/trade/market.ts';
+import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
+import type { BoughtWork } from '../../../sharing/trade/purchase-workflow.ts';
+import type { Participant } from '../home/participant.ts';
+import { boughtOffers } from './buying.ts';
+import { sales } from './selling.ts';
+
+export interface PricedOffer extends TradeOffer {
+  readonly price: bigint;
+}
+
+/** One side of a trade. A member who buys its own offer has two of them. */
+export interface OwnTrade {
+  readonly offerId: string;
+  readonly side: RoleName;
+  readonly requestId: Hex;
+  readonly datasetId: Hex;
+  /** Null if the offer is not on the chain, or if the chain was not read. */
+  readonly offer: PricedOffer | null;
+  readonly work: SaleWork | BoughtWork | undefined;
+}
+
+export async function pricedOffer({ trade }: Participant, offerId: bigint): Promise<PricedOffer | null> {
+  const offer = await trade.offer(offerId);
+  const request = offer && (await trade.request(offer.requestId));
+  return offer && request && { ...offer, price: request.price };
+}
+
+/** Returns the member's roles in an offer. */
+export function sidesIn({ pseudonyms }: Participant, { owner, buyer }: TradeOffer): RoleName[] {
+  const has = (party: Hex) => pseudonyms.some(({ address }) => address === party);
+  return [...(has(owner) ? ['owner' as const] : []), ...(has(buyer) ? ['consumer' as const] : [])];
+}
+
+class TradeBook {
+  readonly #participant: Participant;
+  readonly #inTurn = takeTurns();
+  /** The offers of the first `#pseudonyms` pseudonyms. A change replaces the map. */
+  #offers: ReadonlyMap<string, PricedOffer> = new Map();
+  #pseudonyms = 0;
+  readonly #changed = new Set<bigint>();
+  #joined: { readonly from: readonly unknown[]; readonly trades: readonly OwnTrade[] } | undefined;
+
+  constructor(participant: Participant) {
+    this.#participant = participant;
+    participant.index.onChange(({ everything, accounts, offers }) => {
+      if (everything) this.#pseudonyms = 0;
+      if (participant.pseudonyms.some(({ address }) => accounts.has(address))) for (const offerId of offers) this.#changed.add(offerId);
+    });
+  }
+
+  async trades(readsChain: boolean): Promise<readonly OwnTrade[]> {
+    // This read makes the index catch up, which reports the changed offers.
+    if (readsChain) await this.#participant.trade.blockSeconds();
+    const offers = readsChain ? await this.#inTurn(() => this.#readOffers()) : undefined;
+    const [sold, bought] = [await sales(this.#participant), await boughtOffers(this.#participant)];
+    const from = ([offers] as unknown[]).concat(sold, bought);
+    if (this.#joined?.from.length !== from.length || this.#joined.from.some((part, place) => part !== from[place]))
+      this.#joined = { from, trades: [...this.#join('owner', sold, offers), ...this.#join('consumer', bought, offers)] };
+    return this.#joined.trades;
+  }
+
+  async #readOffers(): Promise<ReadonlyMap<string, PricedOffer>> {
+    const { pseudonyms, index } = this.#participant;
+    const isWhole = this.#pseudonyms === pseudonyms.length;
+    const changed = [...this.#changed];
+    if (isWhole && changed.length === 0) return this.#offers;
+    // Reset first, because a block can arrive during the reads below.
+    this.#changed.clear();
+    this.#pseudonyms = pseudonyms.length;
+    try {
+      const offers = new Map(isWhole ? this.#offers : []);
+      if (isWhole)
+        for (const offerId of changed) {
+          const offer = await pricedOffer(this.#participant, offerId);
+          if (offer !== null && sidesIn(this.#participant, offer).length > 0) offers.set(String(offerId), offer);
+        }
+      else
+        for (const { words: _, ...offer } of (await index.offers({ parties: pseudonyms.map(({ address }) => address) })).items)
+          offers.set(String(offer.offerId), offer);
+      this.#offers = offers;
+      return offers;
+    } catch (error) {
+      this.#pseudonyms = 0;
+      throw error;
+    }
+  }
+
+  #join(side: RoleName, works: readonly (SaleWork | BoughtWork)[], offers: ReadonlyMap<string, PricedOffer> = new Map()): OwnTrade[] {
+    const trades = new Map<string, OwnTrade>();
+    for (const work of works) {
+      const { offerId, requestId, datasetId } = work;
+      trades.set(offerId, { offerId, side, requestId, datasetId, offer: offers.get(offerId) ?? null, work });
+    }
+    for (const [offerId, offer] of offers)
+      if (!trades.has(offerId) && sidesIn(this.#participant, offer).includes(side))
+        trades.set(offerId, { offerId, side, requestId: offer.requestId, datasetId: offer.datasetId, offer, work: undefined });
+    return [...trades.values()];
+  }
+}
+
+const books = new WeakMap<Participant, TradeBook>();
+
+/**
+ * Lists the member's trades: first those with a record in the home, in the order of their ids.
+ * Returns the same array until a trade changes. @throws AppError `CHAIN_UNREACHABLE` if `readsChain` is set
+ */
+export function ownTrades(participant: Participant, readsChain = true): Promise<readonly OwnTrade[]> {
+  const book = books.get(participant) ?? new TradeBook(participant);
+  books.set(participant, book);
+  return book.trades(readsChain && participant.network.markets.length > 0);
+}
