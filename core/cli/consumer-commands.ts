@@ -45,7 +45,7 @@ function requirementCommand(): Command {
   );
   homeCommand(requirement, 'offers', 'list the offers made for a request')
     .argument('<requirement>', 'id of the request')
-    .action(async (requestId, options) => (await requirementActions()).listOffers(requestId, options));
+    .action(async (requestId, options) => (await import('./request-offers-action.ts')).listOffers(requestId, options));
   homeCommand(requirement, 'fund', 'has no effect: the price is locked when you buy')
     .argument('<requirement>', 'id of the request')
     .argument('<coins>', 'amount, such as 5')

@@ -59,14 +59,6 @@ export async function listOpen(options: HomeOptions): Promise<void> {
   await trading(options, async (participant) => (await version2()).listOpen(participant, options.home));
 }
 
-/** Lists the offers for a request. */
-export async function listOffers(requestId: string, options: HomeOptions): Promise<void> {
-  await withParticipant(options, async (participant, call) => {
-    if (await version1.listOffersFor(call, requestId, options.home)) return;
-    await (await import('./buying-actions.ts')).listOffers(participant, requestId, options.home);
-  });
-}
-
 /** Reports that a request needs no funding. The command exists so that older scripts keep working. */
 export async function fund(options: HomeOptions): Promise<void> {
   await trading(options, async () => notNeeded('requirement fund is not needed: the price is locked when you buy.'));

@@ -2,11 +2,8 @@
 
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
-import { COLUMNS_MAX } from '../dataset/table/constants.ts';
-import { SLOTS_MAX } from '../proofs/conditions/words.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
-import { tradeSteps } from '../version-1/market.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
@@ -15,6 +12,7 @@ import { termsOfUseView } from './catalogue.ts';
 import { extentShape } from '../dataset/table/extent.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import { address, errorView, final, id32, line, nothing, offerIdText, offerRef, requirementRef, roleName, said, seconds, wei } from './shapes.ts';
+import { tradeSteps } from './trade-steps.ts';
 
 export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
 export const partyName = z.enum(['me', 'owner', 'consumer', 'proxies', 'pkg', 'nobody']);
@@ -85,7 +83,9 @@ export type StatedView = z.infer<typeof statedView>;
 const tradeTrustView = z.strictObject({
   /** `needed` of these companies check the data if the buyer has not confirmed it after `days` days. */
   judges: z.strictObject({ names: z.array(z.string()), needed: z.int(), days: z.int() }),
-  /** The company that judges sales on markets from before the PKG was split. Null if there is none. */
+  /** Whether the PKG was split. Only then do markets have different judges. */
+  isSplit: z.boolean(),
+  /** The company that judges sales on markets from before the split. Null if there is none. */
   earlierJudge: z.string().nullable(),
   contributors: z.array(contributorView),
   /** Whether the home has an offer or a purchase. */
@@ -96,10 +96,8 @@ export type TradeTrustView = z.infer<typeof tradeTrustView>;
 /** A month such as `2026-03` or a year, in this machine's time zone. */
 export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 
-const place = z
-  .int()
-  .min(0)
-  .max(COLUMNS_MAX - 1);
+/** The position of a column. A position that the dataset does not have fails the check. */
+const place = z.int().min(0);
 
 export const offerOperations = {
   /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
@@ -112,14 +110,14 @@ export const offerOperations = {
    * If `columns` is null, the program matches the columns by their titles.
    */
   'offer.dryRun': query(
-    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).max(SLOTS_MAX).nullable() }),
+    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).nullable() }),
     dryRunView.extend({ words: requirementWordsView }),
   ),
   'offer.make': task(
     z.strictObject({
       requestId: id32,
       datasetId: id32,
-      columns: z.array(place).max(SLOTS_MAX).nullable(),
+      columns: z.array(place).nullable(),
       acceptUnits: z.boolean().exactOptional(),
     }),
     offerView,

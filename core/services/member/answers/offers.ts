@@ -98,6 +98,8 @@ async function offersForRequest(
   caller: Caller,
 ): Promise<ResponseOf<'requirement.offers'>> {
   const { trade } = member.participant;
+  // A command fails for a request that is unknown, or whose text contradicts its recorded conditions.
+  if (caller.isCommand) await requestNamed(member.participant, requestId as Hex);
   const offers: ResponseOf<'requirement.offers'> = [];
   for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
     const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);
@@ -119,6 +121,7 @@ export async function trustIn({ network, documents }: Pick<Participant, 'network
   const records = [await documents.list(saleDocument('')), await documents.list(boughtDocument(''))];
   return {
     judges: judgesOf(network),
+    isSplit: network.earlier !== undefined,
     earlierJudge: earlier?.name ?? null,
     contributors: contributorsOf(network.markets.at(-1)?.ceremony),
     hasTraded: records.some((names) => names.length > 0),

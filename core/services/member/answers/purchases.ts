@@ -18,7 +18,11 @@ export function purchaseAnswers(member: Member): Answers<'purchase.'> {
   };
   return {
     'purchase.read': async ({ offers }) => {
-      for (const { offerId, described } of offers) await ifWritable(() => noteOfferRead(participant, offerId, described as Hex));
+      for (const { offerId, described } of offers) {
+        // A waiting decision to buy applies to the description that the user had seen then.
+        if (member.agenda.view({ kind: 'purchase', id: offerId })?.entry.decided.accept) continue;
+        await ifWritable(() => noteOfferRead(participant, offerId, described as Hex));
+      }
       return {};
     },
     'purchase.fetch': ({ offerId }, caller) => goOn(offerId, {}, caller),

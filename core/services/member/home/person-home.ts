@@ -46,6 +46,7 @@ export function pinNetworkFiles(documents: Documents, texts: readonly string[]):
 export async function readHome(
   store: HomeStore,
 ): Promise<{ readonly documents: Documents; readonly identity: Identity; readonly network: Network; readonly text: string }> {
+  store.keepInMemory();
   const documents = homeDocuments(store);
   // The identity document is written last when a user joins a network.
   // If that document is missing, either the attempt to join was interrupted, or the home belongs to a service.
@@ -67,15 +68,25 @@ export async function readHome(
   return { documents, identity, network, text };
 }
 
-/** Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped. */
+/** The records of each list of names, by schema. */
+const loaded = new WeakMap<readonly string[], WeakMap<object, unknown[]>>();
+
+/**
+ * Loads all records whose names begin with `prefix`. Unreadable records are reported and skipped.
+ * If all are readable, the result is the same array until one of them changes. Do not change it.
+ */
 export async function recordsIn<Record>(
   documents: Documents,
   prefix: string,
   schema: z.ZodType<Record>,
   onUnreadable: (error: AppError) => void,
 ): Promise<Record[]> {
+  const names = await documents.list(prefix);
+  const bySchema = loaded.get(names) ?? new WeakMap();
+  loaded.set(names, bySchema);
+  if (bySchema.has(schema)) return bySchema.get(schema) as Record[];
   const found: Record[] = [];
-  for (const name of await documents.list(prefix)) {
+  for (const name of names) {
     try {
       const record = await documents.load(name, schema);
       if (record !== undefined) found.push(record);
@@ -84,5 +95,6 @@ export async function recordsIn<Record>(
       onUnreadable(error);
     }
   }
+  if (found.length === names.length) bySchema.set(schema, found);
   return found;
 }
