@@ -247,6 +247,7 @@ export const contract = {
     'offer.continue',
     'offer.list',
     'offer.payments',
+    'offer.earnings',
     'offer.get',
     'offer.step',
     'purchase.fetch',

@@ -12,15 +12,19 @@ export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> 
   return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
 }
 
+/** The chain lists an expired offer as open until somebody settles it. A buyer has no money in such an offer. */
+const hasLapsed = ({ sale }: OfferView) => sale?.state === 'open' && sale.hasTimedOut;
+
 /** Returns true if the user must act before the trade can end, or can collect money that is due. */
 export function isMyTurn(offer: OfferView): boolean {
-  if (isOver(offer)) return false;
+  if (isOver(offer) || (offer.side === 'consumer' && hasLapsed(offer))) return false;
   return offer.waitsFor === 'me' || offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
 }
 
 /** The filters of `offer.list`. */
 export const offerFilters = {
   running: (offer) => !isOver(offer),
+  standing: (offer) => !isOver(offer) && !hasLapsed(offer),
   /** Running, or paid for while the buyer does not have the data yet. */
   'under-way': (offer) => !isOver(offer) || (offer.side === 'consumer' && offer.chainState === 'paid' && !offer.received),
   'my-turn': isMyTurn,

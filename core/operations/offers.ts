@@ -127,7 +127,7 @@ export const offerOperations = {
   'offer.list': query(
     searchRequest.extend({
       side: roleName.optional(),
-      state: z.enum(['running', 'under-way', 'my-turn', 'locked', 'ended', 'paid']).optional(),
+      state: z.enum(['running', 'standing', 'under-way', 'my-turn', 'locked', 'ended', 'paid']).optional(),
       offerId: offerIdText.optional(),
       datasetId: id32.optional(),
       requestId: id32.optional(),

@@ -182,8 +182,8 @@ export class CallRouting {
     context: CallContext,
   ): Promise<string> {
     if (!name.startsWith('received.')) return fallback;
-    const list = contract['received.list'].response.safeParse(await this.#ports.ask(service, 'received.list', {}, context));
-    const fileName = plainFileName(list.data?.find(({ offerId }) => offerId === request.offerId)?.fileName ?? '') || fallback;
+    const list = contract['received.list'].response.safeParse(await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context));
+    const fileName = plainFileName(list.data?.items[0]?.fileName ?? '') || fallback;
     if (name === 'received.save') return savedName(fileName);
     const ending = String(request.format).replace(/-.*/, '');
     return `${fileName.replace(/\.\w{1,8}$/, '')}.${ending}`;

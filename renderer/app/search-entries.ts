@@ -65,7 +65,7 @@ export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();
   const { datasets, open, mine } = useUnderWay().world;
-  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data ?? [];
+  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data?.items ?? [];
   const people = useCall('person.list', {}, { enabled: trader !== null }).data ?? [];
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();

@@ -6,18 +6,21 @@ import { useLanguage, useTexts } from '../app/texts.ts';
 import { Button, type ButtonKind } from './button.tsx';
 import { Menu, toast, toastError } from './overlays.tsx';
 
+type Statement = Omit<StatementView, 'language'>;
+
 export function SaveStatement({
   statement,
   kind = 'secondary',
 }: {
-  readonly statement: Omit<StatementView, 'language'>;
+  /** A function loads a long statement only when the user saves it. */
+  readonly statement: Statement | (() => Promise<Statement>);
   readonly kind?: ButtonKind;
 }) {
   const t = useTexts('ui');
   const language = useLanguage();
   const saving = useAction('file.saveStatement');
   const save = (format: 'csv' | 'html') =>
-    saving.run({ format, statement: { ...statement, language } }).then(({ path }) => {
+    Promise.resolve(typeof statement === 'function' ? statement() : statement).then((loaded) => saving.run({ format, statement: { ...loaded, language } })).then(({ path }) => {
       if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
     }, toastError);
   return (

@@ -320,6 +320,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'offer.continue': { offerId },
   'offer.list': {},
   'offer.payments': {},
+  'offer.earnings': { side: 'owner' },
   'offer.get': { offerId },
   'offer.step': { offerId, step: 'revoke' },
   'purchase.fetch': { offerId },

@@ -13,7 +13,7 @@ export const balancePolling = { everyMs: 15_000 };
 export function Coins() {
   const t = useTexts('activity');
   const { data: identity } = useCall('identity.get', {}, balancePolling);
-  const { data: offers } = useCall('offer.list', {});
+  const offers = useCall('offer.list', {}).data?.items;
   const balance = (identity && balanceOf(identity.pseudonyms)) ?? undefined;
   // An unknown balance means that the network is offline. The states of offers are then unknown too.
   const bought = balance === undefined || offers === undefined ? undefined : spending(offers);
@@ -34,7 +34,7 @@ export function useEventWords(): (event: ActivityView) => readonly [subject: str
   const language = useLanguage();
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
-  const offers = useCall('offer.list', {}).data ?? [];
+  const offers = useCall('offer.list', {}).data?.items ?? [];
   const requests = useCall('requirement.mine', {}).data ?? [];
   const datasets = useCall('dataset.list', {}).data ?? [];
   return (event) => {

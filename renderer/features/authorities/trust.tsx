@@ -24,7 +24,7 @@ export function Judges({ trust: { authorities, needed, days } }: { readonly trus
 export function BeforeTrade() {
   const t = useTexts('authorities');
   const trust = useCall('network.status', {}).data?.trust;
-  const hasTraded = useCall('offer.list', {}).data?.some(({ chainState }) => chainState === 'paid') ?? false;
+  const hasTraded = (useCall('offer.list', { state: 'paid', limit: 0 }).data?.total ?? 0) > 0;
   if (trust === undefined) return null;
   const isShared = trust.authorities.length > 1 || trust.contributors.length > 0;
   return (

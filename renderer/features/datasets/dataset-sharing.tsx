@@ -3,20 +3,18 @@ import { Handshake } from 'lucide-react';
 import { useLocation } from 'wouter';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge } from '../../ui/index.ts';
+import { Amount, DataTable, EmptyState, LinkButton, PersonName, Query, StateBadge, usePage } from '../../ui/index.ts';
 import styles from './dataset-data.module.css';
 
 export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
-  const offers = useCall('offer.list', {});
+  const { result, pager } = usePage('offer.list', { side: 'owner', datasetId: dataset.datasetId });
   return (
-    <Query result={offers}>
-      {(all) => {
-        const own = all.filter(({ datasetId, side }) => side === 'owner' && datasetId === dataset.datasetId);
-        if (own.length === 0) {
+    <Query result={result}>
+      {({ items }) => {
+        if (items.length === 0) {
           return (
             <EmptyState
               icon={<Handshake />}
@@ -44,7 +42,8 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
                 { id: 'state', header: t('state'), width: '2fr', cell: (offer) => <StateBadge state={offer.chainState} /> },
                 { id: 'price', header: t('sharing.price'), width: '5rem', align: 'end', cell: (offer) => <Amount wei={offer.price} /> },
               ]}
-              rows={own}
+              rows={items}
+ pager={pager}
               rowKey={({ offerId }) => offerId}
               onOpen={({ offerId }) => navigate(`/grants/${offerId}`)}
             />

@@ -16,10 +16,8 @@ import {
   Query,
   SplitView,
   TitleCell,
-  usePersonName,
 } from '../../ui/index.ts';
-import { paidIn, periodsOf, totalOf } from './money.ts';
-import { PeriodDetail, usePeriodName } from './period-detail.tsx';
+import { PeriodDetail, type PeriodSums, usePeriodName } from './period-detail.tsx';
 
 /** Routes: `/earnings` (the newest month), `/earnings/:period` (a month or year), `/earnings/all` (only the list). */
 export default function Earnings() {
@@ -28,44 +26,38 @@ export default function Earnings() {
   const [, chosen] = useRoute('/earnings/:period');
   const [search, setSearch] = useState('');
   const periodName = usePeriodName();
-  const nameOf = usePersonName();
-  const payments = useCall('offer.payments', {});
-  const sales = (payments.data ?? []).filter(({ offer }) => offer.side === 'owner');
-  const periods = periodsOf(sales);
-  const selected = periods.find((period) => chosen === null || period === chosen.period) ?? null;
+  const earnings = useCall('offer.earnings', { side: 'owner', search }, { keepPrevious: true });
+  const periods = earnings.data ?? [];
+  const selected = periods.find(({ period }) => chosen === null || period === chosen.period) ?? null;
   const close = () => navigate('/earnings/all');
-  const found = periods.filter((period) =>
-    paidIn(period, sales).some(({ offer }) =>
-      matches(search, periodName(period), offer.datasetName, offer.words?.title, nameOf(offer.consumer, 'consumer')),
-    ),
-  );
-  const columns: readonly DataColumn<string>[] = [
+  const found = periods.filter(({ period, isFound }) => isFound || matches(search, periodName(period)));
+  const columns: readonly DataColumn<PeriodSums>[] = [
     {
       id: 'period',
       header: t('period'),
-      cell: (period) => <TitleCell title={periodName(period)}>{t('sales', { count: paidIn(period, sales).length })}</TitleCell>,
+      cell: ({ period, count }) => <TitleCell title={periodName(period)}>{t('sales', { count })}</TitleCell>,
     },
-    { id: 'earned', header: t('earned'), width: '7rem', align: 'end', cell: (period) => <Amount wei={totalOf(paidIn(period, sales))} /> },
+    { id: 'earned', header: t('earned'), width: '7rem', align: 'end', cell: ({ wei }) => <Amount wei={wei} /> },
   ];
   return (
     <SplitView
       detailLabel={t('detail')}
       onClose={close}
-      detail={selected === null ? null : <PeriodDetail period={selected} sales={paidIn(selected, sales)} onClose={close} />}
+      detail={selected === null ? null : <PeriodDetail key={selected.period} sums={selected} onClose={close} />}
       list={
         <ListPane
           header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: search, onChange: setSearch }} />}
         >
-          <Query result={payments}>
+          <Query result={earnings}>
             {() => (
               <DataTable
                 label={t('title')}
                 columns={columns}
                 rows={found}
-                rowKey={String}
-                selected={selected}
-                onOpen={(period) => navigate(`/earnings/${period}`)}
-                empty={<Empty hasSales={sales.length > 0} />}
+                rowKey={({ period }) => period}
+                selected={selected?.period ?? null}
+                onOpen={({ period }) => navigate(`/earnings/${period}`)}
+                empty={<Empty hasSales={periods.length > 0} />}
               />
             )}
           </Query>

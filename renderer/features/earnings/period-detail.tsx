@@ -1,6 +1,8 @@
 /** Lists the sales of one month or year. The user can save the list as an account statement. */
 import { useLocation } from 'wouter';
 import type { PaymentView } from '../../../core/operations/offers.ts';
+import type { ResponseOf } from '../../../electron/ipc-contract.ts';
+import { call } from '../../api/client.ts';
 import { useProfile } from '../../app/state.tsx';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
@@ -14,9 +16,12 @@ import {
   Time,
   TitleCell,
   usePersonName,
+  usePage,
+  Query,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
-import { totalOf } from './money.ts';
+
+export type PeriodSums = ResponseOf<'offer.earnings'>[number];
 
 /** Returns a function that formats `2026-03` as "March 2026" and `2026` as "Year 2026". */
 export function usePeriodName(): (period: string) => string {
@@ -25,15 +30,7 @@ export function usePeriodName(): (period: string) => string {
   return (period) => (period.includes('-') ? months.format(new Date(period)) : t('year', { year: period }));
 }
 
-export function PeriodDetail({
-  period,
-  sales,
-  onClose,
-}: {
-  readonly period: string;
-  readonly sales: readonly PaymentView[];
-  readonly onClose: () => void;
-}) {
+export function PeriodDetail({ sums: { period, count, wei }, onClose }: { readonly sums: PeriodSums; readonly onClose: () => void }) {
   const t = useTexts('earnings');
   const language = useLanguage();
   const profile = useProfile();
@@ -41,14 +38,15 @@ export function PeriodDetail({
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const name = usePeriodName()(period);
-  const statement = {
+  const { result, pager } = usePage('offer.payments', { side: 'owner', period });
+  const statementOf = (all: ResponseOf<'offer.payments'>) => ({
     title: t('statement', { period: name }),
     notes: [
       t('statement.of', { name: profile?.name, network: profile?.networkName }),
       t('statement.made', { time: formatTime(Date.now(), language, true) }),
     ],
     columns: [t('day'), t('dataset'), t('request'), t('buyer'), t('offer'), t('price-in-coins')],
-    rows: sales.toReversed().map(({ offer, atSeconds }) => [
+    rows: all.items.toReversed().map(({ offer, atSeconds }) => [
       { seconds: atSeconds },
       offer.datasetName ?? '',
       titleOf(offer.words),
@@ -57,8 +55,9 @@ export function PeriodDetail({
       `#${offer.offerId.slice(0, 12)}`,
       { wei: offer.price },
     ]),
-    total: [t('total'), '', '', '', '', { wei: totalOf(sales) }],
-  };
+    total: [t('total'), '', '', '', '', { wei: all.wei }],
+  });
+  const statement = async () => statementOf(await call('offer.payments', { side: 'owner', period }));
   const columns: readonly DataColumn<PaymentView>[] = [
     {
       id: 'sale',
@@ -74,18 +73,20 @@ export function PeriodDetail({
   return (
     <DetailPane
       title={name}
-      lead={t('summary', { count: sales.length, amount: formatCoins(totalOf(sales), language) })}
+      lead={t('summary', { count, amount: formatCoins(wei, language) })}
       actions={<SaveStatement kind="primary" statement={statement} />}
       onClose={onClose}
       fills
     >
+<Query result={result}>{({ items }) => (
       <DataTable
         label={name}
         columns={columns}
-        rows={sales}
+        rows={items}
+ pager={pager}
         rowKey={({ offer }) => offer.offerId}
         onOpen={({ offer }) => navigate(`/grants/${offer.offerId}`)}
-      />
+      />)}</Query>
     </DetailPane>
   );
 }

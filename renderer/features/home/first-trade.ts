@@ -5,7 +5,8 @@
 
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
-import { isOver, stagesOf } from '../my-offers/offer-turn.ts';
+import { isOver } from '../../../core/operations/offer-states.ts';
+import { stagesOf } from '../my-offers/offer-turn.ts';
 import { matchingRequests } from '../open-requests/matching.ts';
 import type { UnderWay } from './waiting.ts';
 
@@ -39,11 +40,10 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
   const isSample = playing('owner') !== playing('consumer');
   const buysFirst = !profile.roles.includes('owner') || (world.mine.length > 0 && world.datasets.length === 0);
-  const isPaid = world.offers.some(({ chainState, outcome }) => chainState === 'paid' || outcome === 'paid');
   const states = stepStates(world);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
-    return { id, isDone: isPaid || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
+    return { id, isDone: world.isPaid || isDone, to, by: playing(id === 'ask' || id === 'buy' ? 'consumer' : 'owner') };
   });
   return { isSample, steps, next: steps.find(({ isDone }) => !isDone) };
 }

@@ -9,6 +9,9 @@ import { useTrader } from '../../app/trader.ts';
 import { useNowSeconds } from '../my-requests/now.ts';
 import type { UnderWay } from './waiting.ts';
 
+/** Home lists this many trades, the most urgent first, and counts the others. */
+const TRADES_MAX = 20;
+
 /** Returns the data that has loaded so far. In operator mode, this hook loads nothing. */
 export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
   const app = useApp();
@@ -16,18 +19,21 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const nowSeconds = useNowSeconds();
   const trades = { enabled: trader !== null };
   const sells = { enabled: trader?.roles.includes('owner') ?? false };
-  const offers = useCall('offer.list', {}, trades);
+  const offers = useCall('offer.list', { state: 'under-way', limit: TRADES_MAX }, trades);
+  const paid = useCall('offer.list', { state: 'paid', limit: 0 }, trades);
   const datasets = useCall('dataset.list', {}, sells);
   const watched = useCall('watch.get', {}, sells);
   const open = useCall('requirement.open', {}, sells);
   const mine = useCall('requirement.mine', {}, { enabled: trader?.roles.includes('consumer') ?? false });
   const outbox = useCall('outbox.list', {}, trades);
   const identity = useCall('identity.get', {}, trades);
-  const lists = [offers, datasets, open, mine];
+  const lists = [offers, paid, datasets, open, mine];
   return {
     world: {
       app,
-      offers: offers.data ?? [],
+      offers: offers.data?.items ?? [],
+      moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
+      isPaid: (paid.data?.total ?? 0) > 0,
       datasets: datasets.data ?? [],
       watched: watched.data?.files ?? [],
       open: open.data ?? [],

@@ -7,7 +7,8 @@ import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
 import { goesOnByItself } from '../datasets/dataset-progress.ts';
-import { isMyTurn, isOver, turnKey } from '../my-offers/offer-turn.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
+import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';
 
@@ -26,7 +27,11 @@ export interface WaitingItem {
 /** The data from which the lists are built. While loading, arrays are empty and `identity` is null. */
 export interface UnderWay {
   readonly app: AppView;
+  /** The most urgent trades that are under way, and the number of the others. */
   readonly offers: readonly OfferView[];
+  readonly moreOffers: number;
+  /** Whether any trade has been paid. */
+  readonly isPaid: boolean;
   readonly datasets: readonly DatasetView[];
   readonly watched: WatchedFolderView['files'];
   readonly open: ResponseOf<'requirement.open'>;
@@ -66,6 +71,11 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
         dueAt: isOver(offer) ? null : offer.dueAt,
       });
     }
+  }
+  if (world.moreOffers > 0) {
+    const kind = world.offers.at(-1)?.side === 'owner' ? 'offer' : 'purchase';
+    const to = kind === 'offer' ? '/grants' : '/requirements';
+    forOthers.push({ id: 'more-trades', kind, text: home('more-trades', { count: world.moreOffers }), subject: null, to, dueAt: null });
   }
   const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
   if (count > 0)

@@ -29,7 +29,8 @@ import {
 } from '../../ui/index.ts';
 import { RequirementWords } from '../open-requests/request-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
-import { canContinue, isDangerous, isMyTurn, isOver, stagesOf, stepKey, turnKey } from './offer-turn.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
+import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
 export function GrantDetail({ offerId }: { readonly offerId: string }) {
   const t = useTexts('grants');

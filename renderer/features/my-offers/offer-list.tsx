@@ -3,7 +3,6 @@ import { KeyRound, SearchX } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
   Amount,
@@ -15,7 +14,8 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
+  type PagerProps,
+  usePage,
   Query,
   SplitView,
   StateBadge,
@@ -24,17 +24,16 @@ import {
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { GrantDetail } from './offer-detail.tsx';
-import { isMyTurn, isOver, listedOffers, type OfferFilter } from './offer-turn.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 
-const filters = ['all', 'my-turn', 'running', 'ended'] as const satisfies readonly OfferFilter[];
+const filters = ['all', 'my-turn', 'running', 'ended'] as const;
 
 export function GrantList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('grants');
   const [, navigate] = useLocation();
-  const offers = useCall('offer.list', {});
   const [search, setSearch] = useState('');
-  const [filter, setFilter] = useState<OfferFilter>('all');
-  const nameOf = usePersonName();
+  const [filter, setFilter] = useState<(typeof filters)[number]>('all');
+  const { result, pager } = usePage('offer.list', { side: 'owner', search, state: filter === 'all' ? undefined : filter });
   return (
     <SplitView
       detailLabel={t('detail')}
@@ -55,23 +54,14 @@ export function GrantList({ selected }: { readonly selected: string | null }) {
             />
           }
         >
-          <Query result={offers}>
-            {(all) => (
+          <Query result={result}>
+            {({ items }) => (
               <OfferTable
-                offers={listedOffers(all, filter).filter((offer) =>
-                  matches(
-                    search,
-                    offer.datasetName ?? '',
-                    offer.consumer,
-                    nameOf(offer.consumer, 'consumer'),
-                    offer.words?.title,
-                    offer.offerId,
-                    ...(offer.words?.slots ?? []).map(({ asks }) => asks),
-                  ),
-                )}
+                offers={items}
+ pager={pager}
                 selected={selected}
                 empty={
-                  all.some(({ side }) => side === 'owner') ? (
+                  search !== '' || filter !== 'all' ? (
                     <EmptyState icon={<SearchX />} title={t('none-found.title')} text={t('none-found.text')} />
                   ) : (
                     <EmptyState
@@ -97,10 +87,12 @@ export function GrantList({ selected }: { readonly selected: string | null }) {
 
 function OfferTable({
   offers,
+  pager,
   selected,
   empty,
 }: {
   readonly offers: readonly OfferView[];
+  readonly pager: PagerProps;
   readonly selected: string | null;
   readonly empty: ReactNode;
 }) {
@@ -136,6 +128,7 @@ function OfferTable({
       label={t('title')}
       columns={columns}
       rows={offers}
+      pager={pager}
       rowKey={({ offerId }) => offerId}
       selected={selected}
       onOpen={({ offerId }) => navigate(`/grants/${offerId}`)}

@@ -1,8 +1,7 @@
 /** Computes an offer's status for its owner: whose turn it is, the stage of the sale, and the texts for available actions. */
 
 import type { OfferView } from '../../../core/operations/offers.ts';
-import { offerOutcomes } from '../../../core/sharing/chain-reader.ts';
-import { marketOutcomes } from '../../../core/sharing/trade/market.ts';
+import { isOver } from '../../../core/operations/offer-states.ts';
 
 /** The stages of a successful sale, in order. */
 export const tradeStages = ['offered', 'sold', 'paid'] as const;
@@ -33,12 +32,6 @@ const reachedBy: Record<ChainState, number> = {
   expired: 0,
   revoked: 0,
 };
-const ended: ReadonlySet<ChainState> = new Set([...offerOutcomes, ...marketOutcomes]);
-
-/** Returns whether the trade has ended. If the chain is unreachable, this function uses `workState`, which is stored on this computer. */
-export function isOver({ chainState, workState }: Pick<OfferView, 'chainState'> & Partial<OfferView>): boolean {
-  return ended.has(chainState) || (chainState === 'none' && workState === 'ended');
-}
 
 /** Returns the state of each stage. If the trade ended early, the first unfinished stage is `failed`. */
 export function stagesOf(offer: Pick<OfferView, 'chainState'>): readonly StageView[] {
@@ -79,31 +72,4 @@ export function stepKey(step: OfferView['possibleSteps'][number], { chainState }
 /** Returns whether a step is destructive. A destructive step has a red confirm button. */
 export function isDangerous(step: OfferView['possibleSteps'][number]): boolean {
   return step === 'revoke';
-}
-
-export type OfferFilter = 'running' | 'my-turn' | 'ended' | 'all';
-
-/**
- * Filters the owner's offers and sorts them into three groups: offers that need the user's action, other running offers, and ended offers.
- * Within each group, the earliest deadline comes first.
- */
-export function listedOffers(offers: readonly OfferView[], filter: OfferFilter): readonly OfferView[] {
-  const turn = (offer: OfferView) => (isMyTurn(offer) ? 0 : isOver(offer) ? 2 : 1);
-  return offers
-    .filter((offer) => {
-      if (offer.side !== 'owner') return false;
-      if (filter === 'running') return !isOver(offer);
-      if (filter === 'ended') return isOver(offer);
-      return filter === 'all' || isMyTurn(offer);
-    })
-    .toSorted(
-      (left, right) => turn(left) - turn(right) || (left.dueAt ?? Number.MAX_SAFE_INTEGER) - (right.dueAt ?? Number.MAX_SAFE_INTEGER),
-    );
-}
-
-/** Returns true if the owner must act, or if the owner can collect money that is due. */
-export function isMyTurn(offer: OfferView): boolean {
-  if (isOver(offer)) return false;
-  if (offer.waitsFor === 'me' || offer.waitsFor === 'owner') return true;
-  return offer.possibleSteps.some((step) => step === 'claim' || step === 'expire');
 }

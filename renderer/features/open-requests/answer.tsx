@@ -98,8 +98,8 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
   const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
   const dataset = useCall('dataset.get', { datasetId }).data;
-  const offer = useCall('offer.list', {}).data?.find(
-    (each) => each.requestId === requestId && each.datasetId === datasetId && !['none', 'unsold'].includes(each.chainState),
+  const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find(
+    (each) => !['none', 'unsold'].includes(each.chainState),
   );
   if (offer !== undefined) {
     return (

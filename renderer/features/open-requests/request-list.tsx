@@ -37,7 +37,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
   const offers = useCall('offer.list', {});
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<RequirementFilter>(datasetId === null ? 'all' : 'can-meet');
-  const offered = offeredRequests(offers.data ?? [], datasetId);
+  const offered = offeredRequests(offers.data?.items ?? [], datasetId);
   const columns = useColumns(offered, selected === null);
   const text = useRequirementText();
   const base = datasetId === null ? '/open-requirements' : `/open-requirements/for/${datasetId}`;

@@ -3,6 +3,7 @@ import { PackageOpen } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation, useRoute } from 'wouter';
 import type { ReceivedView } from '../../../core/operations/purchases.ts';
+import { offerIdText } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -12,12 +13,11 @@ import {
   LinkButton,
   ListHeader,
   ListPane,
-  matches,
   PersonName,
   Query,
   SplitView,
   TitleCell,
-  usePersonName,
+  usePage,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
@@ -29,12 +29,12 @@ export default function Received() {
   const [, navigate] = useLocation();
   const [, params] = useRoute('/received/:offerId');
   const offerId = params?.offerId ?? null;
-  const received = useCall('received.list', {});
-  const selected = received.data?.find((one) => one.offerId === offerId) ?? null;
+  const sought = useCall('received.list', { offerId: offerId ?? '0' }, { enabled: offerIdText.safeParse(offerId).success });
+  const selected = sought.data?.items.find((one) => one.offerId === offerId) ?? null;
   const close = () => navigate('/received');
   return (
     <SplitView
-      list={<Query result={received}>{(all) => <ReceivedList all={all} selected={offerId} />}</Query>}
+      list={<ReceivedList selected={offerId} />}
       detail={selected === null ? null : <ReceivedDetail key={selected.offerId} received={selected} onClose={close} />}
       detailLabel={selected?.fileName ?? t('title')}
       onClose={close}
@@ -42,28 +42,15 @@ export default function Received() {
   );
 }
 
-function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]; readonly selected: string | null }) {
+function ReceivedList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('received');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
-  const nameOf = usePersonName();
   const titleOf = useRequestTitle();
-  const requests = useCall('requirement.mine', {});
-  const requestOf = ({ requestId }: ReceivedView) => titleOf(requests.data?.find((each) => each.requestId === requestId)?.words ?? null);
-  const found = all.filter((one) =>
-    matches(
-      query,
-      one.fileName,
-      one.owner,
-      nameOf(one.owner, 'owner'),
-      requestOf(one),
-      one.datasetId,
-      ...one.columns.map(({ name }) => name),
-    ),
-  );
+  const { result, pager } = usePage('received.list', { search: query });
   return (
     <ListPane header={<ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
-      {all.length === 0 ? (
+      <Query result={result}>{({ items, total }) => total === 0 && query === '' ? (
         <EmptyState
           icon={<PackageOpen />}
           title={t('emptyTitle')}
@@ -77,13 +64,14 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
       ) : (
         <DataTable
           label={t('title')}
-          rows={found}
+          rows={items}
+ pager={pager}
           rowKey={({ offerId }) => offerId}
           selected={selected}
           onOpen={({ offerId }) => navigate(`/received/${offerId}`)}
           empty={<EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />}
           columns={[
-            { id: 'file', header: t('file'), width: '2fr', cell: (one) => <TitleCell title={one.fileName}>{requestOf(one)}</TitleCell> },
+            { id: 'file', header: t('file'), width: '2fr', cell: (one) => <TitleCell title={one.fileName}>{titleOf(one.words)}</TitleCell> },
             {
               id: 'owner',
               header: t('owner'),
@@ -108,7 +96,7 @@ function ReceivedList({ all, selected }: { readonly all: readonly ReceivedView[]
             },
           ]}
         />
-      )}
+      )}</Query>
     </ListPane>
   );
 }

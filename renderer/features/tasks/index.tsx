@@ -21,11 +21,11 @@ export function useTaskTitle(): (kind: string) => string {
 function useSubject({ subject }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
   const datasets = useCall('dataset.list', {}, { enabled: isId });
-  const offers = useCall('offer.list', {}, { enabled: isId });
+  const offers = useCall('offer.list', { offerId: subject }, { enabled: isId && !subject.startsWith('0x') });
   if (!isId) return subject;
   const name =
     datasets.data?.find(({ datasetId }) => datasetId === subject)?.name ??
-    offers.data?.find(({ offerId }) => offerId === subject)?.datasetName;
+    offers.data?.items[0]?.datasetName;
   return name ?? '';
 }
 

@@ -100,9 +100,11 @@ export async function listedTrades(
     (person === undefined || view.owner === person || view.consumer === person);
   const earlier = older.map(olderListed).filter(passes);
   const due = ({ view }: Listed) => view.dueAt ?? Number.MAX_SAFE_INTEGER;
-  return [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))]
-    .sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right))
-    .concat(ended.filter(passes), earlier.filter(({ view }) => isOver(view)));
+  const first = [...running.map((trade) => listed(member, trade, now)).filter(passes), ...earlier.filter(({ view }) => !isOver(view))];
+  const last = ended.filter(passes).concat(earlier.filter(({ view }) => isOver(view)));
+  first.sort((left, right) => Number(isMyTurn(right.view)) - Number(isMyTurn(left.view)) || due(left) - due(right));
+  // An ended trade is under way only if the buyer has paid and must still receive the data.
+  return state === 'under-way' ? last.concat(first) : first.concat(last);
 }
 
 export async function listOffers(

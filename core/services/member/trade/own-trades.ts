@@ -61,8 +61,8 @@ class TradeBook {
     if (readsChain) await this.#participant.trade.blockSeconds();
     const offers = readsChain ? await this.#inTurn(() => this.#readOffers()) : undefined;
     const [sold, bought] = [await sales(this.#participant), await boughtOffers(this.#participant)];
-    const from = ([offers] as unknown[]).concat(sold, bought);
-    if (this.#joined?.from.length !== from.length || this.#joined.from.some((part, place) => part !== from[place]))
+    const from = [offers, sold, bought];
+    if (this.#joined === undefined || this.#joined.from.some((part, place) => part !== from[place]))
       this.#joined = { from, trades: [...this.#join('owner', sold, offers), ...this.#join('consumer', bought, offers)] };
     return this.#joined.trades;
   }

@@ -9,7 +9,8 @@ import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/f
 import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
+import { isMyTurn } from '../../../../core/operations/offer-states.ts';
+import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
 import {
   bestFit,
   closedBecause,
