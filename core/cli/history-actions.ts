@@ -9,15 +9,16 @@ import * as version1 from './version-1/commands.ts';
 
 /** Shows the recorded events of an offer. */
 export async function showActivity(offerId: string, options: HomeOptions): Promise<void> {
-  await withParticipant(options, async ({ network, trade, pseudonyms }, call) => {
+  await withParticipant(options, async ({ trade, pseudonyms }, call) => {
     if (await version1.showActivity(call, offerId, options.home)) return;
     const offer = await trade.offer(offerIdArgument(offerId));
     if (offer === null) throw argumentInvalid(`there is no offer ${offerId} on the chain`);
-    addResult(offerView(offerId, offer));
+    const view = await call('offer.get', { offerId: String(offer.offerId), everybody: true });
+    addResult(offerView(view));
     printTimeline(await trade.timeline(offer));
     const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
     const side = isOwn(offer.owner) ? 'owner' : 'buyer';
     print(`now: ${stateWord(offer.state, side)}`);
-    if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(network, offer, offerId, side, await trade.timeSeconds(), options.home));
+    if (isOwn(offer.owner) || isOwn(offer.buyer)) print(turnWords(view, side, await call('offer.trust', {}), options.home));
   });
 }

@@ -188,7 +188,7 @@ test('if the buyer closes the request, the unsold offer ends, and the request is
   await sees('Request closed');
   await hands.become('Ada');
   expect(await ask(window, 'requirement.open', {})).toEqual([]);
-  const states = async () => (await ask(window, 'offer.list', {})).map(({ chainState }) => chainState).toSorted();
+  const states = async () => (await ask(window, 'offer.list', {})).items.map(({ chainState }) => chainState).toSorted();
   await expect.poll(states, { timeout: PATIENCE_MS, interval: 1000 }).toEqual(['paid', 'unsold']);
 });
 

@@ -213,10 +213,10 @@ describe('kill -9', () => {
   test('killing the whole app during a proof: the next start resumes the proof', async () => {
     await killAndStart();
     const { window } = running;
-    const [offer] = await ask(window, 'offer.list', {});
+    const [offer] = (await ask(window, 'offer.list', {})).items;
     expect(offer?.workState).not.toBe('ended');
     await offered(window, offer?.offerId ?? '');
-    expect(await ask(window, 'offer.list', {})).toHaveLength(1);
+    expect((await ask(window, 'offer.list', {})).items).items.toHaveLength(1);
   });
 
   test.each([
@@ -239,7 +239,7 @@ describe('kill -9', () => {
 
   test('the trade completes after all these crashes', async () => {
     const { window } = running;
-    const [offer] = await ask(window, 'offer.list', {});
+    const [offer] = (await ask(window, 'offer.list', {})).items;
     const offerId = offer?.offerId ?? '';
     await buy(window, sample.consumer, offerId);
     const { checks } = await ask(window, 'received.check', { offerId });

@@ -183,7 +183,7 @@ describe('the lock', () => {
     await unlock();
     const [offer] = await until(
       'the offer',
-      () => ask(window, 'offer.list', {}),
+      async () => (await ask(window, 'offer.list', {})).items,
       (offers) => offers.length === 1,
     );
     const offerId = offer?.offerId ?? '';

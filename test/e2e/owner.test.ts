@@ -130,7 +130,7 @@ test('a notice disappears when the user switches profiles', async () => {
 test('after a sale, the price arrives in the owner’s balance, and Home no longer shows the checklist of the first trade', async () => {
   const [offer] = await until(
     'the offer',
-    () => ask(window, 'offer.list', {}),
+    async () => (await ask(window, 'offer.list', {})).items,
     (all) => all.length > 0,
     60_000,
   );
@@ -205,13 +205,13 @@ test('one click copies a dataset and adds the missing unit, and a buyer receives
   const [copy, ...others] = await ask(window, 'dataset.list', {});
   expect(others).toContainEqual(source);
   expect(copy?.name).toBe(`${source?.name} (°F)`);
-  const offerId = (await ask(window, 'offer.list', {})).find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';
+  const offerId = (await ask(window, 'offer.list', {})).items.find(({ datasetId }) => datasetId === copy?.datasetId)?.offerId ?? '';
   await hands.become('Carl');
   const hash = (await ask(window, 'market.stated', { offerId })).terms?.hash ?? '';
   expect(await ask(window, 'terms.text', { hash })).toEqual({ text: 'For your own use.' });
   await ask(window, 'purchase.accept', { offerId, terms: hash });
   await paid(window, offerId);
-  const received = (await ask(window, 'received.list', {})).find((each) => each.offerId === offerId);
+  const received = (await ask(window, 'received.list', {})).items.find((each) => each.offerId === offerId);
   expect(received).toMatchObject({ rows: source?.rows, fileSha256: source?.fileSha256, columns: [{}, { unit: '[degF]' }] });
 });
 

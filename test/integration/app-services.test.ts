@@ -208,7 +208,7 @@ describe('two profiles of the app', () => {
       { signal: stop.signal, onProgress: (progress) => (progress as { step: string }).step === 'proved' && stop.abort() },
     );
     await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
-    const [begun] = await owner.ask('offer.list', {});
+    const [begun] = (await owner.ask('offer.list', {})).items;
     expect(begun).toMatchObject({
       side: 'owner',
       workState: expect.stringMatching(/^(proved|granted)$/),
@@ -232,11 +232,11 @@ describe('two profiles of the app', () => {
     await owner.service.stop();
     expect(await consumer.ask('purchase.fetch', { offerId })).toMatchObject({ workState: 'fetched', chainState: 'open', waitsFor: 'me' });
     expect(await consumer.ask('purchase.accept', { offerId })).toMatchObject({ workState: 'ended', chainState: 'paid', received: true });
-    expect(await consumer.ask('received.list', {})).toMatchObject([{ offerId, rows: ROWS, fileName: 'data.csv' }]);
+    expect((await consumer.ask('received.list', {})).items).toMatchObject([{ offerId, rows: ROWS, fileName: 'data.csv' }]);
     const { checks } = await consumer.ask('received.check', { offerId });
     expect(checks.filter(({ holds }) => !holds)).toEqual([]);
     expect(checks.map(({ what }) => what)).toEqual(['dataset-root', 'file-sha256']);
-    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toEqual({ path: at('copy.csv') });
+    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv') });
     expect(readFileSync(at('copy.csv'))).toEqual(readFileSync(at('data.csv')));
     const copy = await data.ask('table.rows', { home: at('Carl'), place: { kind: 'received', offerId }, offset: 290, count: 100 });
     expect(copy.rows).toEqual(page.rows);
@@ -246,7 +246,7 @@ describe('two profiles of the app', () => {
       timeout: 60_000,
       interval: 500,
     });
-    const [payment] = await owner.ask('offer.payments', {});
+    const [payment] = (await owner.ask('offer.payments', {})).items;
     const ended = (await owner.ask('activity.list', {})).find(({ event }) => event === 'Ended');
     expect(payment).toMatchObject({ offer: { offerId, price, side: 'owner' }, atSeconds: ended?.atSeconds });
     const identity = await owner.ask('identity.get', {});

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
+import { statedIn } from '../../core/sharing/trade/terms-of-use.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
 import { ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
@@ -31,7 +32,7 @@ import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
-import { advanceBuying, askFor, offersFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { originOf } from '../../core/services/member/trade/origin.ts';
 import { advanceSale, draftSale, takeBack } from '../../core/services/member/trade/selling.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
@@ -476,7 +477,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   const requestId = await asked({ everyReading: false, requirement });
   const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
   await advanceSale(owner, offerId);
-  expect((await offersFor(buyer, requestId))[0]?.rounding).toEqual({ count: 1, time: null, columns: '-4' });
+  expect(statedIn((await buyer.trade.offerWords(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
 
   await takeBack(owner, offerId);
   const tables = await owner.tables;

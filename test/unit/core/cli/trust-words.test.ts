@@ -1,6 +1,8 @@
 /** Tests how the command line describes a network's judges and the contributors to the network's ceremony. */
 import { expect, test, vi } from 'vitest';
 import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trust-words.ts';
+import { trustIn } from '../../../../core/services/member/answers/offers.ts';
+import type { Call } from '../../../../core/services/member/program.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';
 import { MemoryDocuments } from '../../../kit/services-scene.ts';
 
@@ -12,28 +14,31 @@ function networkOf(names: string, ceremony?: object): Network {
   } as unknown as Network;
 }
 
+const trustOf = (names: string, ceremony?: object) => trustIn({ network: networkOf(names, ceremony), documents: new MemoryDocuments() });
+
 test.each([
-  ['A', '0x02', 'the operator of this network checks the data and decides'],
-  ['ABC', '0x02', '2 of these companies check the data 3 days after the sale: A, B, C'],
-  ['ABC', '0x01', 'A checks the data one day after the sale'],
-  ['BCD', '0x01', 'the sale times out, because its judge has left the network'],
-] as const)('with the authorities %s, checkClause says who judges a sale on market %s', (names, market, clause) => {
-  expect(checkClause(networkOf(names), market)).toBe(clause);
+  ['A', false, 'the operator of this network checks the data and decides'],
+  ['ABC', false, '2 of these companies check the data 3 days after the sale: A, B, C'],
+  ['ABC', true, 'A checks the data one day after the sale'],
+  ['BCD', true, 'the sale times out, because its judge has left the network'],
+] as const)('with the authorities %s, checkClause says who judges a sale (earlier market: %s)', async (names, isEarlier, clause) => {
+  expect(checkClause(await trustOf(names), isEarlier)).toBe(clause);
 });
 
-test('describes the proving keys, unless the network has a single authority and has held no ceremony', () => {
-  expect(trustLines(networkOf('A'))).toEqual([]);
-  expect(trustLines(networkOf('ABC')).at(-1)).toContain('development keys');
-  expect(trustLines(networkOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');
+test('describes the proving keys, unless the network has a single authority and has held no ceremony', async () => {
+  expect(trustLines(await trustOf('A'))).toEqual([]);
+  expect(trustLines(await trustOf('ABC')).at(-1)).toContain('development keys');
+  expect(trustLines(await trustOf('A', { contributors: [{ phase: 2, code: 'AB12', name: 'Ada' }] }))).toContain('  phase 2  AB12  "Ada"');
 });
 
 test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but not if the document %s exists', async (document) => {
   const home = { network: networkOf('ABC'), documents: new MemoryDocuments() };
+  const call = (() => trustIn(home)) as Call;
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
-  await tellBeforeFirstTrade(home);
+  await tellBeforeFirstTrade(call);
   home.documents.texts.set(document, '{}');
-  await tellBeforeFirstTrade(home);
+  await tellBeforeFirstTrade(call);
   const lines = write.mock.calls.map(([line]) => String(line).trimEnd());
   write.mockRestore();
-  expect(lines).toEqual(trustLines(home.network));
+  expect(lines).toEqual(trustLines(await trustIn(home)));
 });

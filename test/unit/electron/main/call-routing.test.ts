@@ -115,7 +115,7 @@ test('a table page is read from the home of the active profile', async () => {
 
 test('the save dialog opens before the main process asks the vault (the process with the keys) to save the file', async () => {
   const { perform, asked } = routing({}, (_, method, value) =>
-    method === 'received.list' ? [] : { path: (value as { path: string }).path },
+    method === 'received.list' ? { items: [], total: 0 } : { path: (value as { path: string }).path },
   );
   expect(await perform('received.save', { offerId: '3' })).toEqual({ ok: true, value: { path: '/saved/received.csv' } });
   expect(asked.at(-1)).toMatchObject({
@@ -147,9 +147,10 @@ test.each([
     columns: [],
     owner: `0x${'22'.repeat(20)}`,
     state: 'received',
+    words: null,
   };
   const { perform } = routing({}, (_, method, value) =>
-    method === 'received.list' ? [received] : { path: Reflect.get(value as object, 'path') },
+    method === 'received.list' ? { items: [received], total: 1 } : { path: Reflect.get(value as object, 'path') },
   );
   expect(await perform('received.save', { offerId: '3' })).toEqual({ ok: true, value: { path: `/saved/${proposed}` } });
 });

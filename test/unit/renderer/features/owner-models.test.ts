@@ -6,7 +6,7 @@ import type { MatchView, RequirementView, RequirementWordsView } from '../../../
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
 import { datasetSteps, goesOnByItself, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
-import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
+import { balanceOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
 import { isMyTurn } from '../../../../core/operations/offer-states.ts';
@@ -205,20 +205,6 @@ describe('an offer of the owner', () => {
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
     ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);
   });
-
-  test('is listed first if it waits for the owner', () => {
-    const all = [
-      offer({ offerId: '1', chainState: 'paid', dueAt: null, waitsFor: 'nobody' }),
-      offer({ offerId: '2', dueAt: 5 }),
-      offer({ offerId: '3', chainState: 'accepted', waitsFor: 'me', dueAt: 50 }),
-      offer({ offerId: '4', side: 'consumer' }),
-    ];
-    const ids = (filter: Parameters<typeof listedOffers>[1]) => listedOffers(all, filter).map(({ offerId }) => offerId);
-    expect(ids('all')).toEqual(['3', '2', '1']);
-    expect(ids('my-turn')).toEqual(['3']);
-    expect(ids('running')).toEqual(['3', '2']);
-    expect(ids('ended')).toEqual(['1']);
-  });
 });
 
 describe('money', () => {
@@ -227,19 +213,6 @@ describe('money', () => {
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
   });
-
-  test('sales are summed by local month and year', () => {
-    const sales = ['2025-12-31T23:59', '2026-01-01T00:00', '2026-01-31T23:59', '2026-10-01T00:00'].map((time) => ({
-      offer: offer(),
-      atSeconds: Date.parse(time) / 1000,
-    }));
-    expect(periodsOf(sales).map((period) => `${period}: ${totalOf(paidIn(period, sales))}`)).toEqual([
-      '2026-10: 5',
-      '2026-01: 10',
-      '2026: 15',
-      '2025-12: 5',
-    ]);
-  });
 });
 
 describe('outside the sample network, the first-trade guide', () => {
@@ -247,7 +220,7 @@ describe('outside the sample network, the first-trade guide', () => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
     return firstTrade(
-      { app, offers: [], datasets: [], watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
+      { app, offers: [], moreOffers: 0, isPaid: false, datasets: [], watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
       profile,
     ).next?.id;
   };
@@ -263,7 +236,7 @@ describe('outside the sample network, the first-trade guide', () => {
     expect(next('owner', { datasets: [{ state: 'imported' } as DatasetView] })).toBe('record');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'open' })] })).toBe('paid');
-    expect(next('owner', { datasets, offers: [offer({ chainState: 'none', outcome: 'paid' })] })).toBeUndefined();
+    expect(next('owner', { datasets, isPaid: true })).toBeUndefined();
   });
 
   test('leads a buyer from the request to the data', () => {

@@ -1,7 +1,7 @@
-/** Tests the commands that end an offer. Each command reports success only if the offer is in certain states. */
+/** Tests the steps that end a trade. Each step reports success only if the offer is in certain states. */
 import { expect, test } from 'vitest';
-import { requireDone } from '../../../../core/cli/ending-actions.ts';
-import { saleStates } from '../../../../core/sharing/trade/market.ts';
+import { requireDone } from '../../../../../core/services/member/trade/ending.ts';
+import { saleStates } from '../../../../../core/sharing/trade/market.ts';
 
 test.each([
   ['revoke', ['unsold'], null],
