@@ -1,10 +1,10 @@
 /** Implements `vouchsafe network settlement`. */
 import { formatCoins } from '../base/coins.ts';
 import { typedHex } from '../base/typed-text.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { type MonthlyStatement, monthPattern, noteLengthMax } from '../sharing/settlement.ts';
 import { argumentInvalid } from './arguments.ts';
 import { addEntries, print } from './output.ts';
-import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
 
 interface SettlementOptions extends HomeOptions {

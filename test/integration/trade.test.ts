@@ -492,8 +492,13 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
     /at most 40 °C \(104 °F\).*states that no column is rounded.*bought.*did not state this rounding: .*"Meter \(kWh\)"/s,
   );
   await run('purchase', 'export', offerId, at('asked.csv'), '--as-requested');
+  expect(await run('purchase', 'origin', offerId)).toMatch(/Request: Hall Owner: nobody.*4 rows.*WARNING {2}The offer did not state/s);
+  expect(await run('purchase', 'received')).toContain(`${offerId}  hall.csv, 4 rows`);
+  expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
+  expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
+  const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));
+  expect(JSON.parse(await run('purchase', 'spending', period, '--json')).at(-1)).toMatchObject({ offerId, requestId });
   buyer = await net.reopen('buyer');
-  await advanceBuying(buyer, BigInt(offerId), all);
   expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
   const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
   for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'from °F to °C']) expect(note).toContain(part);

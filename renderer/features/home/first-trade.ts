@@ -39,7 +39,7 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   );
   const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
   const isSample = playing('owner') !== playing('consumer');
-  const buysFirst = !profile.roles.includes('owner') || (world.mine.length > 0 && world.datasets.length === 0);
+  const buysFirst = !profile.roles.includes('owner') || (world.mine.length > 0 && world.datasets.total === 0);
   const states = stepStates(world);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
@@ -56,9 +56,9 @@ function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Recor
   const request = at('/requirements', offer?.requestId);
   return {
     join: [identity === null || identity.state === 'enrolled', '/settings/identity'],
-    import: [datasets.length > 0, '/datasets/import'],
+    import: [datasets.total > 0, '/datasets/import'],
     ask: [isOffered || open.length > 0 || mine.some(({ state }) => state === 'open'), '/requirements/new'],
-    record: [isOffered || datasets.some(({ state }) => state === 'ready'), at('/datasets', datasets[0]?.datasetId)],
+    record: [isOffered || datasets.hasReady, at('/datasets', datasets.newestId ?? undefined)],
     offer: [isOffered, at('/open-requirements', matchingRequests(open, offers)[0]?.requirement.requestId)],
     wait: [isOffered, request],
     buy: [reached(1) !== undefined, request],

@@ -21,7 +21,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const sells = { enabled: trader?.roles.includes('owner') ?? false };
   const offers = useCall('offer.list', { state: 'under-way', limit: TRADES_MAX }, trades);
   const paid = useCall('offer.list', { state: 'paid', limit: 0 }, trades);
-  const datasets = useCall('dataset.list', {}, sells);
+  const datasets = useCall('dataset.summary', {}, sells);
   const watched = useCall('watch.get', {}, sells);
   const open = useCall('requirement.open', {}, sells);
   const mine = useCall('requirement.mine', {}, { enabled: trader?.roles.includes('consumer') ?? false });
@@ -34,7 +34,7 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       offers: offers.data?.items ?? [],
       moreOffers: Math.max(0, (offers.data?.total ?? 0) - TRADES_MAX),
       isPaid: (paid.data?.total ?? 0) > 0,
-      datasets: datasets.data ?? [],
+      datasets: datasets.data ?? { total: 0, hasReady: false, newestId: null, stopped: [] },
       watched: watched.data?.files ?? [],
       open: open.data ?? [],
       mine: mine.data ?? [],

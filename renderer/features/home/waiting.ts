@@ -1,12 +1,11 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 
-import type { DatasetView, WatchedFolderView } from '../../../core/operations/datasets.ts';
+import { type DatasetView, goesOnByItself, type WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
-import { goesOnByItself } from '../datasets/dataset-progress.ts';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
@@ -32,7 +31,7 @@ export interface UnderWay {
   readonly moreOffers: number;
   /** Whether any trade has been paid. */
   readonly isPaid: boolean;
-  readonly datasets: readonly DatasetView[];
+  readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
   readonly open: ResponseOf<'requirement.open'>;
   readonly mine: readonly RequirementView[];
@@ -98,8 +97,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  for (const dataset of datasets) {
-    if (dataset.obstacle === null || dataset.state === 'ready' || goesOnByItself(dataset)) continue;
+  for (const dataset of datasets.stopped) {
     forMe.push({
       id: `dataset-${dataset.datasetId}`,
       kind: 'dataset',
@@ -146,7 +144,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
   const profile = app.profiles.find(({ id }) => id === app.activeProfile);
   if (profile?.phraseUnseen === true) {
     forMe.push({ id: 'phrase', kind: 'phrase', text: home('phrase'), subject: null, to: '/settings/profile', dueAt: null });
-  } else if (profile !== undefined && datasets.length > 0) {
+  } else if (profile !== undefined && datasets.total > 0) {
     if (app.lastBackupAtMs === null)
       forMe.push({ id: 'backup', kind: 'backup', text: home('backup'), subject: null, to: '/settings/backup', dueAt: null });
     const network = app.networks.find(({ id }) => id === profile.networkId);
