@@ -53,7 +53,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       (isMyTurn(offer) ? forMe : forOthers).push({
         id: `offer-${offer.offerId}`,
         kind: 'offer',
-        text: { area: 'grants', key: `turn.${turnKey(offer)}` },
+        text: { area: 'my-offers', key: `turn.${turnKey(offer)}` },
         subject: offer.datasetName,
         to: `/grants/${offer.offerId}`,
         dueAt: offer.dueAt,

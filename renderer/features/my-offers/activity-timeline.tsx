@@ -25,7 +25,7 @@ export function ActivityTimeline({
   readonly label: string;
   readonly entries: readonly ActivityView[];
 }) {
-  const t = useTexts('grants');
+  const t = useTexts('my-offers');
   const language = useLanguage();
   const newest = entries
     .map((entry, place) => ({ entry, place }))
@@ -39,7 +39,7 @@ export function ActivityTimeline({
           const tone = tones[event];
           return {
             id: `${transactionHash} ${place}`,
-            title: hasText('grants', `event.${event}`)
+            title: hasText('my-offers', `event.${event}`)
               ? t(`event.${event}`, { ...fields, segment: Number(fields.segmentIndex ?? 0) + 1 })
               : event,
             at: atSeconds,

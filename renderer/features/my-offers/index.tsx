@@ -1,9 +1,9 @@
 /** The screen of the owner's offers. */
 import { useRoute } from 'wouter';
-import { GrantList } from './offer-list.tsx';
+import { OfferList } from './offer-list.tsx';
 
 /** Routes: `/grants`, `/grants/:offerId`. */
-export default function Grants() {
+export default function MyOffers() {
   const [, chosen] = useRoute('/grants/:offerId');
-  return <GrantList selected={chosen?.offerId ?? null} />;
+  return <OfferList selected={chosen?.offerId ?? null} />;
 }

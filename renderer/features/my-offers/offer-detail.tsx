@@ -32,8 +32,8 @@ import { ActivityTimeline } from './activity-timeline.tsx';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
-export function GrantDetail({ offerId }: { readonly offerId: string }) {
-  const t = useTexts('grants');
+export function OfferDetail({ offerId }: { readonly offerId: string }) {
+  const t = useTexts('my-offers');
   const [, navigate] = useLocation();
   const offer = useCall('offer.get', { offerId });
   const close = () => navigate('/grants');
@@ -44,11 +44,11 @@ export function GrantDetail({ offerId }: { readonly offerId: string }) {
       </DetailPane>
     );
   }
-  return <Grant offer={offer.data} onClose={close} />;
+  return <OwnOffer offer={offer.data} onClose={close} />;
 }
 
-function Grant({ offer, onClose }: { readonly offer: OfferView; readonly onClose: () => void }) {
-  const t = useTexts('grants');
+function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onClose: () => void }) {
+  const t = useTexts('my-offers');
   const { offerId, datasetName, consumer, chainState, dueAt, obstacle, words } = offer;
   const goOn = useTask('offer.continue');
   const myTurn = isMyTurn(offer);
@@ -131,7 +131,7 @@ function turnTone({ chainState }: OfferView, myTurn: boolean): 'info' | 'warning
  * The user must confirm each action. Destructive actions are in a menu, not on buttons.
  */
 function Steps({ offer }: { readonly offer: OfferView }) {
-  const t = useTexts('grants');
+  const t = useTexts('my-offers');
   const task = useTask('offer.step');
   const [asked, setAsked] = useState<OfferView['possibleSteps'][number] | null>(null);
   const { offerId, possibleSteps } = offer;
@@ -179,7 +179,7 @@ function Steps({ offer }: { readonly offer: OfferView }) {
 }
 
 function Money({ offer: { price, deposit, chainState } }: { readonly offer: OfferView }) {
-  const t = useTexts('grants');
+  const t = useTexts('my-offers');
   const over = isOver({ chainState });
   return (
     <Section title={t('money.title')}>
@@ -204,7 +204,7 @@ function Money({ offer: { price, deposit, chainState } }: { readonly offer: Offe
 }
 
 function What({ offerId }: { readonly offerId: string }) {
-  const t = useTexts('grants');
+  const t = useTexts('my-offers');
   const activity = useCall('activity.list', {});
   return (
     <Section title={t('timeline')}>

@@ -23,13 +23,13 @@ import {
   usePersonName,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
-import { GrantDetail } from './offer-detail.tsx';
+import { OfferDetail } from './offer-detail.tsx';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const;
 
-export function GrantList({ selected }: { readonly selected: string | null }) {
-  const t = useTexts('grants');
+export function OfferList({ selected }: { readonly selected: string | null }) {
+  const t = useTexts('my-offers');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>('all');
@@ -38,7 +38,7 @@ export function GrantList({ selected }: { readonly selected: string | null }) {
     <SplitView
       detailLabel={t('detail')}
       onClose={() => navigate('/grants')}
-      detail={selected === null ? null : <GrantDetail key={selected} offerId={selected} />}
+      detail={selected === null ? null : <OfferDetail key={selected} offerId={selected} />}
       list={
         <ListPane
           header={
@@ -96,7 +96,7 @@ function OfferTable({
   readonly selected: string | null;
   readonly empty: ReactNode;
 }) {
-  const t = useTexts('grants');
+  const t = useTexts('my-offers');
   const [, navigate] = useLocation();
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();

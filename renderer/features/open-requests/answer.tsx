@@ -103,7 +103,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   );
   if (offer !== undefined) {
     return (
-      <Step kind="info" title={t('offered.title')} text={t(`grants:turn.${offer.chainState}`)}>
+      <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>
         <LinkButton to={`/grants/${offer.offerId}`} kind="primary">
           {t('offered.open')}
         </LinkButton>
