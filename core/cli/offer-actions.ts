@@ -13,7 +13,7 @@ import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments
 import { errorView, offerView, trialView } from './json-views.ts';
 import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
 import { tellProgress } from './progress.ts';
-import { currentId } from './table-actions.ts';
+import { currentId } from './dataset-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';

@@ -1,6 +1,6 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 
-import { type DatasetView, goesOnByItself, type WatchedFolderView } from '../../../core/operations/datasets.ts';
+import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
