@@ -250,6 +250,7 @@ export const contract = {
     'offer.continue',
     'offer.list',
     'offer.payments',
+    'offer.earnings',
     'offer.get',
     'offer.step',
     'purchase.fetch',

@@ -34,7 +34,7 @@ function requirementCommand(): Command {
     .option('--can-meet', 'list only the requests that one of your datasets meets, the best fit first')
     .action(async (options) => (await open()).listOpen(options));
   onRequest('offers', 'list the offers made for a request').action(async (id, options) =>
-    (await import('./requirement-actions.ts')).listOffers(id, options),
+    (await import('./request-offers-action.ts')).listOffers(id, options),
   );
   onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
   onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));

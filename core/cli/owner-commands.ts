@@ -28,6 +28,9 @@ function offerCommand(): Command {
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await offerActions()).goOn(offerId, options));
   homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
+  homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')
+    .argument('[period]', 'a month such as 2026-03, or a year')
+    .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('owner', period, options));
   const steps = {
     revoke: 'take back an offer',
     claim: 'collect the payment for a sold offer; fails if the sale did not end as paid',
@@ -37,6 +40,6 @@ function offerCommand(): Command {
   for (const [step, description] of Object.entries(steps))
     homeCommand(offer, step, description)
       .argument('<offer>', 'id of the offer')
-      .action(async (offerId, options) => (await offerActions()).step(step as keyof typeof steps, offerId, options));
+      .action(async (offerId, options) => (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options));
   return offer;
 }

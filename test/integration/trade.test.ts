@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
+import { statedIn } from '../../core/sharing/trade/terms-of-use.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
@@ -31,7 +32,7 @@ import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
-import { advanceBuying, askFor, offersFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { originOf } from '../../core/services/member/trade/origin.ts';
 import { advanceSale, draftSale, takeBack } from '../../core/services/member/trade/selling.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
@@ -476,7 +477,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   const requestId = await asked({ everyReading: false, requirement });
   const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
   await advanceSale(owner, offerId);
-  expect((await offersFor(buyer, requestId))[0]?.rounding).toEqual({ count: 1, time: null, columns: '-4' });
+  expect(statedIn((await buyer.trade.offerWords(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
 
   await takeBack(owner, offerId);
   const tables = await owner.tables;
@@ -491,8 +492,13 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
     /at most 40 °C \(104 °F\).*states that no column is rounded.*bought.*did not state this rounding: .*"Meter \(kWh\)"/s,
   );
   await run('purchase', 'export', offerId, at('asked.csv'), '--as-requested');
+  expect(await run('purchase', 'origin', offerId)).toMatch(/Request: Hall Owner: nobody.*4 rows.*WARNING {2}The offer did not state/s);
+  expect(await run('purchase', 'received')).toContain(`${offerId}  hall.csv, 4 rows`);
+  expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
+  expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
+  const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));
+  expect(JSON.parse(await run('purchase', 'spending', period, '--json')).at(-1)).toMatchObject({ offerId, requestId });
   buyer = await net.reopen('buyer');
-  await advanceBuying(buyer, BigInt(offerId), all);
   expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
   const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
   for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'from °F to °C']) expect(note).toContain(part);

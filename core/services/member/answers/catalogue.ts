@@ -2,7 +2,6 @@
 
 import type { Hex } from '../../../base/bytes.ts';
 import { listingTexts, type TermsOfUseView } from '../../../operations/catalogue.ts';
-import { renamedColumns } from '../../../sharing/trade/as-requested.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
@@ -12,13 +11,10 @@ import { matches, pageOf } from '../../../operations/page.ts';
 import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../catalogue/catalogue.ts';
 import { attachTerms, termsOfDataset, termsText } from '../catalogue/terms-of-use.ts';
 import type { Answers, Member } from '../member.ts';
-import { offerSeen } from '../trade/buying.ts';
-import { columnNotes, originOf } from '../trade/origin.ts';
 import { pastTrades } from '../trade/past-trades.ts';
-import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
+import { requireUpgraded } from '../trade/tools.ts';
 import { pastPrices, pastRequests } from './past-requests.ts';
 import { namesOf } from './history.ts';
-import { knownRequest } from './requests.ts';
 
 /**
  * Storage nodes do not announce changes, and send a long catalogue page by page.
@@ -26,10 +22,8 @@ import { knownRequest } from './requests.ts';
  */
 const KEPT_MS = 50_000;
 
-export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.' | 'market.'> {
+export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { participant } = member;
-  const { trade } = participant;
-  const isNew = tradesByVersion2(participant);
   /** A window also shows these screens on a network of version 1. */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);
   let kept: { readonly entries: readonly ListedDataset[]; readonly untilMs: number } | undefined;
@@ -85,32 +79,10 @@ export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.
     'market.requests': (asked) => pastRequests(participant, asked),
     'market.prices': ({ words }) => pastPrices(participant, words),
     'market.pastTrades': ({ owner }) => pastTrades(participant, owner as Hex),
-    'market.stated': async ({ offerId }) => {
-      const offer = isNew ? await trade.offer(BigInt(offerId)) : null;
-      const known = offer && (await knownRequest(member, offer.requestId));
-      if (!offer || !known) return { terms: null, extent: null, notes: null };
-      const { terms, extent, described, notes } = await offerSeen(participant, offer, known.requirement);
-      return withTerms({ terms, extent, described, notes });
-    },
-    'market.origin': async ({ offerId }) => {
-      const origin = await originOf(participant, offerId);
-      if (origin === null) return null;
-      const { requirement, request, extent, isAsStated, stated, positions, columns } = origin;
-      const renamed = positions === null ? [] : renamedColumns({ requirement, positions }, columns);
-      return withTerms({
-        words: requirement,
-        price: String(request.price),
-        extent,
-        isAsStated,
-        terms: stated.terms,
-        ...columnNotes(origin),
-        renamed,
-      });
-    },
   };
 }
 
-function termsView(hash: Hex | null): TermsOfUseView {
+export function termsView(hash: Hex | null): TermsOfUseView {
   return hash === null ? null : { hash, licence: licenceOf(hash) };
 }
 
