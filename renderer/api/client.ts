@@ -135,7 +135,7 @@ export function makeQueryClient(): QueryClient {
 
 type Topic = EventOf<'data.changed'>['topics'][number];
 const channelsOf: Record<Topic, readonly string[]> = {
-  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open'],
+  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],

@@ -94,7 +94,7 @@ export function useThings(): SearchSections {
         to: `/received/${offerId}`,
       })),
     ],
-    requests: [...mine, ...open.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
+    requests: [...mine.items, ...open.items.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
       label: titleOf(request.words),
       detail: sentenceOf(request.words),
       icon: request.mine ? FileSearch : ListChecks,

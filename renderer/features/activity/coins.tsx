@@ -35,7 +35,7 @@ export function useEventWords(): (event: ActivityView) => readonly [subject: str
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
   const offers = useCall('offer.list', {}).data?.items ?? [];
-  const requests = useCall('requirement.mine', {}).data ?? [];
+  const requests = useCall('requirement.mine', {}).data?.items ?? [];
   const datasets = useCall('dataset.list', {}).data?.items ?? [];
   return (event) => {
     const offer = offers.find(({ offerId }) => offerId === event.offerId);

@@ -27,8 +27,6 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useUnderWay } from '../home/under-way.ts';
-import { forDataset, matchingRequests } from '../open-requests/matching.ts';
 import { DatasetDetail } from './dataset-detail.tsx';
 import styles from './dataset-list.module.css';
 
@@ -116,7 +114,8 @@ function DatasetTable({
   const t = useTexts('datasets');
   const [, navigate] = useLocation();
   const language = useLanguage();
-  const { open, offers } = useUnderWay().world;
+  const datasetIds = datasets.map(({ datasetId }) => datasetId);
+  const wanted = useCall('requirement.wanted', { datasetIds }).data;
   const columns: readonly DataColumn<DatasetView>[] = [
     {
       id: 'name',
@@ -134,7 +133,7 @@ function DatasetTable({
       width: '9rem',
       align: 'end',
       secondary: true,
-      cell: ({ datasetId }) => <Count value={matchingRequests(forDataset(open, datasetId), offers).length} />,
+      cell: ({ datasetId }) => wanted && <Count value={wanted[datasetIds.indexOf(datasetId)] ?? 0} />,
     },
     { id: 'offers', header: t('tab.sharing'), width: '6rem', align: 'end', secondary: true, cell: (row) => <Count value={row.offers} /> },
   ];

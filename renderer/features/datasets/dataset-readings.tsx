@@ -61,7 +61,8 @@ function Readings({ datasetId, column: { source, name, unit } }: { readonly data
   const series = useCall('table.series', { place, source, from, to, buckets }, { keepPrevious: true });
   const statistics = useCall('table.statistics', { place, source });
   const titleOf = useRequestTitle();
-  const ranges = rangesAsked(useCall('requirement.open', {}).data ?? [], datasetId, { source, unit });
+  const open = useCall('requirement.open', { datasetId, column: source, limit: 50 });
+  const ranges = rangesAsked(open.data?.items ?? [], { source, unit });
   const [requestId, setRequestId] = useState('');
   const asked = ranges.find(({ requirement }) => requirement.requestId === requestId) ?? ranges[0];
   const drawn = useMemo(() => series.data && brokenAt(series.data, statistics.data?.time?.longest ?? []), [series.data, statistics.data]);

@@ -7,7 +7,6 @@ import type { RoleName } from '../../../core/operations/shapes.ts';
 import { type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
 import { isOver } from '../../../core/operations/offer-states.ts';
 import { stagesOf } from '../my-offers/offer-turn.ts';
-import { matchingRequests } from '../open-requests/matching.ts';
 import type { UnderWay } from './waiting.ts';
 
 /** The checklist's steps for each role. In the sample network, the user acts as both buyer and owner. */
@@ -39,7 +38,7 @@ export function firstTrade(world: UnderWay, profile: ProfileView): FirstTrade {
   );
   const playing = (role: RoleName) => cast.find(({ roles }) => roles.includes(role)) ?? profile;
   const isSample = playing('owner') !== playing('consumer');
-  const buysFirst = !profile.roles.includes('owner') || (world.mine.length > 0 && world.datasets.total === 0);
+  const buysFirst = !profile.roles.includes('owner') || (world.mine.all > 0 && world.datasets.total === 0);
   const states = stepStates(world);
   const steps = paths[isSample ? 'sample' : buysFirst ? 'consumer' : 'owner'].map((id): FirstStep => {
     const [isDone, to] = states[id];
@@ -57,9 +56,9 @@ function stepStates({ offers, datasets, open, mine, identity }: UnderWay): Recor
   return {
     join: [identity === null || identity.state === 'enrolled', '/settings/identity'],
     import: [datasets.total > 0, '/datasets/import'],
-    ask: [isOffered || open.length > 0 || mine.some(({ state }) => state === 'open'), '/requirements/new'],
+    ask: [isOffered || open.open > 0 || mine.open > 0, '/requirements/new'],
     record: [isOffered || datasets.hasReady, at('/datasets', datasets.newestId ?? undefined)],
-    offer: [isOffered, at('/open-requirements', matchingRequests(open, offers)[0]?.requirement.requestId)],
+    offer: [isOffered, at('/open-requirements', open.items[0]?.requirement.requestId)],
     wait: [isOffered, request],
     buy: [reached(1) !== undefined, request],
     receive: [false, request],

@@ -6,7 +6,6 @@ import { useTexts } from '../../app/texts.ts';
 import { Amount, type Figure, Figures } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { monthOf } from '../../../core/operations/offer-states.ts';
-import { matchingRequests } from '../open-requests/matching.ts';
 import { useUnderWay } from './under-way.ts';
 
 /** Transaction fees can leave a balance with up to 18 decimals. Home rounds the balance down to four decimals. */
@@ -24,20 +23,20 @@ function useTradeFigures(side: RoleName, roles: readonly RoleName[], nowSeconds:
 export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const t = useTexts('home');
   const { world, isLoading, error } = useUnderWay();
-  const { offers, open, mine, identity, nowSeconds } = world;
+  const { open, mine, identity, nowSeconds } = world;
   const sold = useTradeFigures('owner', roles, nowSeconds);
   const bought = useTradeFigures('consumer', roles, nowSeconds);
-  const count = (things: readonly unknown[]) => (isLoading || error !== null ? null : things.length);
+  const count = (value: number) => (isLoading || error !== null ? null : value);
   const balance = identity && balanceOf(identity.pseudonyms);
   const ofRole: Record<RoleName, readonly Figure[]> = {
     owner: [
       { label: t('figure.earned'), value: sold.thisMonth, to: '/earnings' },
-      { label: t('figure.matching'), value: count(matchingRequests(open, offers)), to: '/open-requirements' },
+      { label: t('figure.matching'), value: count(open.total), to: '/open-requirements' },
       { label: t('figure.offers'), value: sold.running, to: '/grants' },
     ],
     consumer: [
       { label: t('figure.spent'), value: bought.thisMonth, to: '/activity' },
-      { label: t('figure.requests'), value: count(mine.filter(({ state }) => state === 'open')), to: '/requirements' },
+      { label: t('figure.requests'), value: count(mine.open), to: '/requirements' },
       { label: t('figure.offered'), value: bought.running, to: '/requirements' },
     ],
   };

@@ -11,6 +11,7 @@ import type { UnderWay } from './waiting.ts';
 
 /** Home lists this many trades, the most urgent first, and counts the others. */
 const TRADES_MAX = 20;
+const REQUESTS_MAX = 10;
 
 /** Returns the data that has loaded so far. In operator mode, this hook loads nothing. */
 export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: boolean; readonly error: Error | null } {
@@ -23,8 +24,8 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const paid = useCall('offer.list', { state: 'paid', limit: 0 }, trades);
   const datasets = useCall('dataset.summary', {}, sells);
   const watched = useCall('watch.get', {}, sells);
-  const open = useCall('requirement.open', {}, sells);
-  const mine = useCall('requirement.mine', {}, { enabled: trader?.roles.includes('consumer') ?? false });
+  const open = useCall('requirement.open', { filter: 'can-meet', limit: REQUESTS_MAX }, sells);
+  const mine = useCall('requirement.mine', { filter: 'waiting', limit: REQUESTS_MAX }, { enabled: trader?.roles.includes('consumer') ?? false });
   const outbox = useCall('outbox.list', {}, trades);
   const identity = useCall('identity.get', {}, trades);
   const lists = [offers, paid, datasets, open, mine];
@@ -36,8 +37,8 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
       isPaid: (paid.data?.total ?? 0) > 0,
       datasets: datasets.data ?? { total: 0, hasReady: false, newestId: null, stopped: [] },
       watched: watched.data?.files ?? [],
-      open: open.data ?? [],
-      mine: mine.data ?? [],
+      open: open.data ?? { items: [], total: 0, open: 0 },
+      mine: mine.data ?? { items: [], total: 0, all: 0, open: 0 },
       outbox: outbox.data ?? [],
       identity: identity.data ?? null,
       nowSeconds,

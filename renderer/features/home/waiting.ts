@@ -3,13 +3,11 @@
 import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
 import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
-import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';
 
 /** One item in a list on Home. */
 export interface WaitingItem {
@@ -21,6 +19,8 @@ export interface WaitingItem {
   readonly subject: string | null;
   readonly to: string;
   readonly dueAt: number | null;
+  /** Set if the item stands for several things. */
+  readonly count?: number;
 }
 
 /** The data from which the lists are built. While loading, arrays are empty and `identity` is null. */
@@ -33,8 +33,9 @@ export interface UnderWay {
   readonly isPaid: boolean;
   readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
+  /** The first requests that the user can meet, and the first of the user's own requests that wait. */
   readonly open: ResponseOf<'requirement.open'>;
-  readonly mine: readonly RequirementView[];
+  readonly mine: ResponseOf<'requirement.mine'>;
   readonly outbox: ResponseOf<'outbox.list'>;
   readonly identity: IdentityView | null;
   readonly nowSeconds: number;
@@ -86,7 +87,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
 }
 
 /** Fills the two lists with everything except offers: items about membership, datasets, requests, the outbox and backups. */
-function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
+function addOwn({ app, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
   if (identity !== null && identity.state !== 'enrolled') {
     (identity.state === 'pending' ? forOthers : forMe).push({
       id: 'identity',
@@ -107,21 +108,22 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  for (const { requirement, matches } of matchingRequests(open, offers)) {
-    const [best] = rankedMatches(matches);
+  for (const { requirement, fit, best } of open.items) {
     forMe.push({
       id: `match-${requirement.requestId}`,
       kind: 'match',
-      text: home(`match.${best?.fit}`, { dataset: best?.datasetName ?? '' }),
+      text: home(`match.${fit}`, { dataset: best?.datasetName ?? '' }),
       subject: requirement.words?.title ?? null,
       to: `/open-requirements/${requirement.requestId}`,
       dueAt: requirement.terms.deadline,
     });
   }
-  for (const requirement of mine) {
-    if (requirement.state === 'closed') continue;
+  const more = (kind: 'match' | 'requirement', count: number, to: string): WaitingItem[] =>
+    count === 0 ? [] : [{ id: `more-${kind}`, kind, text: home(`more-${kind}`, { count }), subject: null, to, dueAt: null, count }];
+  forMe.push(...more('match', open.total - open.items.length, '/open-requirements'));
+  forOthers.push(...more('requirement', mine.total - mine.items.length, '/requirements'));
+  for (const requirement of mine.items) {
     const unfinished = requirement.state !== 'open';
-    if (!unfinished && requirement.offers > 0) continue;
     (unfinished ? forMe : forOthers).push({
       id: `requirement-${requirement.requestId}`,
       kind: 'requirement',

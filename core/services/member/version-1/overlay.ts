@@ -18,7 +18,9 @@ import { listOffers } from '../answers/offer-list.ts';
 import { listEarnings, listPayments } from '../answers/payments.ts';
 import { listReceived, withNote } from '../answers/received.ts';
 import { unknownRequirement } from '../answers/request-answers.ts';
-import { requestDiscard } from '../answers/requests.ts';
+import { pageOf } from '../../../operations/page.ts';
+import { requestTexts } from '../../../operations/requests.ts';
+import { isAskedFor, requestDiscard } from '../answers/requests.ts';
 import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
 import { ownRequirements, publishFirstDraft, requirementGet, requirementReclaim } from './requests.ts';
@@ -46,10 +48,19 @@ export function withVersion1(member: Member, newer: Newer): TradeAnswers & Answe
 /** The lists of version 2, followed by the entries of version 1. */
 function longerLists(member: Member, newer: Newer): Partial<Newer> {
   return {
-    'requirement.mine': async (asked, context) => [
-      ...(await newer['requirement.mine'](asked, context)),
-      ...(await ownRequirements(member)),
-    ],
+    'requirement.mine': async (asked, context) => {
+      const page = await newer['requirement.mine'](asked, context);
+      if (asked.stored) return page;
+      const all = await ownRequirements(member);
+      const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
+      const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
+      return {
+        items: [...page.items, ...pageOf(found, rest).items],
+        total: page.total + found.length,
+        all: page.all + all.length,
+        open: page.open + all.filter(({ state }) => state === 'open').length,
+      };
+    },
     'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await offerList(member)),
     'offer.payments': async (asked) => listPayments(member, asked, await paymentList(member)),
     'offer.earnings': async (asked) => listEarnings(member, asked, await paymentList(member)),

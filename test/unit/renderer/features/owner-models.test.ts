@@ -12,14 +12,7 @@ import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
 import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
-import {
-  bestFit,
-  closedBecause,
-  fitOf,
-  listed,
-  matchingRequests,
-  rankedMatches,
-} from '../../../../renderer/features/open-requests/matching.ts';
+import { closedBecause } from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
 const obstacle = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
@@ -80,6 +73,7 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
   state: 'open',
   mine: false,
   closable: false,
+  marketClosed: false,
   publisher: address('b'),
   words: asked,
   terms: { price: '5', deposit: '1', deadline: 1000, exclusiveUntil: 0 },
@@ -92,50 +86,13 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
 });
 
 describe('open requirements', () => {
-  test('are rated "nearly" if a dataset does not match yet but the owner can fix that', () => {
-    expect(fitOf(match())).toBe('fits');
-    expect(fitOf(match({ ready: false }))).toBe('nearly');
-    expect(fitOf(match({ verdict: 'fails' }))).toBe('no');
-    expect(fitOf(match({ verdict: 'no-column' }))).toBe('no');
-    expect(bestFit([])).toBe('no');
-    expect(
-      rankedMatches([match({ verdict: 'other-names' }), match({ datasetName: 'B' }), match()]).map(({ datasetName, fit }) => [
-        datasetName,
-        fit,
-      ]),
-    ).toEqual([
-      ['A', 'fits'],
-      ['B', 'fits'],
-      ['A', 'nearly'],
-    ]);
-  });
-
-  test("are sorted by how well the owner's datasets match, then by deadline", () => {
-    const all = [
-      { requirement: requirement({ requestId: id32('7'), terms: { ...requirement().terms, deadline: 10 } }), matches: [] },
-      { requirement: requirement({ requestId: id32('8') }), matches: [match()] },
-      { requirement: requirement({ requestId: id32('9'), terms: { ...requirement().terms, deadline: 20 } }), matches: [match()] },
-    ];
-    const ids = (filter: Parameters<typeof listed>[1]) =>
-      listed(all, filter, new Set([id32('7')])).map((entry) => entry.requirement.requestId.at(-1));
-    expect(ids('all')).toEqual(['9', '8', '7']);
-    expect(ids('can-meet')).toEqual(['9', '8']);
-    expect(ids('offered')).toEqual(['7']);
-  });
-
-  test('still match a new dataset after another dataset was offered for them', () => {
-    const [sold, fresh] = [match({ verdict: 'answered' }), match({ datasetId: id32('c') })];
-    const drafted = [{ side: 'owner', chainState: 'none', requestId: requirement().requestId, datasetId: sold.datasetId } as OfferView];
-    const count = (...matches: MatchView[]) => matchingRequests([{ requirement: requirement(), matches }], drafted).length;
-    expect([count(sold), count(match()), count(sold, fresh), fitOf(sold)]).toEqual([0, 0, 1, 'no']);
-  });
-
   test('give the reason if the owner cannot make an offer', () => {
     expect(closedBecause(requirement(), 999)).toBeNull();
     expect(closedBecause(requirement({ mine: true }), 999)).toBe('mine');
     expect(closedBecause(requirement({ state: 'closed' }), 999)).toBe('closed');
     expect(closedBecause(requirement(), 1000)).toBeNull();
     expect(closedBecause(requirement(), 1001)).toBe('over');
+    expect(closedBecause(requirement({ marketClosed: true }), 999)).toBe('no-words');
     expect(closedBecause(requirement({ words: null }), 999)).toBe('no-words');
   });
 });
@@ -222,7 +179,7 @@ describe('outside the sample network, the first-trade guide', () => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
     return firstTrade(
-      { app, offers: [], moreOffers: 0, isPaid: false, datasets: none, watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
+      { app, offers: [], moreOffers: 0, isPaid: false, datasets: none, watched: [], open: { items: [], total: 0, open: 0 }, mine: { items: [], total: 0, all: 0, open: 0 }, outbox: [], identity: null, nowSeconds: 0, ...over },
       profile,
     ).next?.id;
   };

@@ -1,6 +1,6 @@
 /** Tests which columns match a requirement. */
 import { expect, test } from 'vitest';
-import { matchOf } from '../../../../../core/proofs/conditions/matching.ts';
+import { matcherOf, matchOf } from '../../../../../core/proofs/conditions/matching.ts';
 import { withAskedUnits } from '../../../../../core/proofs/conditions/missing-units.ts';
 import { sampleColumns } from '../../../../../core/proofs/conditions/sample-trial.ts';
 import type { RequirementSlot } from '../../../../../core/proofs/conditions/words.ts';
@@ -39,6 +39,12 @@ test.each([
 ])('%s', async (_, slots, verdict, columns) => {
   const known = await sampleColumns(table);
   expect(matchOf({ version: 2, slots, keywords: [] }, known)).toEqual({ verdict, columns });
+});
+
+test('judges each of several tables with equal columns by its own values', async () => {
+  const tables = await Promise.all([300n, 400n, 20n, 310n].map((greatest) => sampleColumns(tableOf([column('oven', 'K', greatest)]))));
+  const match = matcherOf({ version: 2, slots: [slot('oven', 'Cel', '100')], keywords: [] }, tables[0] ?? []);
+  expect(tables.map((columns) => match(columns).verdict)).toEqual(['meets', 'fails', 'doubt', 'meets']);
 });
 
 test.each([
