@@ -11,12 +11,19 @@ import { Readable } from 'node:stream';
 import { extract as extractTar, type Header, type Pack, pack as packTar } from 'tar-stream';
 import { z } from 'zod';
 import { AppError, isAppError } from '../../base/app-error.ts';
-import { assert } from '../../base/assert.ts';
 import { concatBytes, equalBytes, fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { Decoder, Encoder } from '../../base/codec.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
 import { aeadTagBytes } from '../../crypto/aead.ts';
-import { decodeFileHeader, encodeFileHeader, type FileDefect, FileOpener, FileSealer, fileHeaderBytes } from '../../crypto/file-stream.ts';
+import {
+  decodeFileHeader,
+  encodeFileHeader,
+  type FileDefect,
+  FileOpener,
+  FileSealer,
+  fileHeaderBytes,
+  plaintextBytesMax,
+} from '../../crypto/file-stream.ts';
 import { openDocument, type PassphraseCost, requireAcceptablePassphrase, sealDocument } from '../../crypto/sealed-document.ts';
 import { AtomicFile, clearAbandoned } from '../system/atomic-file.ts';
 import { nodeAead } from '../system/node-aead.ts';
@@ -42,7 +49,10 @@ const sealedKeyName = 'backup-key';
 const chunkBytes = 1 << 20;
 
 const manifestName = 'manifest.json';
-const manifestBytesMax = 64 << 20;
+/** Room for about 2.5 million files. The manifest is parsed as one string, and a string holds less than 512 MiB. */
+const manifestBytesMax = 480 << 20;
+/** The JSON of a file's entry, without its path, has at most this length. */
+const entryBytesMax = 110;
 /** The kind of home, and the keys that decrypt the home's documents. */
 export interface BackupOwner {
   readonly kind: HomeKind;
@@ -53,7 +63,7 @@ export interface BackupOwner {
 
 /** A file to include in the backup. Every call of `bytes` must return the same content. */
 export interface BackupInput extends BackupEntry {
-  bytes(): AsyncIterable<Uint8Array>;
+  bytes(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 }
 
 /** `onProgress` reports how many bytes of the backed-up files have been processed, and their total size. */
@@ -76,7 +86,7 @@ export interface BackupSink {
 /**
  * Writes a backup to `path`. An existing file is replaced only when the new file is complete.
  * If the caller cancels, this function throws `signal.reason`.
- * @throws AppError `BACKUP_SOURCE_CHANGED`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
+ * @throws AppError `BACKUP_SOURCE_CHANGED`, `BACKUP_TOO_LARGE`, `PASSPHRASE_TOO_SHORT`, `PASSPHRASE_TOO_LONG`, `DISK_FULL`, `DISK_NOT_WRITABLE`
  */
 export async function writeBackup(
   path: string,
@@ -88,6 +98,8 @@ export async function writeBackup(
   requireAcceptablePassphrase(passphrase);
   const sorted = [...inputs].sort((left, right) => (left.path < right.path ? -1 : 1));
   const files = sorted.map(({ path: name, size, sha256 }) => ({ path: name, size, sha256 }));
+  const listedBytes = files.reduce((sum, file) => sum + file.path.length + entryBytesMax, chunkBytes);
+  if (listedBytes > manifestBytesMax || tarBytes(files) + listedBytes > plaintextBytesMax) throw tooLarge();
   const isFirst = kind === 'person' && !files.some(({ path: name }) => isTable(name));
   const form = isFirst ? { version: 1 } : { version: kind === 'network' ? 3 : 2, kind };
   const manifest = manifestShape.parse({ ...form, ...facts, files });
@@ -146,11 +158,14 @@ async function* packed(manifest: BackupManifest, inputs: readonly BackupInput[],
   let done = 0;
   const tar = packTar();
   const fill = async (): Promise<void> => {
-    const encoded = utf8(JSON.stringify(manifest));
-    assert(encoded.length <= manifestBytesMax, 'the manifest must be within its size limit');
+    const encoded = Buffer.from(JSON.stringify(manifest));
     await addEntry(tar, headerOf(manifestName, encoded.length), [encoded]);
     for (const input of inputs) {
-      const checked = checkedBytes(input, input.bytes(), () => sourceChanged(input.path));
+      const checked = checkedBytes(
+        input,
+        () => input.bytes(),
+        () => sourceChanged(input.path),
+      );
       await addEntry(tar, headerOf(input.path, input.size), checked, (bytes) => {
         signal?.throwIfAborted();
         done += bytes;
@@ -205,18 +220,18 @@ async function addEntry(
  */
 async function* checkedBytes(
   { size, sha256 }: Pick<BackupEntry, 'size' | 'sha256'>,
-  bytes: AsyncIterable<Uint8Array>,
+  open: BackupInput['bytes'],
   refusal: () => AppError,
 ): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');
   let read = 0;
-  for await (const piece of bytes) {
+  for await (const piece of open()) {
     read += piece.length;
     if (read > size) throw refusal();
     hash.update(piece);
     yield piece;
   }
-  if (read !== size || toHex(hash.digest()) !== sha256) throw refusal();
+  if (read !== size || `0x${hash.digest('hex')}` !== sha256) throw refusal();
 }
 
 /** Yields the sealed chunks. All chunks share one buffer, so a chunk is valid only until the caller asks for the next one. */
@@ -313,7 +328,11 @@ async function unpack(plaintext: AsyncIterable<Uint8Array>, sink: BackupSink, op
       if (expected.path !== name || expected.size !== size)
         throw contentInvalid(say`its manifest expects ${expected.path}, but the entry ${shown(name)} differs in name or size`);
       position++;
-      const bytes = checkedBytes(expected, entry, () => contentInvalid(say`the SHA-256 of ${expected.path} differs from the manifest`));
+      const bytes = checkedBytes(
+        expected,
+        () => entry,
+        () => contentInvalid(say`the SHA-256 of ${expected.path} differs from the manifest`),
+      );
       await sink.file(expected, watched(bytes), manifest);
     }
   } catch (error) {
@@ -345,7 +364,7 @@ async function readManifest({ name, size }: Header, bytes: AsyncIterable<Uint8Ar
   for await (const piece of bytes) pieces.push(piece);
   let value: unknown;
   try {
-    value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(concatBytes(...pieces)));
+    value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(Buffer.concat(pieces.splice(0))));
   } catch {
     throw contentInvalid(say`its manifest is not JSON`);
   }
@@ -481,6 +500,14 @@ function contentInvalid(reason: Sentence): AppError {
     what: say`The backup was decrypted, but its content is invalid: ${reason}.`,
     consequence: untouched,
     remedy: say`If somebody gave it to you, do not trust it. ${anotherCopy}`,
+  });
+}
+
+function tooLarge(): AppError {
+  return new AppError('BACKUP_TOO_LARGE', {
+    what: 'The home holds more than a backup can: 1 TiB, or about 2.5 million files.',
+    consequence: 'No backup was made. An existing backup with this name is unchanged.',
+    remedy: 'Leave out the encrypted datasets, or stop Vouchsafe and copy the folder of the home.',
   });
 }
 

@@ -12,7 +12,6 @@ import { documentBytesMax } from '../../crypto/sealed-document.ts';
  * Version 3 is for all homes of a network together.
  */
 export const manifestVersionMax = 3;
-const filesMax = 200_000;
 /** Sealing adds a header, a digest, a check value and a tag to a document. Together these need far less than the extra 1024 bytes. */
 const sealedDocumentBytesMax = documentBytesMax + 1024;
 const tarBlockBytes = 512;
@@ -74,7 +73,7 @@ const facts = {
   createdAtMs: z.int().min(0),
   /** The key that encrypts the home's documents. A restore encrypts this key with the new home's passphrase or keychain key. */
   homeKey: hash32,
-  files: z.array(fileShape).max(filesMax),
+  files: z.array(fileShape),
 };
 export const manifestShape = z
   .discriminatedUnion('version', [

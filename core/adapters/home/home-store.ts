@@ -7,10 +7,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { equalBytes, fromHex, isHex, toHex } from '../../base/bytes.ts';
+import { fromHex, isHex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import {
@@ -212,7 +213,9 @@ export class HomeStore {
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home must be open');
-      return { key: this.#key.slice(), documents: await readDocuments(this.folder) };
+      const documents = new Map<string, Uint8Array>();
+      await readDocuments(this.folder, documents);
+      return { key: this.#key.slice(), documents };
     });
   }
 
@@ -310,13 +313,20 @@ function documentNames(folder: string): string[] {
   return names.filter((name) => name !== homeKeyName && documentNamePattern.test(name)).sort();
 }
 
-async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
-  const documents = new Map<string, Uint8Array>();
-  for (const name of documentNames(folder)) {
-    const sealed = readOrNull(folder, name);
-    if (sealed !== null) documents.set(name, sealed);
+/** Brings `documents` up to date with the disk. Returns whether anything differed. */
+async function readDocuments(folder: string, documents: Map<string, Uint8Array>): Promise<boolean> {
+  const gone = new Set(documents.keys());
+  let hasChanged = false;
+  for (const [index, name] of documentNames(folder).entries()) {
+    if (index % 1000 === 999) await breathe();
+    const [sealed, known] = [readOrNull(folder, name), documents.get(name)];
+    if (sealed !== null) gone.delete(name);
+    if (sealed === null || (known !== undefined && Buffer.compare(known, sealed) === 0)) continue;
+    documents.set(name, sealed);
+    hasChanged = true;
   }
-  return documents;
+  for (const name of gone) documents.delete(name);
+  return hasChanged || gone.size > 0;
 }
 
 /**
@@ -324,13 +334,8 @@ async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
  * bytes. Two equal reads therefore prove that nothing was saved between them.
  */
 async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
-  let before = await readDocuments(folder);
-  for (let reading = 0; reading < readingsMax; reading++) {
-    const after = await readDocuments(folder);
-    const isSame = ([name, sealed]: [string, Uint8Array]): boolean => equalBytes(before.get(name) ?? new Uint8Array(), sealed);
-    if (after.size === before.size && [...after].every(isSame)) return after;
-    before = after;
-  }
+  const documents = new Map<string, Uint8Array>();
+  for (let reading = 0; reading < readingsMax; reading++) if (!(await readDocuments(folder, documents))) return documents;
   throw new AppError(
     'HOME_BUSY',
     {

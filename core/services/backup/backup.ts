@@ -5,9 +5,9 @@
  * Invariant: a restore writes to a temporary folder, and gives that folder its final name only after verifying all of the content.
  */
 
-import { createHash, randomUUID } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
-import { type FileHandle, mkdir, open, readdir, readFile, rm, rmdir, stat, statfs } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rm, rmdir, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { systemSealing } from '../../adapters/home/argon2id.ts';
@@ -27,12 +27,12 @@ import { homeDocuments } from '../../adapters/home/home-documents.ts';
 import { documentFile, HomeStore } from '../../adapters/home/home-store.ts';
 import { restoringSuffix } from '../../adapters/home/interrupted-restores.ts';
 import { behindLinks, flushFolder, renameDurably, writeFileAtomically, writing } from '../../adapters/system/atomic-file.ts';
-import { fileSource } from '../../adapters/system/encrypted-file.ts';
 import { systemClock } from '../../adapters/system/system-clock.ts';
 import { systemRandom } from '../../adapters/system/system-random.ts';
 import { textFile } from '../../adapters/system/text-file.ts';
 import { AppError } from '../../base/app-error.ts';
-import { concatBytes, fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
+import { mapInTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import { type DocumentLock, openDocument, type PassphraseCost, requireAcceptablePassphrase } from '../../crypto/sealed-document.ts';
 import { readNetworkFile } from '../../sharing/network-file.ts';
@@ -40,6 +40,7 @@ import { type KnownBackup, noteBackup } from '../authority/pkg/backups.ts';
 import { networkFolders } from '../network/folders.ts';
 import { beginVotesAnew } from '../validator/state.ts';
 import { type CopyRunning, contentOf, namesIn, networkFile, networkFiles, notWhole, type OpenHome, type OpenNetwork } from './content.ts';
+import { FileWriter, flushesAtOnce, inputsOf } from './many-files.ts';
 
 /** Progress, measured in bytes. To save a backup, this module reads each file twice: once to hash it, and once to write it. */
 interface BackupProgress {
@@ -103,7 +104,7 @@ export async function saveBackup(
   } = {},
 ): Promise<{ bytes: number; summary: BackupSummary }> {
   requireAcceptablePassphrase(passphrase);
-  const { signal, onProgress, ciphertexts = true, cost } = options;
+  const { signal, ciphertexts = true, cost } = options;
   const createdAtMs = systemClock.nowMs();
   const staging = join(tmpdir(), `vouchsafe-backup-${randomUUID()}`);
   try {
@@ -118,22 +119,11 @@ export async function saveBackup(
     const network = sources.find((source) => source.path === networkFile)?.place;
     if (network === undefined || !existsSync(network)) throw notWhole();
     readNetworkFile(await textFile(network, say`the file of the network`));
-    const inputs = [...documents];
-    const sizes = await Promise.all(sources.map(async ({ place }) => (await stat(place)).size));
-    const total = sizes.reduce((sum, size) => sum + size, 0);
-    let done = 0;
-    for (const source of sources) {
-      const { size, sha256 } = await digestOf(source.place, (bytes) => {
-        signal?.throwIfAborted();
-        done += bytes;
-        onProgress?.({ step: 'read', done, total });
-      });
-      inputs.push({ path: source.path, size, sha256, bytes: () => createReadStream(source.place) });
-    }
+    const inputs = [...documents, ...(await inputsOf(sources, signal, stepOf('read', options)))];
     const { bytes } = await writeBackup(path, passphrase, { ...owner, kind, createdAtMs }, inputs, {
       signal,
       ...(cost ? { cost } : {}),
-      onProgress: (written, all) => onProgress?.({ step: 'write', done: written, total: all }),
+      onProgress: stepOf('write', options),
     });
     await notePkgBackup(kind, opened.folder, { path, savedAtMs: createdAtMs });
     return { bytes, summary: summaryOf(kind, { createdAtMs, files: inputs }) };
@@ -206,6 +196,7 @@ export async function restoreBackup(
   await requireEmpty(target);
   const parent = dirname(target);
   const partial = join(parent, `.${basename(target)}${restoringSuffix}`);
+  const writer = new FileWriter();
   const sink: BackupSink = {
     begin: async (manifest) => {
       await writing(parent, () => mkdir(parent, { recursive: true, mode: 0o700 }));
@@ -215,14 +206,15 @@ export async function restoreBackup(
       await writing(partial, () => mkdir(partial, { mode: 0o700 }));
     },
     file: (entry, bytes, manifest) =>
-      writeEntry(
+      writer.write(
         placesOf(entry, manifest).map((place) => join(partial, place)),
-        isImmutable(entry),
+        isImmutable(entry) ? 0o400 : 0o600,
         verified(entry, bytes, manifest),
       ),
   };
   try {
     const manifest = await readBackup(file, passphrase, sink, watchOf(options));
+    await writer.flushed();
     const homes = manifest.version === 3 ? Object.entries(manifest.homes) : [['', manifest.homeKey] as const];
     for (const [name, key] of homes) {
       const home = join(partial, name);
@@ -231,7 +223,7 @@ export async function restoreBackup(
     }
     const kind = kindOfBackup(manifest);
     await notePkgBackup(kind, partial, { path: file, savedAtMs: manifest.createdAtMs });
-    for (const folder of foldersOf(manifest)) await flushFolder(join(partial, folder));
+    await mapInTurns(foldersOf(manifest), flushesAtOnce, (folder) => flushFolder(join(partial, folder)));
     await requireEmpty(target);
     await writing(target, async () => {
       if (existsSync(target)) await rmdir(target);
@@ -240,6 +232,7 @@ export async function restoreBackup(
     if (kind === 'operator' && target === networkFolders(parent, { proxies: 0, groups: [] }).operator) await placeNetworkFiles(target);
     return summaryOf(kind, manifest);
   } finally {
+    await writer.idle();
     await rm(partial, { recursive: true, force: true });
   }
 }
@@ -271,8 +264,18 @@ async function placeNetworkFiles(home: string): Promise<void> {
   }
 }
 
-function watchOf({ signal, onProgress }: BackupWatch): BackupOptions {
-  return { signal, onProgress: (done, total) => onProgress?.({ step: 'verify', done, total }) };
+function watchOf(watch: BackupWatch): BackupOptions {
+  return { signal: watch.signal, onProgress: stepOf('verify', watch) };
+}
+
+/** Reports a step's progress about a thousand times at most, however many files there are. */
+function stepOf(step: BackupProgress['step'], { onProgress }: BackupWatch): (done: number, total: number) => void {
+  let next = 0;
+  return (done, total) => {
+    if (done < next && done < total) return;
+    next = done + total / 1000;
+    onProgress?.({ step, done, total });
+  };
 }
 
 function summaryOf(
@@ -280,8 +283,10 @@ function summaryOf(
   { createdAtMs, files }: Pick<BackupManifest, 'createdAtMs'> & { files: readonly BackupEntry[] },
 ): BackupSummary {
   /** Counts the different names in all folders called `folder`. Copies count once, because all proxies store the same ciphertexts. */
-  const distinct = (folder: string): number =>
-    new Set(files.flatMap(({ path }) => new RegExp(`(?:^|/)${folder}/([^/]+)`).exec(path)?.[1] ?? [])).size;
+  const distinct = (folder: string): number => {
+    const pattern = new RegExp(`(?:^|/)${folder}/([^/]+)`);
+    return new Set(files.flatMap(({ path }) => pattern.exec(path)?.[1] ?? [])).size;
+  };
   return {
     kind,
     createdAtMs,
@@ -292,17 +297,6 @@ function summaryOf(
     received: distinct('received'),
     ciphertexts: distinct('ciphertexts'),
   };
-}
-
-async function digestOf(path: string, onRead: (bytes: number) => void): Promise<{ size: number; sha256: Hex }> {
-  const hash = createHash('sha256');
-  let size = 0;
-  for await (const piece of fileSource(path)) {
-    hash.update(piece);
-    size += piece.length;
-    onRead(piece.length);
-  }
-  return { size, sha256: toHex(hash.digest()) };
 }
 
 /**
@@ -320,7 +314,7 @@ async function* verified({ path }: BackupEntry, bytes: AsyncIterable<Uint8Array>
     pieces.push(piece);
     yield piece;
   }
-  const whole = concatBytes(...pieces);
+  const whole = Buffer.concat(pieces);
   if (document !== null) await openDocument(systemSealing, document.name, { key: fromHex(keyOfDocuments(manifest, path) as Hex) }, whole);
   else readNetworkFile(new TextDecoder().decode(whole));
 }
@@ -339,27 +333,13 @@ function placesOf({ path }: BackupEntry, manifest: BackupManifest): string[] {
     .map((home) => join(home, path));
 }
 
-/** Lists the folders of the restored home, with subfolders before their parents. */
+/** Lists the folders of the restored home. */
 function foldersOf(manifest: BackupManifest): string[] {
   const folders = new Set(['.']);
   for (const entry of manifest.files)
     for (const place of placesOf(entry, manifest))
       for (let folder = dirname(place); folder !== '.'; folder = dirname(folder)) folders.add(folder);
-  return [...folders].sort((left, right) => right.length - left.length);
-}
-
-async function writeEntry(paths: readonly string[], immutable: boolean, bytes: AsyncIterable<Uint8Array>): Promise<void> {
-  const files = new Map<string, FileHandle>();
-  try {
-    for (const path of paths) {
-      await writing(path, () => mkdir(dirname(path), { recursive: true, mode: 0o700 }));
-      files.set(path, await writing(path, () => open(path, 'wx', immutable ? 0o400 : 0o600)));
-    }
-    for await (const piece of bytes) for (const [path, file] of files) await writing(path, () => file.writeFile(piece));
-    for (const [path, file] of files) await writing(path, () => file.sync());
-  } finally {
-    for (const file of files.values()) await file.close();
-  }
+  return [...folders];
 }
 
 async function requireEmpty(folder: string): Promise<void> {

@@ -42,7 +42,7 @@ export interface OpenNetwork {
 export type CopyRunning = (folder: string) => Promise<boolean>;
 
 /** A file to save, with its path in the backup and its path on disk. */
-interface Source {
+export interface Source {
   readonly path: string;
   readonly place: string;
 }
@@ -88,10 +88,8 @@ async function contentOfHome(home: OpenHome, staging: string): Promise<Content> 
       inputs.push({
         path: `documents/${name}`,
         size: sealed.length,
-        sha256: toHex(createHash('sha256').update(sealed).digest()),
-        bytes: async function* () {
-          yield sealed;
-        },
+        sha256: `0x${createHash('sha256').update(sealed).digest('hex')}`,
+        bytes: () => [sealed],
       });
     }
     const sources = await (kind === 'person' ? personsFiles(home.folder, documents) : servicesFiles(home.folder, kind, staging));
@@ -112,7 +110,7 @@ async function contentOfNetwork({ folder, homes, copyRunning }: OpenNetwork, sta
   for (const [name, home] of homes) {
     const content = await contentOfHome(home, join(staging, name));
     keys[name] = content.owner.homeKey;
-    documents.push(...content.documents.map((input) => ({ ...input, path: `${name}/${input.path}` })));
+    for (const input of content.documents) documents.push({ ...input, path: `${name}/${input.path}` });
     for (const { path, place } of content.sources) {
       const isShared = content.owner.kind === 'operator' || path.startsWith('artifacts/');
       const shared = isShared ? path : `${name}/${path}`;

@@ -72,7 +72,7 @@ describe('a backup', () => {
     // A backup excludes partial files and lock files.
     for (const name of [`${dataset}.download`, 'download.lock', '.x.partial']) writeFileSync(at('home', 'ciphertexts', name), 'x');
     mkdirSync(at('home', 'datasets', `${'cd'.repeat(32)}.import`));
-    writeFileSync(at('home', 'unknown.txt'), 'x');
+    for (const name of ['unknown.txt', 'chain-index.sqlite', 'chain-index.sqlite-wal']) writeFileSync(at('home', name), 'x');
   });
   afterEach(async () => {
     await home.close();
