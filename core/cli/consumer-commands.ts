@@ -49,7 +49,9 @@ function requirementCommand(): Command {
     .argument('[words...]', 'show only requests that contain all of these words')
     .option('--limit <number>', 'the most requests to list', '50')
     .action(async (words, options) => (await open()).past(words, options));
-  onRequest('matches', 'show how well each of your datasets fits a request').action(async (id, options) => (await open()).matches(id, options));
+  onRequest('matches', 'show how well each of your datasets fits a request').action(async (id, options) =>
+    (await open()).matches(id, options),
+  );
   homeCommand(requirement, 'wanted', 'count the open requests that your datasets meet')
     .argument('<datasets...>', 'ids of the datasets')
     .action(async (ids, options) => (await open()).wanted(ids, options));

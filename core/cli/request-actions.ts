@@ -9,7 +9,14 @@ import type { Call } from '../services/member/member.ts';
 import { argumentInvalid, id32, timeInWords, wholeNumber } from './arguments.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
 import { tellProgress } from './progress.ts';
-import { type ConditionOptions, type PublishOptions, requirementAsked, tellConditions, tellTerms, termsAsked } from './requirement-options.ts';
+import {
+  type ConditionOptions,
+  type PublishOptions,
+  requirementAsked,
+  tellConditions,
+  tellTerms,
+  termsAsked,
+} from './requirement-options.ts';
 import { notNeeded, printMisread, requirementLine } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
@@ -28,7 +35,9 @@ export async function publish(options: PublishOptions): Promise<void> {
     tellConditions(words);
     tellTerms(terms);
     if (lacksCoins)
-      tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`);
+      tell(
+        `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,
+      );
     tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
     await tellBeforeFirstTrade(call);
     await finish(call, requestId, options.home);
@@ -41,7 +50,9 @@ async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
     return await call('requirement.publish', asked);
   } catch (error) {
     if (isAppError(error, 'EXCLUSIVITY_TOO_SHORT'))
-      throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${timeInWords(Number(error.data.deadline) * 1000)}`);
+      throw argumentInvalid(
+        `--exclusive-until must be after the request's deadline, which is ${timeInWords(Number(error.data.deadline) * 1000)}`,
+      );
     if (!isAppError(error, 'IDENTITY_NOT_LIVE')) throw error;
     const { pseudonyms } = await call('identity.get', {});
     if (pseudonyms.some(({ index }) => index === asked.pseudonymIndex)) throw error;
@@ -84,7 +95,9 @@ export async function list(options: HomeOptions): Promise<void> {
         }));
       addEntries(entries);
       if (entries.length === 0)
-        print(`No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`);
+        print(
+          `No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
+        );
       for (const { requestId, state, requirement, marketClosed } of entries) {
         print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
         printMisread(requirement);

@@ -1,15 +1,15 @@
 /** Turns the options of `vouchsafe requirement publish` into a requirement and its terms, and repeats them in words. */
 
 import { english } from '../base/sentence.ts';
+import { DAYS_MAX, type TermsView } from '../operations/requests.ts';
 import { askedUnit } from '../proofs/conditions/asked-unit.ts';
 import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
-import { DAYS_MAX, type TermsView } from '../operations/requests.ts';
 import { readFirstRequirement } from '../version-1/door.ts';
 import { argumentInvalid, formatCoins, jsonFile, numberArgument, parseCoins, timeArgument, timeInWords, wholeNumber } from './arguments.ts';
 import { tell, warn, warnIgnored } from './output.ts';
-import type { HomeOptions } from './unlock.ts';
 import { claimWords, DAY_SECONDS, slotName } from './trade-words.ts';
+import type { HomeOptions } from './unlock.ts';
 
 /** Options that describe a requirement for one column. */
 export interface ConditionOptions {

@@ -22,7 +22,9 @@ export function Rail({ screens, current }: { readonly screens: readonly Screen[]
   const countOf = ({ name, group }: Screen) => {
     if (name === 'members') return applications;
     if (name === 'authorities') return proposals;
-    return group === 'bottom' || group === 'operate' ? 0 : forMe.reduce((sum, { to, count = 1 }) => sum + (screenOf(to)?.name === name ? count : 0), 0);
+    return group === 'bottom' || group === 'operate'
+      ? 0
+      : forMe.reduce((sum, { to, count = 1 }) => sum + (screenOf(to)?.name === name ? count : 0), 0);
   };
   const list = (...groups: RouteGroup[]) => (
     <ul>

@@ -57,7 +57,7 @@ test('an owner attaches terms of use to a dataset, and adds the dataset to the c
   await hands.agree('List in the catalogue');
   await sees('Listed as');
   await look('listed');
-  expect(await ask(running.window, 'catalogue.list', {})).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
+  expect((await ask(running.window, 'catalogue.list', {})).items).toMatchObject([{ rows: 600, period: ['2013-12-02', '2013-12-04'] }]);
 });
 
 test('the app fills in the request form from an example file, and says whether that file would meet the request', async () => {
@@ -95,7 +95,7 @@ test('the buyer finds the dataset in the catalogue and asks for it', async () =>
 
 test('the buyer compares two offers, and can buy only after agreeing to the terms', async () => {
   const { window } = running;
-  const requestId = (await ask(window, 'requirement.mine', {}))[0]?.requestId ?? '';
+  const requestId = (await ask(window, 'requirement.mine', {})).items[0]?.requestId ?? '';
   await hands.become('Ada');
   for (const datasetId of datasets)
     await offered(window, (await ask(window, 'offer.make', { requestId, datasetId, columns: null })).offerId);
@@ -187,7 +187,7 @@ test('if the buyer closes the request, the unsold offer ends, and the request is
   await hands.open('Coins & history');
   await sees('Request closed');
   await hands.become('Ada');
-  expect(await ask(window, 'requirement.open', {})).toEqual([]);
+  expect((await ask(window, 'requirement.open', {})).items).toEqual([]);
   const states = async () => (await ask(window, 'offer.list', {})).items.map(({ chainState }) => chainState).toSorted();
   await expect.poll(states, { timeout: PATIENCE_MS, interval: 1000 }).toEqual(['paid', 'unsold']);
 });
@@ -201,7 +201,7 @@ test('a catalogue entry disappears when the owner takes it back', async () => {
   await hands.become('Carl');
   await hands.open('Catalogue');
   await sees('No dataset is listed yet');
-  expect(await ask(running.window, 'catalogue.list', {})).toEqual([]);
+  expect((await ask(running.window, 'catalogue.list', {})).items).toEqual([]);
 });
 
 test(

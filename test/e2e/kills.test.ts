@@ -88,11 +88,11 @@ describe('kill -9', () => {
     await restarted(running, 'prover');
     const [requirement] = await until(
       'the publication',
-      () => ask(window, 'requirement.mine', {}),
+      async () => (await ask(window, 'requirement.mine', {})).items,
       ([mine]) => mine?.state === 'open' && mine.publishedInBlock !== null,
     );
     requestId = requirement?.requestId ?? '';
-    expect(await ask(window, 'requirement.mine', {})).toHaveLength(1);
+    expect((await ask(window, 'requirement.mine', {})).items).toHaveLength(1);
   });
 
   test('killing the validators, the PKG and the proxies during publishing: the services restart and publishing resumes', async () => {
@@ -106,7 +106,7 @@ describe('kill -9', () => {
     await sharing;
     for (const kind of ['validator', 'pkg', 'proxy'] as const) await restarted(running, kind);
     await recorded(window, other);
-    expect(await ask(window, 'catalogue.list', {})).toMatchObject([{ datasetId }]);
+    expect((await ask(window, 'catalogue.list', {})).items).toMatchObject([{ datasetId }]);
     expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
   });
 

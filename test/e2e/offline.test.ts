@@ -29,7 +29,7 @@ describe('with the network stopped', () => {
     ready = await importFewRows(running, 'Recorded rows');
     await record(window, ready);
     // Load the request now, because the offline app shows only the requests that it has already loaded.
-    expect(await ask(window, 'requirement.open', {})).toHaveLength(1);
+    expect((await ask(window, 'requirement.open', {})).items).toHaveLength(1);
     networkId = (await ask(window, 'app.get', {})).networks[0]?.id ?? '';
     await ask(window, 'ownNetwork.stop', { networkId });
   }, 600_000);

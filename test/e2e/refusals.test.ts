@@ -38,7 +38,7 @@ describe('refused actions', () => {
     await hands.type({ 'At least': '110', 'At most': '0', Price: '5' });
     await hands.press('Publish');
     await window.getByText('This must not be below the lower bound.').first().waitFor();
-    expect(await ask(window, 'requirement.mine', {})).toEqual([]);
+    expect((await ask(window, 'requirement.mine', {})).items).toEqual([]);
   });
 
   test('a price above the balance causes a warning, but the request can still be published', async () => {

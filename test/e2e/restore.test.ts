@@ -185,7 +185,7 @@ describe('backup and restore', () => {
     const { rows } = await ask(window, 'table.rows', { place: { kind: 'own', datasetId }, offset: 0, count: 3 });
     expect(rows[0]?.[0]).toContain('2013-12-02');
     expect(await ask(window, 'terms.attached', { datasetId })).toMatchObject({ licence: 'CC0-1.0' });
-    expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
+    expect((await ask(window, 'requirement.mine', {})).items).toMatchObject([{ requestId, state: 'open' }]);
   });
 
   test('a backup is restored only if the passphrase is correct and the file is intact', async () => {
@@ -224,7 +224,7 @@ describe('backup and restore', () => {
     });
     // Unlike the recovery phrase, a backup also restores local names and files.
     expect((await ask(window, 'dataset.list', {})).items).toMatchObject([{ datasetId, name, state: 'ready', fileName: 'few-rows.csv' }]);
-    expect(await ask(window, 'requirement.mine', {})).toMatchObject([{ requestId, state: 'open' }]);
+    expect((await ask(window, 'requirement.mine', {})).items).toMatchObject([{ requestId, state: 'open' }]);
   });
 
   test('after the first machine is lost, its network is restored and runs on the second machine', async () => {
@@ -245,7 +245,7 @@ describe('backup and restore', () => {
     expect(profiles.map((profile) => profile.networkId)).toEqual([networkId, networkId]);
     const { pseudonyms } = await ask(window, 'identity.get', {});
     await ask(window, 'ownNetwork.fund', { networkId, address: pseudonyms[0]?.address ?? '', amount: '1' });
-    expect(await ask(window, 'catalogue.list', {})).toMatchObject([{ datasetId, title: 'Listed rows' }]);
+    expect((await ask(window, 'catalogue.list', {})).items).toMatchObject([{ datasetId, title: 'Listed rows' }]);
     expect(await ask(window, 'ownNetwork.applications', { networkId })).toMatchObject([{ state: 'approved', name: 'Ada Lovelace' }]);
   });
 });

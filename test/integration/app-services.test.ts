@@ -159,7 +159,7 @@ describe('two profiles of the app', () => {
       words,
       terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0 },
     });
-    expect(await consumer.ask('requirement.mine', {})).toHaveLength(1);
+    expect((await consumer.ask('requirement.mine', {})).items).toHaveLength(1);
 
     // Import a dataset.
     const chosen = { columns: [0, 1], answers: { units: { value: { unit: '°F' } } } };
@@ -187,9 +187,9 @@ describe('two profiles of the app', () => {
 
     // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.
     const { requestId } = requirement;
-    const [open] = await owner.ask('requirement.open', {});
+    const [open] = (await owner.ask('requirement.open', {})).items;
     expect(open?.requirement).toMatchObject({ requestId, mine: false });
-    expect(open?.matches).toEqual([{ datasetId, datasetName: 'Machine', verdict: 'other-names', columns: [1], ready: true }]);
+    expect(open?.best).toEqual({ datasetId, datasetName: 'Machine', verdict: 'other-names', columns: [1], ready: true });
     expect(await owner.ask('offer.dryRun', { requestId, datasetId, columns: null })).toMatchObject({
       holds: false,
       slots: [{ column: null }],

@@ -27,7 +27,8 @@ const atMost = (title: string, bound: string): Requirement => ({
   slots: [{ asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: bound }] }],
   keywords: [],
 });
-const programOf = (participant: Participant) => openProgram(participant, { tell: () => undefined, log: () => undefined, translate: english });
+const programOf = (participant: Participant) =>
+  openProgram(participant, { tell: () => undefined, log: () => undefined, translate: english });
 
 let net: TradeNetwork;
 let owner: MemberProgram;
@@ -142,8 +143,11 @@ test("lists a buyer's drafts first, and moves a request to the closed ones when 
 });
 
 test('shows requests offline, from the index or else from the copies of a released version', async () => {
-  const { words, blockNumber, transactionHash, atSeconds, requestId, ...request } = (await net.owner.index.requests({})).items[1] ?? expect.fail();
-  const copy = JSON.parse(JSON.stringify({ version: 1, ...request, words }, (_, value) => (typeof value === 'bigint' ? String(value) : value)));
+  const { words, blockNumber, transactionHash, atSeconds, requestId, ...request } =
+    (await net.owner.index.requests({})).items[1] ?? expect.fail();
+  const copy = JSON.parse(
+    JSON.stringify({ version: 1, ...request, words }, (_, value) => (typeof value === 'bigint' ? String(value) : value)),
+  );
   await net.owner.documents.save(`seen-request-${requestId.slice(2)}`, z.unknown(), copy);
   await owner.close();
   const home = join(net.folder, 'owner');
@@ -151,7 +155,9 @@ test('shows requests offline, from the index or else from the copies of a releas
   await new Promise<void>((listening) => broken.listen(0, '127.0.0.1', listening));
   onTestFinished(() => void broken.close());
   const seenOffline = async () => {
-    const program = await programOf(await openParticipant({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }));
+    const program = await programOf(
+      await openParticipant({ home, lock: net.lock, rpcUrl: `http://127.0.0.1:${(broken.address() as AddressInfo).port}` }),
+    );
     try {
       expect(await program.call('requirement.get', { requestId })).toMatchObject({ words: { title: 'Mild' } });
       return (await fitsOf(program)).map(([title]) => title);

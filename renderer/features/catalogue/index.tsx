@@ -53,7 +53,9 @@ export default function Catalogue() {
           header={<ListHeader title={t('title')} lead={t('lead')} search={{ label: t('search'), value: query, onChange: setQuery }} />}
         >
           {catalogue.isRefetchError && <ErrorPanel error={catalogue.error} compact />}
-          <Query result={catalogue}>{({ items }) => <Entries items={items} pager={pager} isSearched={query !== ''} selected={params?.key ?? null} />}</Query>
+          <Query result={catalogue}>
+            {({ items }) => <Entries items={items} pager={pager} isSearched={query !== ''} selected={params?.key ?? null} />}
+          </Query>
         </ListPane>
       }
       detail={selected && <Entry entry={selected} onClose={close} />}
@@ -95,7 +97,7 @@ function Entries({
       label={t('title')}
       columns={columns}
       rows={items}
- pager={pager}
+      pager={pager}
       rowKey={listedKey}
       selected={selected}
       onOpen={(entry) => navigate(`/catalogue/${listedKey(entry)}`)}

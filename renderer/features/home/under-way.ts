@@ -25,7 +25,11 @@ export function useUnderWay(): { readonly world: UnderWay; readonly isLoading: b
   const datasets = useCall('dataset.summary', {}, sells);
   const watched = useCall('watch.get', {}, sells);
   const open = useCall('requirement.open', { filter: 'can-meet', limit: REQUESTS_MAX }, sells);
-  const mine = useCall('requirement.mine', { filter: 'waiting', limit: REQUESTS_MAX }, { enabled: trader?.roles.includes('consumer') ?? false });
+  const mine = useCall(
+    'requirement.mine',
+    { filter: 'waiting', limit: REQUESTS_MAX },
+    { enabled: trader?.roles.includes('consumer') ?? false },
+  );
   const outbox = useCall('outbox.list', {}, trades);
   const identity = useCall('identity.get', {}, trades);
   const lists = [offers, paid, datasets, open, mine];

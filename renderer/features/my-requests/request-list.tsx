@@ -52,7 +52,7 @@ export function RequirementList({ selected }: { readonly selected: string | null
             <DataTable
               label={t('title')}
               rows={items}
- pager={pager}
+              pager={pager}
               rowKey={({ requestId }) => requestId}
               selected={selected}
               onOpen={({ requestId }) => navigate(`/requirements/${requestId}`)}

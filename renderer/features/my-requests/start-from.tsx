@@ -95,7 +95,7 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
             <DataTable
               label={t('start.choose')}
               rows={items}
- pager={pager}
+              pager={pager}
               rowKey={({ requestId }) => requestId}
               onOpen={({ words, price }) => onStart(startFromRequest(words, { price }, mark))}
               empty={<Text tone="quiet">{t(query === '' ? 'start.none' : 'noMatchTitle')}</Text>}

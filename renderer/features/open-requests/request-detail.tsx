@@ -56,9 +56,7 @@ function Requirement({ requirement, datasetId }: { readonly requirement: Require
       {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequirementWords words={words} />}
       {closed === null && <MisreadRequest words={words} />}
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
-      {closed === null &&
-        words !== null &&
-        <Answer requirement={requirement} words={words} datasetId={datasetId} />}
+      {closed === null && words !== null && <Answer requirement={requirement} words={words} datasetId={datasetId} />}
       <Terms requirement={requirement} />
     </>
   );

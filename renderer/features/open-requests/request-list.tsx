@@ -67,7 +67,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
                 label={t('title')}
                 columns={columns}
                 rows={items}
- pager={pager}
+                pager={pager}
                 rowKey={({ requirement }) => requirement.requestId}
                 selected={selected}
                 onOpen={({ requirement }) => navigate(`${base}/${requirement.requestId}`)}

@@ -1,20 +1,20 @@
 /** Answers the operations on the catalogue, terms of use and past trades. */
 
 import type { Hex } from '../../../base/bytes.ts';
+import { visibleText } from '../../../base/visible-text.ts';
 import { listingTexts, type TermsOfUseView } from '../../../operations/catalogue.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import { PAGE_ENTRIES } from '../../../sharing/trade/catalogue.ts';
 import { licenceOf } from '../../../sharing/trade/terms-of-use.ts';
 import type { CallContext } from '../../hosting/link.ts';
-import { datasetNamed } from '../datasets/datasets.ts';
-import { PAGE_ENTRIES } from '../../../sharing/trade/catalogue.ts';
-import { visibleText } from '../../../base/visible-text.ts';
-import { matches, pageOf } from '../../../operations/page.ts';
 import { type ListedDataset, listDataset, ownListing, proposedListing, readCatalogue, unlistDataset } from '../catalogue/catalogue.ts';
 import { attachTerms, termsOfDataset, termsText } from '../catalogue/terms-of-use.ts';
+import { datasetNamed } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { requireUpgraded } from '../trade/tools.ts';
-import { pastPrices, pastRequests } from './past-requests.ts';
 import { namesOf } from './history.ts';
+import { pastPrices, pastRequests } from './past-requests.ts';
 
 /**
  * Storage nodes do not announce changes, and send a long catalogue page by page.
@@ -22,7 +22,9 @@ import { namesOf } from './history.ts';
  */
 const KEPT_MS = 50_000;
 
-export function catalogueAnswers(member: Member): Answers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
+export function catalogueAnswers(
+  member: Member,
+): Answers<'catalogue.' | 'terms.' | 'market.requests' | 'market.prices' | 'market.pastTrades'> {
   const { participant } = member;
   /** A window also shows these screens on a network of version 1. */
   const refuseCommandOnVersion1 = ({ isCommand }: CallContext) => isCommand && requireUpgraded(participant);

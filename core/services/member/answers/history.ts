@@ -19,7 +19,7 @@ import { activityCsv } from './activity-csv.ts';
 import { clipped } from './column-view.ts';
 import { roleNames } from './identity.ts';
 import { saleList, saleTimeline } from './offers.ts';
-import { openRequests } from './requests.ts';
+import { openRequests } from './open-requests.ts';
 
 const peopleDocument = 'people';
 const peopleSchema = z.strictObject({ version: z.literal(1), names: z.array(z.tuple([hexOfLength(20), z.string().max(80)])).max(100_000) });
@@ -99,7 +99,7 @@ export async function personList(member: Member): Promise<PersonView[]> {
     if (!isNobody(consumer)) meet(consumer, 'consumer', 1);
   }
   await whileOnline(async () => {
-    for (const { requirement } of tradesByVersion2(participant) ? await openRequests(member) : [])
+    for (const { requirement } of tradesByVersion2(participant) ? (await openRequests(member, { unranked: true })).items : [])
       meet(requirement.publisher, 'consumer', 0);
     for (const requestId of await chain.requirementIds()) {
       const requirement = await chain.requirement(requestId);

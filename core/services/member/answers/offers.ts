@@ -104,7 +104,7 @@ async function offersForRequest(
   for (const offerId of await trade.offerIds({ requestId: requestId as Hex })) {
     const found = await findTrade(member, String(offerId), { side: 'consumer', everybody }, caller);
     if (found === undefined) continue;
-    const { paid, atFault } = await pastTrades(trade, { owner: found.view.owner as Hex });
+    const { paid, atFault } = await pastTrades(member.participant, found.view.owner as Hex);
     offers.push({ ...found.view, stated: statedView(found.seen), sales: { paid, atFault } });
   }
   return offers;

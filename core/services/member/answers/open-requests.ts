@@ -46,7 +46,11 @@ export async function openRequests(member: Member, asked: RequestOf<'requirement
     ),
     asked,
   );
-  const views = items.map(async ({ fit, best, ...published }) => ({ requirement: await viewOfPublished(member, published, now), fit, best }));
+  const views = items.map(async ({ fit, best, ...published }) => ({
+    requirement: await viewOfPublished(member, published, now),
+    fit,
+    best,
+  }));
   return { items: await Promise.all(views), total, open: rows.length };
 }
 

@@ -61,16 +61,25 @@ export async function ownRequests(member: Member, asked: RequestOf<'requirement.
   const filter = { openAt: now, buyers: participant.pseudonyms.map(({ address }) => address) };
   // The count changes when a request expires, which no event says.
   const counted = isStored ? null : await whileOnline(() => index.requests(filter, { limit: 0 }), null);
-  const { rows, open } = await ownRows(participant, counted ? [works, revisionsOf(participant).own, counted.total] : [works, now], async () => {
-    const offers = new Map<Hex, number>();
-    if (counted) for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
-    const rows = works.map((work): OwnRow => {
-      const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
-      return { work, state: work.state !== 'published' ? work.state : isOpen ? 'open' : 'closed', offers: offers.get(work.requestId) ?? 0 };
-    });
-    rows.sort((left, right) => stateOrder[left.state] - stateOrder[right.state] || right.work.terms.deadline - left.work.terms.deadline);
-    return { rows, open: rows.filter(({ state }) => state === 'open').length };
-  });
+  const { rows, open } = await ownRows(
+    participant,
+    counted ? [works, revisionsOf(participant).own, counted.total] : [works, now],
+    async () => {
+      const offers = new Map<Hex, number>();
+      if (counted)
+        for (const { requestId } of (await index.requests(filter)).items) offers.set(requestId, await offerCount(member, requestId));
+      const rows = works.map((work): OwnRow => {
+        const isOpen = counted ? offers.has(work.requestId) : !isPast(work.terms.deadline, now);
+        return {
+          work,
+          state: work.state !== 'published' ? work.state : isOpen ? 'open' : 'closed',
+          offers: offers.get(work.requestId) ?? 0,
+        };
+      });
+      rows.sort((left, right) => stateOrder[left.state] - stateOrder[right.state] || right.work.terms.deadline - left.work.terms.deadline);
+      return { rows, open: rows.filter(({ state }) => state === 'open').length };
+    },
+  );
   const { items, total } = pageOf(
     rows.filter((row) => isAskedFor(asked, row, () => requestTexts(row.work.requestId, requirementOf(row.work)))),
     asked,
@@ -88,7 +97,9 @@ export async function requestGet(member: Member, requestId: Hex): Promise<Requir
   const work = await ownWork(member, requestId);
   if (work !== undefined && work.state !== 'published') return viewOfStored(member, work, 0n);
   const now = await timeNow(member);
-  return work === undefined ? viewOfPublished(member, await requestNamed(member.participant, requestId), now) : viewOfOwn(member, work, now);
+  return work === undefined
+    ? viewOfPublished(member, await requestNamed(member.participant, requestId), now)
+    : viewOfOwn(member, work, now);
 }
 
 /** Returns the reason why a requirement cannot be published. `problem` is null if the requirement can be published. */

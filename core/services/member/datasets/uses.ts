@@ -42,7 +42,8 @@ async function readUses(participant: Participant, all: readonly SaleWork[]): Pro
   const files = new Map((made.size === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
   const useOf = await useFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
   return {
-    hasOffer: (requestId, datasetId) => made.get(requestId)?.some((sale) => datasetId === undefined || sale.datasetId === datasetId) ?? false,
+    hasOffer: (requestId, datasetId) =>
+      made.get(requestId)?.some((sale) => datasetId === undefined || sale.datasetId === datasetId) ?? false,
     verdictOf: (request, datasetId, { verdict }, now) => {
       const offers = made.get(request.requestId) ?? [];
       const file = verdict === 'no-unit' ? files.get(datasetId) : undefined;

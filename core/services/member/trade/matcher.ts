@@ -10,10 +10,10 @@ import { type Match, matcherOf } from '../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { datasets, READS_AT_ONCE } from '../datasets/datasets.ts';
+import { renewedDocument } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { remembered } from '../remembered.ts';
 import type { KnownRequest } from './requests-seen.ts';
-import { renewedDocument } from '../datasets/tables.ts';
 
 /** The result of matching one dataset against a request. A version 1 dataset is `unchecked` until it is recorded again as version 2. */
 export interface DatasetMatch {

@@ -5,6 +5,8 @@
 
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { pageOf } from '../../../operations/page.ts';
+import { requestTexts } from '../../../operations/requests.ts';
 import type { MarketOfferView } from '../../../operations/version-1.ts';
 import { noContract } from '../../../sharing/chain.ts';
 import { offersFor, purchases, requirements, saveReceivedFile } from '../../../version-1/buying.ts';
@@ -18,8 +20,6 @@ import { listOffers } from '../answers/offer-list.ts';
 import { listEarnings, listPayments } from '../answers/payments.ts';
 import { listReceived, withNote } from '../answers/received.ts';
 import { unknownRequirement } from '../answers/request-answers.ts';
-import { pageOf } from '../../../operations/page.ts';
-import { requestTexts } from '../../../operations/requests.ts';
 import { isAskedFor, requestDiscard } from '../answers/requests.ts';
 import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';

@@ -2,15 +2,15 @@
 import { describe, expect, test } from 'vitest';
 import type { DatasetView } from '../../../../core/operations/datasets.ts';
 import { goesOnByItself } from '../../../../core/operations/datasets.ts';
+import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
-import type { MatchView, RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
+import type { RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
 import { datasetSteps, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
 import { balanceOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
 import { closedBecause } from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
@@ -60,14 +60,6 @@ test('keywords are normalized and deduplicated', () => {
   expect(keywordsOf(' Pump, steel ;PUMP,, ')).toEqual(['pump', 'steel']);
 });
 
-const match = (over: Partial<MatchView> = {}): MatchView => ({
-  datasetId: id32('1'),
-  datasetName: 'A',
-  verdict: 'meets',
-  columns: [1],
-  ready: true,
-  ...over,
-});
 const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
   requestId: id32('5'),
   state: 'open',
@@ -179,7 +171,20 @@ describe('outside the sample network, the first-trade guide', () => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
     return firstTrade(
-      { app, offers: [], moreOffers: 0, isPaid: false, datasets: none, watched: [], open: { items: [], total: 0, open: 0 }, mine: { items: [], total: 0, all: 0, open: 0 }, outbox: [], identity: null, nowSeconds: 0, ...over },
+      {
+        app,
+        offers: [],
+        moreOffers: 0,
+        isPaid: false,
+        datasets: none,
+        watched: [],
+        open: { items: [], total: 0, open: 0 },
+        mine: { items: [], total: 0, all: 0, open: 0 },
+        outbox: [],
+        identity: null,
+        nowSeconds: 0,
+        ...over,
+      },
       profile,
     ).next?.id;
   };
@@ -200,7 +205,7 @@ describe('outside the sample network, the first-trade guide', () => {
 
   test('leads a buyer from the request to the data', () => {
     expect(next('consumer', {})).toBe('ask');
-    expect(next('consumer', { mine: [requirement()] })).toBe('wait');
+    expect(next('consumer', { mine: { items: [requirement()], total: 1, all: 1, open: 1 } })).toBe('wait');
     expect(next('consumer', { offers: [offer({ chainState: 'open' })] })).toBe('buy');
     expect(next('consumer', { offers: [offer({ chainState: 'sold' })] })).toBe('receive');
   });
