@@ -6,7 +6,7 @@ import { boundOf, requirementWords } from '../proofs/conditions/words.ts';
 import { columnView } from './datasets.ts';
 import { action, query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
-import { address, done, errorView, final, id32, line, nothing, requirementRef, said, seconds, wei } from './shapes.ts';
+import { address, done, errorView, final, id32, line, requirementRef, said, seconds, wei } from './shapes.ts';
 
 /** The JSON description of a request's conditions, as defined in core/proofs/conditions/words.ts. */
 export const requirementWordsView = requirementWords(line);

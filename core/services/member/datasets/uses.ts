@@ -40,7 +40,7 @@ async function readUses(participant: Participant, all: readonly SaleWork[]): Pro
     ({ requestId }) => requestId,
   );
   const files = new Map((made.size === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
-  const useOf = await useFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
+  const jointUseOf = await jointUseFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
   return {
     hasOffer: (requestId, datasetId) =>
       made.get(requestId)?.some((sale) => datasetId === undefined || sale.datasetId === datasetId) ?? false,
@@ -51,13 +51,13 @@ async function readUses(participant: Participant, all: readonly SaleWork[]): Pro
       if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && isSame(sale.datasetId))) return 'answered';
       // An offer that is being prepared does not conflict with itself.
       if (!matchingVerdicts.includes(verdict) || offers.some((sale) => sale.datasetId === datasetId)) return verdict;
-      return exclusiveConflict(useOf(datasetId), request, now) ?? verdict;
+      return exclusiveConflict(jointUseOf(datasetId), request, now) ?? verdict;
     },
   };
 }
 
 /** Returns a function that sums up the offers of a dataset and of all datasets that have rows in common with it. */
-async function useFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(datasetId: Hex) => DatasetUse> {
+async function jointUseFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(datasetId: Hex) => DatasetUse> {
   const single = new Map<Hex, DatasetUse>();
   await whileOnline(async () => {
     for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));
