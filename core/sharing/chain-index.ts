@@ -77,6 +77,8 @@ export interface ChainChanges {
   readonly block: number;
   /** True after the index was built, or the chain went back. Anything may have changed, and the other fields are empty. */
   readonly everything: boolean;
+  /** Whether the authorities have acted, for example by approving a new network file. */
+  readonly authorities: boolean;
   readonly requests: ReadonlySet<Hex>;
   readonly offers: ReadonlySet<bigint>;
   readonly datasets: ReadonlySet<Hex>;

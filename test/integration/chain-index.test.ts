@@ -185,6 +185,7 @@ describe('after any history', () => {
 
   test('the index agrees with the contracts', async () => {
     const seen = new Set<string>();
+    const timedOut = (['record', 'publish', 'offer', 'buy', 'settle'] as const).map((move) => ({ move, one: 0, other: 0, isRead: true }));
     const history = fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 80 }), async (steps) => {
       const made: Made = { requests: [], datasets: [], offers: [] };
       const before = await snapshot();
@@ -207,7 +208,7 @@ describe('after any history', () => {
       await revert(before);
       await mine(100); // the next history starts with this index, on a chain that has gone another way
     });
-    await fc.assert(history, { numRuns: 6, endOnFailure: true });
+    await fc.assert(history, { numRuns: 6, endOnFailure: true, examples: [[timedOut]] });
     expect([...seen].sort()).toEqual([...saleStates].sort());
   }, 120_000);
 });

@@ -329,7 +329,7 @@ export class ChainIndex {
     const isNew = store.progress.checkedAtMs === null;
     const first = kept === null ? this.provider.firstBlock : kept.number + 1;
     for (let from = first; store.progress.cursor?.hash !== head.hash; ) {
-      const { events, end } = await this.#chain.batch(contractsOf(network), from, head);
+      const { events, end, authorities } = await this.#chain.batch(network, from, head);
       if (store !== this.#store) return this.#follow(mayGoBack);
       const subjects = store.append(events, end);
       from = end.number + 1;
@@ -337,7 +337,7 @@ export class ChainIndex {
       if (events.length > 0) this.#revision++;
       if (isNew) continue;
       if (end === head) this.#markCurrent(store, checkedAtMs);
-      this.#tell(changesOf(end.number, subjects, events));
+      this.#tell({ ...changesOf(end.number, subjects, events), authorities });
     }
     if (isNew) {
       this.#remembered.clear();
@@ -384,6 +384,7 @@ function changesOf(block: number, subjects: readonly Subjects[], events: readonl
   return {
     block,
     everything: false,
+    authorities: false,
     requests: new Set(all('requestId')),
     offers: new Set(all('offerId')),
     datasets: new Set(all('datasetId')),

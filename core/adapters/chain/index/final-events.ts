@@ -41,9 +41,17 @@ export type StoredEvent = {
 }[IndexedContract];
 
 /** The parts of a network file that decide what the index holds. */
-export type IndexedNetwork = Pick<Network, 'contracts' | 'markets'> & {
+export type IndexedNetwork = Pick<Network, 'contracts' | 'markets' | 'authorities'> & {
   readonly chain: Pick<Network['chain'], 'chainId' | 'confirmations'>;
 };
+
+interface Batch {
+  readonly events: StoredEvent[];
+  /** The batch's last block. */
+  readonly end: Header;
+  /** Whether the contract `Authorities` emitted an event. The index does not store these events. */
+  readonly authorities: boolean;
+}
 
 /** The node lacks a block that it, or another node, has shown before. */
 export class NodeBehind extends Error {}
@@ -113,10 +121,12 @@ export class FinalEvents {
     return { number: found.number, hash: found.hash, parentHash: found.parentHash, seconds: found.timestamp };
   }
 
-  /** Returns the events of the next blocks, starting at `from` and ending at `head` at the latest, and the last of these blocks. */
-  async batch(contracts: ReadonlyMap<Hex, IndexedContract>, from: number, head: Header): Promise<{ events: StoredEvent[]; end: Header }> {
-    const logsOf = (blocks: object) =>
-      this.#ask(logsSchema, 'eth_getLogs', [{ address: [...contracts.keys()], topics: [this.#wanted()], ...blocks }]);
+  /** Returns the events of the next blocks, starting at `from` and ending at `head` at the latest. */
+  async batch(network: IndexedNetwork, from: number, head: Header): Promise<Batch> {
+    const contracts = contractsOf(network);
+    const authorities = network.authorities?.contract;
+    const filter = { address: [...contracts.keys(), ...(authorities ? [authorities] : [])], topics: [this.#wanted()] };
+    const logsOf = (blocks: object) => this.#ask(logsSchema, 'eth_getLogs', [{ ...filter, ...blocks }]);
     const to = Math.min(head.number, from + this.#blocks - 1);
     let logs: Log[];
     try {
@@ -124,7 +134,7 @@ export class FinalEvents {
     } catch (error) {
       if (from >= to || !isTooWide(error)) throw error;
       [this.#blocks, this.#batchesUntilGrowth] = [Math.ceil((to - from + 1) / 2), BATCHES_AFTER_REFUSAL];
-      return this.batch(contracts, from, head);
+      return this.batch(network, from, head);
     }
     if (logs.length > BATCH_EVENTS) this.#blocks = Math.ceil(this.#blocks / 2);
     else if (to < head.number && --this.#batchesUntilGrowth < 0 && logs.length < BATCH_EVENTS / 2)
@@ -145,7 +155,7 @@ export class FinalEvents {
       const block = { number, hash, seconds: times.get(number) };
       return decoded ? [{ ...decoded, contract, address, transactionHash, block } as StoredEvent] : [];
     });
-    return { events, end };
+    return { events, end, authorities: logs.some(({ address }) => address === authorities) };
   }
 
   /** Returns the time of each block that has events. Older nodes do not send it with the logs. */
@@ -159,7 +169,7 @@ export class FinalEvents {
   #wanted(): string[] {
     if (this.#topics !== undefined) return this.#topics;
     const topics: string[] = [];
-    for (const contract of ['entityRegistry', 'dataRecords', 'sharingMarket', 'tradeMarket'] as const)
+    for (const contract of ['entityRegistry', 'dataRecords', 'sharingMarket', 'tradeMarket', 'authorities'] as const)
       abiOf(contract).forEachEvent(({ name, topicHash }) => skippedEvents.includes(name) || topics.push(topicHash));
     this.#topics = [...new Set(topics)];
     return this.#topics;
