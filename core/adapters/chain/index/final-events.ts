@@ -151,7 +151,7 @@ export class FinalEvents {
     const events = logs.flatMap((log) => {
       const { address, transactionHash, blockNumber: number, blockHash: hash } = log;
       const contract = contracts.get(address);
-      const decoded: object | null | undefined = contract && decodeEvent(contract, log);
+      const decoded = contract && (decodeEvent(contract, log) as object | null);
       const block = { number, hash, seconds: times.get(number) };
       return decoded ? [{ ...decoded, contract, address, transactionHash, block } as StoredEvent] : [];
     });

@@ -21,7 +21,7 @@ test.each<[string, boolean, string, Partial<DatasetUse>]>([
     return { usageOf: async () => use } as unknown as TradeReader;
   };
   const request = { market: '0x02', exclusiveUntil: isExclusive ? 2n * NOW : 0n } as unknown as TradeRequest;
-  const trade = { markets: () => markets, at, timeSeconds: async () => NOW } as Markets;
+  const trade = { markets: () => markets, at, timeSeconds: async () => NOW } as unknown as Markets;
   const result = await requireFreeElsewhere(trade, request, '0x03').catch(({ code }) => code);
   expect(result ?? 'free').toBe(expected);
 });
