@@ -24,6 +24,7 @@ import {
   Wrench,
 } from 'lucide-react';
 import { type ComponentType, lazy } from 'react';
+import { assert } from '../../core/base/assert.ts';
 import type { ProfileView } from '../../electron/views.ts';
 
 /**
@@ -42,31 +43,32 @@ export interface Screen {
 
 const features = import.meta.glob<{ default: ComponentType }>('../features/*/index.tsx');
 
-function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${name}`): Screen[] {
+function screen(name: string, group: RouteGroup, icon: LucideIcon, path = `/${name}`): Screen {
   const load = features[`../features/${name}/index.tsx`];
-  return load === undefined ? [] : [{ name, path, icon, group, Content: lazy(load) }];
+  assert(load !== undefined, `the screen ${name} must have a folder`);
+  return { name, path, icon, group, Content: lazy(load) };
 }
 
 /** Every screen, in the order in which the navigation rail lists them. */
 export const screens: readonly Screen[] = [
-  ...screen('home', 'top', House, '/'),
-  ...screen('datasets', 'own', Database),
-  ...screen('open-requirements', 'own', ListChecks),
-  ...screen('grants', 'own', KeyRound),
-  ...screen('earnings', 'own', Coins),
-  ...screen('catalogue', 'need', BookOpen),
-  ...screen('requirements', 'need', FileSearch),
-  ...screen('received', 'need', PackageOpen),
-  ...screen('activity', 'need', History),
-  ...screen('people', 'unlisted', Users),
-  ...screen('overview', 'operate', Gauge),
-  ...screen('members', 'operate', BadgeCheck),
-  ...screen('validators', 'operate', Network),
-  ...screen('storage', 'operate', Server),
-  ...screen('settlement', 'operate', Scale),
-  ...screen('authorities', 'operate', Landmark),
-  ...screen('advanced', 'operate', Wrench),
-  ...screen('settings', 'bottom', Settings),
+  screen('home', 'top', House, '/'),
+  screen('datasets', 'own', Database),
+  screen('open-requests', 'own', ListChecks, '/open-requirements'),
+  screen('my-offers', 'own', KeyRound, '/grants'),
+  screen('earnings', 'own', Coins),
+  screen('catalogue', 'need', BookOpen),
+  screen('my-requests', 'need', FileSearch, '/requirements'),
+  screen('received', 'need', PackageOpen),
+  screen('activity', 'need', History),
+  screen('people', 'unlisted', Users),
+  screen('overview', 'operate', Gauge),
+  screen('members', 'operate', BadgeCheck),
+  screen('validators', 'operate', Network),
+  screen('storage', 'operate', Server),
+  screen('settlement', 'operate', Scale),
+  screen('authorities', 'operate', Landmark),
+  screen('advanced', 'operate', Wrench),
+  screen('settings', 'bottom', Settings),
 ];
 
 /** The operator's first screen. */
@@ -87,10 +89,6 @@ export function screensFor(trader: ProfileView | null): readonly Screen[] {
     // The rail lists the activity screen only for buyers. Keep that screen available for owners, who open it from Home.
     return each.name === 'activity' && trader !== null ? [{ ...each, group: 'unlisted' }] : [];
   });
-}
-
-export function pathOf(name: string): string {
-  return screens.find((screen) => screen.name === name)?.path ?? '/';
 }
 
 /** Returns the screen that a path belongs to. */

@@ -16,7 +16,7 @@ import { FailingServices } from './failing-services.tsx';
 import { MembershipProblem } from './membership-problem.tsx';
 import { Palette } from './palette.tsx';
 import { Rail } from './rail.tsx';
-import { operatorPath, pathOf, screenOf, screensFor } from './routes.tsx';
+import { operatorPath, screenOf, screensFor } from './routes.tsx';
 import { SandboxWarning } from './sandbox-warning.tsx';
 import styles from './shell.module.css';
 import { SeveralAuthorities, useTexts } from './texts.ts';
@@ -58,7 +58,7 @@ function Frame() {
     if (command === 'palette') setPalette(true);
     else if (command === 'tasks') setDrawer((open) => !open);
     else if (command === 'import') navigate('/datasets/import');
-    else navigate(pathOf(command));
+    else navigate(command === 'home' ? '/' : `/${command}`);
   });
   useShortcuts({
     palette: () => setPalette((open) => !open),
