@@ -11,11 +11,11 @@ import { isOwn, type Member, whileOnline } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
 import type { Candidate } from '../trade/matcher.ts';
 import { copiedRequests } from '../trade/request-copies.ts';
-import { checkedOpen, type KnownRequest, requestNamed } from '../trade/requests-seen.ts';
+import { type CheckedRequest, checkedOpen, checkedWords, type KnownRequest, requestNamed } from '../trade/requests-seen.ts';
 import { timeNow, viewOfPublished } from './requests.ts';
 
-type Open = Awaited<ReturnType<typeof checkedOpen>>;
-type Row = Open[number] & Pick<OpenRequestView, 'fit' | 'best'> & { readonly isOffered: boolean };
+type Open = readonly CheckedRequest[];
+type Row = CheckedRequest & Pick<OpenRequestView, 'fit' | 'best'> & { readonly isOffered: boolean };
 
 /** What a request is matched with. */
 interface Stock {
@@ -105,11 +105,8 @@ async function openAt({ participant }: Member, now: bigint): Promise<Open> {
     return opens(participant, [revisionsOf(participant).all, counted.total], async () =>
       checkedOpen(participant, (await index.requests(filter)).items.toReversed()),
     );
-  const copies = await copiedRequests(participant);
-  return checkedOpen(
-    participant,
-    copies.filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market)),
-  );
+  const copies = (await copiedRequests(participant)).filter(({ deadline, market }) => !isPast(deadline, now) && markets.includes(market));
+  return Promise.all(copies.map(async (request) => ({ request, requirement: await checkedWords(request) })));
 }
 
 async function stockOf({ participant, matcher }: Member, now: bigint, only?: Hex): Promise<Stock> {

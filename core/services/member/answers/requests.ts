@@ -6,17 +6,16 @@ import { type Said, say } from '../../../base/sentence.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import { type RequirementView, type RequirementWordsView, requestTexts, requirementWordsView } from '../../../operations/requests.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
-import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
 import { isPast } from '../../../sharing/terms.ts';
-import { depositOf, type TradeRequest } from '../../../sharing/trade/market.ts';
+import { depositOf } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
-import { type KnownRequest, orStored, requestNamed } from '../trade/requests-seen.ts';
+import { type CheckedRequest, type KnownRequest, orStored, requestNamed } from '../trade/requests-seen.ts';
 
 const DAY_SECONDS = 86_400;
 const entryOf = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
@@ -234,11 +233,7 @@ function viewOfStored(member: Member, work: RequestWork, now: bigint): Requireme
   };
 }
 
-export async function viewOfPublished(
-  member: Member,
-  { request, requirement }: { readonly request: TradeRequest; readonly requirement: Requirement | null },
-  now: bigint,
-): Promise<RequirementView> {
+export async function viewOfPublished(member: Member, { request, requirement }: CheckedRequest, now: bigint): Promise<RequirementView> {
   const { participant } = member;
   const { requestId, buyer, price, deadline, exclusiveUntil, requirementHash, market } = request;
   const isOver = isPast(deadline, now);

@@ -1,13 +1,11 @@
 /** Reads the requests of all buyers from the index of the chain, and checks the words of each request against its hash. */
-import { createHash } from 'node:crypto';
-import { z } from 'zod';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
-import { ifWritable } from '../../../adapters/system/atomic-file.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
+import type { IndexedRequest } from '../../../sharing/chain-index.ts';
 import type { TradeRequest } from '../../../sharing/trade/market.ts';
 import { requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { Participant } from '../home/participant.ts';
@@ -18,7 +16,7 @@ export interface KnownRequest {
   readonly request: TradeRequest;
   readonly requirement: Requirement;
 }
-export type PublishedRequest = TradeRequest & { readonly words: string };
+type PublishedRequest = TradeRequest & { readonly words: string };
 
 /** Runs `read` on the current index. If the chain is unreachable, runs it on the stored index. @throws AppError `CHAIN_UNREACHABLE` */
 export async function orStored<Value>({ index }: Participant, read: () => Promise<Value>): Promise<Value> {
@@ -79,39 +77,33 @@ async function publishedRequest(participant: Participant, requestId: Hex): Promi
   );
 }
 
-/** The results of the latest checks, by {@link digestOf}. One check takes some milliseconds. */
+/** The results of the latest checks, by hash and words. One check takes some milliseconds. */
 const checked = new Map<string, Requirement | null>();
-const CHECKED_MAX = 10_000;
+const CHECKED_MAX = 5000;
 
-const digestOf = ({ requirementHash, words }: PublishedRequest) =>
-  createHash('sha256').update(`${requirementHash} ${words}`).digest('base64');
-
-/** Returns the conditions of a request, or null if its words do not match its hash. `passed` has the digests of earlier good checks. */
-export async function checkedWords(request: PublishedRequest, passed?: ReadonlySet<string>): Promise<Requirement | null> {
-  const digest = digestOf(request);
-  const known = checked.get(digest);
+/** Returns the conditions of a request, or null if its words do not match its hash. */
+export async function checkedWords({ requirementHash, words }: PublishedRequest): Promise<Requirement | null> {
+  const key = `${requirementHash} ${words}`;
+  const known = checked.get(key);
   if (known !== undefined) return known;
-  const requirement = passed?.has(digest)
-    ? requirementOf(request)
-    : readPublishedRequirement(request.words, request.requirementHash, await loadPoseidon());
+  const requirement = readPublishedRequirement(words, requirementHash, await loadPoseidon());
   if (checked.size >= CHECKED_MAX) checked.delete(checked.keys().next().value as string);
-  checked.set(digest, requirement);
+  checked.set(key, requirement);
   return requirement;
 }
 
-const passedDocument = 'checked-requests';
-const passedSchema = z.strictObject({ version: z.literal(1), digests: z.array(z.string()) });
+/** A request with the result of {@link checkedWords}. */
+export interface CheckedRequest {
+  readonly request: TradeRequest;
+  readonly requirement: Requirement | null;
+}
 
-/** Like {@link checkedWords}, for all open requests. One record of the home lists those that passed, which saves the next start the work. */
-export async function checkedOpen(
-  participant: Participant,
-  open: readonly PublishedRequest[],
-): Promise<{ readonly request: PublishedRequest; readonly requirement: Requirement | null }[]> {
-  const passed = new Set((await participant.records(passedDocument, passedSchema))[0]?.digests);
-  const all = [];
-  for (const request of open) all.push({ request, requirement: await checkedWords(request, passed) });
-  const digests = all.flatMap(({ request, requirement }) => (requirement === null ? [] : digestOf(request)));
-  if (digests.some((digest) => !passed.has(digest)))
-    await ifWritable(() => participant.documents.save(passedDocument, passedSchema, { version: 1, digests }));
-  return all;
+/** Checks the words of all open requests. The index stores the results, which saves the next start of the program that work. */
+export async function checkedOpen({ index }: Participant, open: readonly IndexedRequest[]): Promise<CheckedRequest[]> {
+  if (open.length === 0) return [];
+  const hash = await loadPoseidon();
+  const passed = new Set(
+    await index.withMatchingWords(open, ({ words, requirementHash }) => readPublishedRequirement(words, requirementHash, hash) !== null),
+  );
+  return open.map((request) => ({ request, requirement: passed.has(request) ? requirementOf(request) : null }));
 }
