@@ -1,4 +1,4 @@
-/** Implements the commands that act on one dataset: `vouchsafe dataset show|publish|pause|copy|confirm-units|remove`. */
+/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|confirm-units|remove`. */
 
 import type { Hex } from '../base/bytes.ts';
 import { english } from '../base/sentence.ts';
@@ -10,7 +10,7 @@ import type { Progress } from '../services/member/progress.ts';
 import { id32 } from './arguments.ts';
 import { errorView, isoTime } from './json-views.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
-import { addResult, formatSeconds, print, printFields, tell } from './output.ts';
+import { addEntries, addResult, formatSeconds, print, printFields, tell } from './output.ts';
 import { tellProgress } from './progress.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withMember } from './unlock.ts';
@@ -46,6 +46,27 @@ function columnsOf({ columns }: DatasetView) {
 function printColumns({ columns }: DatasetView): void {
   for (const [place, { name, type, unit }] of columns.entries())
     print(`column ${place + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
+}
+
+/** Lists the recorded events of a dataset and its offers. */
+export async function history(text: string, options: HomeOptions): Promise<void> {
+  const events = await withMember(options, async (call) => {
+    const { datasetId } = await call('dataset.get', { datasetId: id32(text, 'dataset') });
+    return (await call('dataset.activity', { datasetId })).toReversed();
+  });
+  addEntries(
+    events.map(({ event, blockNumber: block, atSeconds, transactionHash, offerId, fields }) => ({
+      event,
+      block,
+      time: isoTime(atSeconds),
+      transactionHash,
+      offerId,
+      fields,
+    })),
+  );
+  if (events.length === 0) print('Nothing is recorded about this dataset yet.');
+  for (const { event, blockNumber, atSeconds, offerId } of events)
+    print(`${formatSeconds(BigInt(atSeconds))}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
 }
 
 /** Returns the dataset's id for new trades, and warns of doubtful units. A version 1 dataset is imported again, and gets a new id. */

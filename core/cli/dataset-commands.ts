@@ -77,6 +77,9 @@ export function datasetCommand(): Command {
   homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));
+  homeCommand(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).history(datasetId, options));
   const watch = dataset.command('watch').description('a folder whose new files "vouchsafe run" imports and publishes');
   homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
     .argument('<folder>', 'the folder to watch')

@@ -44,7 +44,7 @@ function report({ folder, files }: WatchedFolderView, home: string): void {
   }
   print(`The watched folder is ${folder.path}`);
   print(`A new file that matches a preset is imported and published once it has not changed for ${folder.quietSeconds} s.`);
-  print(`The folder is read only while this command runs: ${command('run', home)}`);
+  print(`Files are imported only while this command runs: ${command('run', home)}`);
   const printObstacle = (error: ErrorView | null) => error && print(`  ! ${english(error.what)} ${english(error.remedy)}`);
   printObstacle(folder.error);
   for (const { name, state, datasetId, repeats, error } of files) {

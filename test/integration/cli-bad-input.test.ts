@@ -142,6 +142,16 @@ describe('the command line', () => {
     });
     const output = await succeeds(`dataset publish ${dataset} --home ${home()}`);
     expect(output.startsWith('uploaded\nrecorded\nready\n')).toBe(true);
+    expect(await succeeds(`dataset history ${dataset} --home ${home()}`)).toMatch(/UTC +block \d+ +DataRecorded\n$/);
+  });
+
+  test('copies a dataset with the unit of a request, but only if the unit is missing', async () => {
+    const idIn = (output: string) => /0x[0-9a-f]{64}/.exec(output)?.[0];
+    const request = idIn(await succeeds(`requirement publish --column depth --unit m --between 0 9 --price 1 --home ${home()}`));
+    const dataset = idIn(await succeeds(`dataset import ${csv('time,depth\n2024-01-01,1\n')} --home ${home()}`));
+    const copied = await succeeds(`dataset copy ${dataset} --for ${request} --home ${home()}`);
+    expect(copied).toContain('column 2 "depth": number, m');
+    await isRefused(`dataset copy ${idIn(copied)} --for ${request} --home ${home()}`, 'OFFER_NOT_MET');
   });
 
   test('reports an offline chain at each step, and resumes when the chain is back', async () => {

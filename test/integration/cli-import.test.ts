@@ -15,10 +15,12 @@ import type { RequestOf } from '../../core/operations/table.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { openProgram } from '../../core/services/member/program.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
-import { vouchsafe } from '../kit/command-line.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
 
 const passphrase = 'the passphrase of a person';
+const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
+const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
 let folder: string;
 let home: string;
 
@@ -81,12 +83,10 @@ describe('several files', () => {
 });
 
 describe('standard input', () => {
-  const main = fileURLToPath(new URL('../../core/cli/main.ts', import.meta.url));
-
   test('leaves no temporary copy if the user presses Ctrl-C while the command waits for data', async () => {
     const temporary = mkdtempSync(join(folder, 'temporary-'));
     const child = spawn(process.execPath, [main, 'dataset', 'inspect', '-'], {
-      env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', TMPDIR: temporary },
+      env: { ...env, TMPDIR: temporary },
     });
     const copies = () => readdirSync(temporary).filter((name) => name.startsWith('vouchsafe-'));
     await expect.poll(copies, { timeout: 60_000 }).toHaveLength(1);
@@ -97,14 +97,13 @@ describe('standard input', () => {
 
   test('is read like a file, and so is a pipe that is passed as a path', async () => {
     const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset inspect - <(printf 'time,x\\n2024-01-02,2\\n')`;
-    const child = spawn('bash', ['-c', script, process.execPath, main], { env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' } });
+    const child = spawn('bash', ['-c', script, process.execPath, main], { env });
     expect(await text(child.stdout)).toContain('rows  2\ntime  from 2024-01-01T00:00:00 to 2024-01-02T00:00:00');
   });
 
   test('is imported, together with a file that is named relative to the working folder', async () => {
     file('near.csv', 'time,x\n2024-01-02,2\n');
     const script = `printf 'time,x\\n2024-01-01,1\\n' | "$0" "$1" dataset import - near.csv --home person --passphrase-fd 3 3<<< "$2"`;
-    const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
     const child = spawn('bash', ['-c', script, process.execPath, main, passphrase], { env, cwd: folder });
     expect(await text(child.stdout)).toContain('2 rows');
   });
@@ -135,6 +134,25 @@ test('sets, shows and ends the watched folder', async () => {
   await does('dataset', 'watch', 'start', folder, '--wait', '5');
   expect(JSON.parse(await does('dataset', 'watch', 'show', '--json'))).toEqual({ folder, waitSeconds: 5, obstacle: null, files: [] });
   expect(await does('dataset', 'watch', 'stop')).toContain('No folder is watched');
+});
+
+test('`vouchsafe run` imports the files of the watched folder, and the standard input of another command', async () => {
+  const watched = mkdtempSync(join(folder, 'watched-'));
+  const run = begin(['run', '--home', home], { passphrase });
+  onTestFinished(() => run.end('SIGTERM'));
+  await run.says('ready');
+  const first = file('first.csv', 'time,speed\n2024-01-01,1\n');
+  const script = '"$0" "$1" dataset import /dev/stdin --save-preset Speed --home "$2" --passphrase-fd 3 3<<< "$3" < "$4"';
+  const child = spawn('bash', ['-c', script, process.execPath, main, home, passphrase, first], { env });
+  expect(await text(child.stdout)).toContain('column 2 "speed": number');
+  await does('dataset', 'watch', 'start', watched, '--wait', '1');
+  writeFileSync(join(watched, 'known.csv'), 'time,speed\n2024-01-02,2\n');
+  writeFileSync(join(watched, 'other.csv'), 'time,colour\n2024-01-02,red\n');
+  const shown = () => does('dataset', 'watch', 'show');
+  await expect
+    .poll(shown, { timeout: 120_000, interval: 3000 })
+    .toMatch(/waiting +other.csv\n +! There is no preset.*\nimported +known.csv +0x/);
+  expect(await does('dataset', 'list')).toMatch(/ known\n/);
 });
 
 test('lists datasets page by page, and reads the files of only that page', async () => {

@@ -2,8 +2,7 @@
  * Compares the units of an owner's dataset with its original file, once. The result is kept in the dataset's folder.
  * An import marks its units as right, because the owner has seen every doubt about them.
  */
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isAppError } from '../../base/app-error.ts';
@@ -16,7 +15,7 @@ const resultShape = z.array(z.strictObject({ title: z.string(), recorded: z.stri
 
 /** Returns the columns whose recorded unit disagrees with the file. The list is empty if the folder has no table. */
 export async function misreadUnitsIn(folder: string): Promise<readonly MisreadUnit[]> {
-  const kept = await keptResult(join(folder, resultName));
+  const kept = keptResult(join(folder, resultName));
   if (kept !== undefined) return kept;
   // Most calls end above, so the importer is loaded only here.
   const { holdsTable, readTableDocument, tablePaths } = await import('./table-folder.ts');
@@ -45,10 +44,11 @@ function keep(folder: string, found: readonly MisreadUnit[]): Promise<void> {
   return writeFileAtomically(join(folder, resultName), utf8(JSON.stringify(found)));
 }
 
-async function keptResult(path: string): Promise<readonly MisreadUnit[] | undefined> {
+/** Reads synchronously, which is several times cheaper for such a small file. `dataset list` reads one for each dataset. */
+function keptResult(path: string): readonly MisreadUnit[] | undefined {
   if (!existsSync(path)) return undefined;
   try {
-    return resultShape.safeParse(JSON.parse(await readFile(path, 'utf8'))).data;
+    return resultShape.safeParse(JSON.parse(readFileSync(path, 'utf8'))).data;
   } catch (error) {
     if (error instanceof SyntaxError) return undefined;
     throw error;

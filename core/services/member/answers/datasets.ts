@@ -13,7 +13,7 @@ import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
 import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
-import { confirmUnits, datasetNamed, datasets, isRemovable, newestDatasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
+import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
 import { fileDatasets } from '../datasets/shared-rows.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
@@ -76,7 +76,7 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answ
 async function datasetList(member: Member, { search, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
   const { participant } = member;
   const files = new Map((search ? await fileDatasets(participant) : []).map((dataset) => [dataset.datasetId, dataset]));
-  const found = (await newestDatasets(participant)).filter(({ datasetId, name }) => {
+  const found = (await datasetOverview(participant)).newestFirst.filter(({ datasetId, name }) => {
     const { file, columns = [] } = files.get(datasetId) ?? {};
     return matches(search, name, file?.name, ...columns.map(({ title }) => title));
   });
@@ -86,14 +86,16 @@ async function datasetList(member: Member, { search, ...page }: RequestOf<'datas
 }
 
 async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summary'>> {
-  const all = await newestDatasets(member.participant);
-  // Only a dataset whose publishing has begun can have stopped.
-  const begun = all.filter(({ datasetId, state }) => (state === 'imported' ? member.agenda.view(name(datasetId)) : state !== 'ready'));
-  const views = await mapInTurns(begun, READS_AT_ONCE, (work) => viewOf(member, work, 0));
+  const { participant, agenda } = member;
+  const { newestFirst, hasReady, halfDone } = await datasetOverview(participant);
+  // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
+  const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
+  const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
+  const views = await mapInTurns([...atStart, ...halfDone], READS_AT_ONCE, (work) => viewOf(member, work, 0));
   return {
-    total: all.length,
-    hasReady: all.some(({ state }) => state === 'ready'),
-    newestId: all[0]?.datasetId ?? null,
+    total: newestFirst.length,
+    hasReady,
+    newestId: newestFirst[0]?.datasetId ?? null,
     stopped: views.filter((view) => view.obstacle !== null && !goesOnByItself(view)).map(({ datasetId, name }) => ({ datasetId, name })),
   };
 }

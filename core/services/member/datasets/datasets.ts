@@ -13,8 +13,24 @@ export function datasets(participant: Participant): Promise<DatasetWork[]> {
   return participant.records(datasetDocument('0x'), datasetWorkSchema);
 }
 
-export async function newestDatasets(participant: Participant): Promise<DatasetWork[]> {
-  return (await datasets(participant)).toSorted((left, right) => right.createdAtMs - left.createdAtMs);
+interface Overview {
+  readonly newestFirst: readonly DatasetWork[];
+  readonly hasReady: boolean;
+  /** The datasets that have left the state `imported`, but are not ready. */
+  readonly halfDone: readonly DatasetWork[];
+}
+/** `datasets` returns the same array until a dataset changes, so an overview is valid for as long as its array. */
+const overviews = new WeakMap<readonly DatasetWork[], Overview>();
+
+export async function datasetOverview(participant: Participant): Promise<Overview> {
+  const all = await datasets(participant);
+  const overview = overviews.get(all) ?? {
+    newestFirst: all.toSorted((left, right) => right.createdAtMs - left.createdAtMs),
+    hasReady: all.some(({ state }) => state === 'ready'),
+    halfDone: all.filter(({ state }) => state !== 'imported' && state !== 'ready'),
+  };
+  overviews.set(all, overview);
+  return overview;
 }
 
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */

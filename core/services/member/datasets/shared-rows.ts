@@ -9,7 +9,7 @@ import { mapInTurns } from '../../../base/in-turn.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import type { Participant } from '../home/participant.ts';
-import { newestDatasets, READS_AT_ONCE } from './datasets.ts';
+import { datasetOverview, READS_AT_ONCE } from './datasets.ts';
 
 const linksDocument = (file: Hex) => `shared-rows-${file.slice(2)}`;
 /** Files are identified by their SHA-256. */
@@ -26,7 +26,7 @@ export async function fileDatasets(participant: Participant): Promise<FileDatase
   const tables = await participant.tables;
   const known = described.get(participant) ?? new Map<Hex, TableDocument>();
   described.set(participant, known);
-  const works = (await newestDatasets(participant)).filter(({ version }) => version === 2);
+  const works = (await datasetOverview(participant)).newestFirst.filter(({ version }) => version === 2);
   const unread = works.filter(({ datasetId }) => !known.has(datasetId));
   await mapInTurns(unread, READS_AT_ONCE, async ({ datasetId }) => {
     const [read] = await Promise.allSettled([tables.document(datasetId)]);
