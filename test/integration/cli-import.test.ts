@@ -169,6 +169,6 @@ test('lists datasets page by page, and reads the files of only that page', async
   const read = vi.spyOn(await participant.tables, 'document');
   expect(await names({ search: 'pumps', limit: 2 })).toEqual([['Three', 'Two'], 3]);
   const { total } = await call('dataset.list', { limit: 0 });
-  expect(await call('dataset.summary', {})).toMatchObject({ total, hasReady: false, stopped: [] });
   expect(read).toHaveBeenCalledTimes(2);
+  expect(await call('dataset.summary', {})).toMatchObject({ total, hasReady: false, stopped: [] });
 });
