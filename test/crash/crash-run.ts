@@ -11,6 +11,7 @@ import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
 import { type Acknowledgement, type Aftermath, examineHomes, examineStories } from './aftermath.ts';
 import { killPlan, type PlannedKill } from './kill-plan.ts';
 import { ProcessUnderFire } from './process-under-fire.ts';
+import { crashRunCommand } from './run-under-fire.ts';
 import { StoryUnderFire } from './story-under-fire.ts';
 
 const passphrase = 'correct horse battery staple';
@@ -23,6 +24,8 @@ const silenceMsMax = 300_000;
 /** For this long after the last kill, a step may fail because a service is down. After that time, such a failure is a violation. */
 const recoveryMs = 30_000;
 const pollMs = 200;
+/** After the stories, `vouchsafe run` is killed once for this many other kills. */
+const killsPerRunKill = 10;
 
 interface CrashOptions {
   readonly kills: number;
@@ -99,6 +102,12 @@ class CrashRun {
       }
       await this.#untilFinished(story);
       await this.#untilReady();
+      const runKills = Math.floor(kills / killsPerRunKill);
+      if (runKills > 0) {
+        onNote(`${runKills} more kills: \`vouchsafe run\` as it builds its index`);
+        const home = join(this.#folder, 'story-1', 'owner');
+        for (const violation of await crashRunCommand(home, passphrase, runKills, seed)) this.#violation(violation);
+      }
       const traces = await examineStories(network, this.#storyFolders, data, passphrase, this.#found);
       await this.#stopServices();
       await examineHomes(this.#folder, this.#storyFolders, traces, this.#acknowledged, passphrase, this.#found);
