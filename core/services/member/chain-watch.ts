@@ -1,36 +1,42 @@
 /** Polls the chain for a member's program, and starts the work that a new block or a returning network makes due. */
 import { isAppError } from '../../base/app-error.ts';
 import { takeTurns } from '../../base/in-turn.ts';
+import type { Topic } from '../../operations/shapes.ts';
+import type { ChainChanges } from '../../sharing/chain-index.ts';
 import { underWay } from './agenda/under-way.ts';
 import type { Participant } from './home/participant.ts';
 import { isRenewed } from './home/participant-home.ts';
 import type { Member, MemberHost } from './member.ts';
 import { Notices } from './notices.ts';
-import { withRepeats } from './repeats.ts';
+import { type Repeats, withRepeats } from './repeats.ts';
 
 /** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
-const POLL_MS = { busy: 2000, quiet: 10_000 };
+export const POLL_MS = { busy: 2000, quiet: 10_000 };
+
+/** The topics that an event of the member's own pseudonyms can change. */
+export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
 export class ChainWatch {
   readonly #member: Member;
   readonly #onFault: (error: unknown) => void;
   readonly #notices: Notices;
-  readonly #follow: () => void;
+  readonly #follow: Repeats;
   readonly #looking = takeTurns();
   readonly #resuming = takeTurns();
   #timer: NodeJS.Timeout | undefined;
-  #block: { readonly number: number; readonly seconds: number } | undefined;
   #isOnline: boolean | undefined;
 
   constructor(member: Member, onFault: (error: unknown) => void) {
     const { participant, host, closing } = member;
     this.#member = member;
-    this.#onFault = onFault;
+    // Closing the home ends the reads that are under way with an error.
+    this.#onFault = (error) => (closing.aborted ? undefined : onFault(error));
     this.#notices = new Notices((notice) => host.tell('notice', notice));
-    this.#follow = withRepeats(() => void followNetwork(participant, host).catch(onFault), closing);
+    this.#follow = withRepeats(() => void followNetwork(participant, host).catch(this.#onFault), closing);
   }
 
   begin(): void {
+    this.#member.participant.index.onChange((changes) => this.#hear(changes));
     this.#lookIn(0);
   }
 
@@ -39,10 +45,9 @@ export class ChainWatch {
     if (this.#timer !== undefined) this.#lookIn(0);
   }
 
-  /** Resolves when all work has ended. Call it after the member's signal `closing` has aborted. */
+  /** Resolves when no transaction is being sent. Call it after the member's signal `closing` has aborted. */
   async ended(): Promise<void> {
     clearTimeout(this.#timer);
-    await this.#looking.idle();
     await this.#resuming.idle();
   }
 
@@ -56,29 +61,48 @@ export class ChainWatch {
     }, ms);
   }
 
+  /** This is the only call to the chain for a block that does not concern the member. */
   async #look(): Promise<void> {
     const { participant, agenda, changed, closing } = this.#member;
-    const [before, wasOnline] = [this.#block, this.#isOnline];
+    const wasOnline = this.#isOnline;
+    let seconds = 0;
     try {
-      this.#block = await participant.blockClock.newest();
+      ({ seconds } = await participant.index.catchUp());
       this.#isOnline = true;
     } catch (error) {
       if (!isAppError(error)) throw error;
       this.#isOnline = false;
     }
     if (closing.aborted) return;
-    const isNew = this.#block?.number !== before?.number;
     const isBackOnline = this.#isOnline && !wasOnline;
-    if (isBackOnline) this.#resuming(() => this.#resume()).catch(this.#onFault);
-    if (isNew || this.#isOnline !== wasOnline) {
-      changed('network', 'outbox', ...(isNew ? (['offers', 'requirements', 'activity', 'identity'] as const) : []));
-      this.#follow();
+    if (this.#isOnline !== wasOnline) {
+      changed(...(isBackOnline ? ownTopics : []), 'network');
+      // A newer network file may list chain nodes that answer.
+      this.#follow.now();
     }
-    if (isNew) {
-      this.#notices.look(this.#member).catch(this.#onFault);
-      for (const { entry } of agenda.views()) if (entry.kind === 'offer' || entry.kind === 'purchase') agenda.wake(entry);
+    if (isBackOnline) {
+      this.#notify();
+      this.#resuming(() => this.#resume()).catch(this.#onFault);
     }
-    agenda.tick({ seconds: Math.max(this.#block?.seconds ?? 0, Math.floor(participant.clock.nowMs() / 1000)), isBackOnline });
+    agenda.tick({ seconds: Math.max(seconds, Math.floor(participant.clock.nowMs() / 1000)), isBackOnline });
+  }
+
+  #hear(changes: ChainChanges): void {
+    const { participant, agenda, changed, closing } = this.#member;
+    if (closing.aborted) return;
+    const trades = changes.everything ? agenda.views().map(({ entry }) => entry.id) : [...changes.offers].map(String);
+    for (const id of trades) for (const kind of ['offer', 'purchase'] as const) agenda.wake({ kind, id });
+    const topics = topicsOfChanges(changes, participant.pseudonyms);
+    if (topics.length > 0) changed(...topics);
+    if (this.#isOnline && changes.events.length > 0) this.#notify();
+    // Several authorities approve a network file on the chain. A single one can just sign it, and asking that one needs no chain call.
+    if (changes.authorities) this.#follow.now();
+    else if ((participant.network.authorities?.members.length ?? 1) === 1) this.#follow.soon();
+  }
+
+  #notify(): void {
+    // The notices listen to the index too, so they look after all listeners have been called.
+    queueMicrotask(() => this.#notices.look(this.#member).catch(this.#onFault));
   }
 
   /** Finishes the transactions that no job resumes, such as payments. Then takes up the trades that have no job. */
@@ -88,18 +112,21 @@ export class ChainWatch {
       await participant.outbox.finish(closing);
     } catch (error) {
       // The pending transactions are retried when the chain is reachable again, or at the next start.
-      if (!closing.aborted && !isAppError(error, 'CHAIN_UNREACHABLE')) this.#onFault(error);
+      if (!isAppError(error, 'CHAIN_UNREACHABLE')) this.#onFault(error);
     }
     if (closing.aborted) return;
     agenda.takeUp(await underWay(participant));
-    changed('offers', 'requirements', 'identity', 'activity', 'outbox');
+    changed('outbox');
   }
 }
 
-/**
- * Looks for a newer network file. After a new block, call this function repeatedly.
- * One call is not enough, because the authorities may need some seconds before they serve a newly approved file.
- */
+function topicsOfChanges({ everything, accounts, events }: ChainChanges, pseudonyms: Participant['pseudonyms']): readonly Topic[] {
+  const has = (...names: string[]) => events.some(({ event }) => names.includes(event));
+  if (everything || has('Revoked') || pseudonyms.some(({ address }) => accounts.has(address))) return ownTopics;
+  return has('Published', 'Closed') ? ['requirements'] : [];
+}
+
+/** Looks for a newer network file. One look is not enough, because the authorities may need some seconds before they serve the file. */
 async function followNetwork(participant: Participant, host: MemberHost): Promise<void> {
   if (await isRenewed(participant, ({ code, text }) => host.log(`the new file of the network is not used: ${code} ${text.what}`)))
     host.tell('renewed', {});

@@ -9,7 +9,7 @@ import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
-import { type CallContext, faultText } from '../hosting/link.ts';
+import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
 import { type Shown, topicsOf, workId, workOf } from './agenda/job-tasks.ts';
 import { goOn } from './agenda/jobs.ts';
@@ -22,10 +22,11 @@ import { networkAnswers } from './answers/network.ts';
 import { tradeAnswers } from './answers/trades.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
-import { ChainWatch } from './chain-watch.ts';
+import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Answers, Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
+import type { Caller } from './progress.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export type { Call };
@@ -136,15 +137,15 @@ function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): 
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    const answer = () => (answers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
+    // A window shows old data if the chain is away, and a command fails.
+    if (operations[name].kind === 'query')
+      return member.participant.index.reading(answer, isCommand ? {} : { orOld: true, freshMs: POLL_MS.busy });
     try {
-      return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
-        signal,
-        onProgress,
-        isCommand,
-      } as CallContext);
+      return await answer();
     } finally {
       if (sending.includes(name)) {
-        member.changed('offers', 'requirements', 'identity', 'activity', 'outbox');
+        member.changed(...ownTopics);
         chainWatch.lookNow();
       }
     }

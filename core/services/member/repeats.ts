@@ -3,18 +3,26 @@
 const FIRST_WAIT_MS = 5000;
 const WAIT_MS_MAX = 10 * 60_000;
 
-/**
- * Returns a function that runs `check` at once, and then keeps repeating `check` at growing intervals.
- * The first interval is 5 seconds. Each further interval is twice as long as the previous one, up to 10 minutes.
- * Calling the returned function again resets the interval to 5 seconds. No check runs after the signal `stopped` has fired.
- */
-export function withRepeats(check: () => void, stopped: AbortSignal): () => void {
+/** Both methods set the interval back to 5 seconds. */
+export interface Repeats {
+  now(): void;
+  /** Runs the check within 5 seconds. Frequent calls lead to one check every 5 seconds. */
+  soon(): void;
+}
+
+/** Repeats `check` at intervals that double from 5 seconds to 10 minutes. No check runs after `stopped` has aborted. */
+export function withRepeats(check: () => void, stopped: AbortSignal): Repeats {
   let timer: NodeJS.Timeout | undefined;
-  const run = (waitMs: number): void => {
+  let pendingMs = 0;
+  const wait = (waitMs: number): void => {
     clearTimeout(timer);
-    if (stopped.aborted) return;
+    pendingMs = waitMs;
     timer = setTimeout(() => run(Math.min(2 * waitMs, WAIT_MS_MAX)), waitMs).unref();
+  };
+  const run = (waitMs: number): void => {
+    if (stopped.aborted) return;
+    wait(waitMs);
     check();
   };
-  return () => run(FIRST_WAIT_MS);
+  return { now: () => run(FIRST_WAIT_MS), soon: () => (pendingMs === FIRST_WAIT_MS ? undefined : wait(FIRST_WAIT_MS)) };
 }
