@@ -279,7 +279,7 @@ describe('two profiles of the app', () => {
     expect(waiting).toMatchObject({ state: 'encrypted', publishing: true, obstacle: { code: 'SERVICE_UNREACHABLE' } });
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
     expect(await owner.ask('network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
-    await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    expect(JSON.stringify(await owner.ask('offer.payments', {}))).toContain(`"wei":"${5n * ether}"`);
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();

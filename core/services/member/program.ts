@@ -11,7 +11,7 @@ import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
 import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
-import { type Shown, topicsOf, workId, workOf } from './agenda/job-tasks.ts';
+import { jobReporter, workId } from './agenda/job-tasks.ts';
 import { goOn } from './agenda/jobs.ts';
 import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
@@ -55,7 +55,6 @@ export async function openProgram(
     chain.forget();
     host.tell('changed', { topics });
   };
-  const shown = new Map<string, Shown>();
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
   const agenda: Agenda = await Agenda.open({
@@ -66,11 +65,7 @@ export async function openProgram(
       return goOn(participant, job, caller);
     },
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
-    onChange: (name, view) => {
-      const told = workOf(participant, name, view, shown);
-      if (told !== undefined) host.tell('work', told);
-      if (view?.state !== 'running' || view.progress?.state !== undefined) changed(...topicsOf(name.kind));
-    },
+    onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,
     onFault: fault,
   });

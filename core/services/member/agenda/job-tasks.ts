@@ -1,10 +1,11 @@
 /** Describes the agenda's jobs for the windows: as tasks, and as the topics that a job changes. */
 import { createHash } from 'node:crypto';
-import type { AboutView, TaskView, Topic } from '../../../operations/shapes.ts';
+import type { AboutView, Topic } from '../../../operations/shapes.ts';
 import { viewOfError } from '../../hosting/link.ts';
 import type { Participant } from '../home/participant.ts';
+import type { Member, MemberEvents, MemberHost } from '../member.ts';
 import { progressShown } from '../progress.ts';
-import type { JobView } from './agenda.ts';
+import type { AgendaPorts, JobView } from './agenda.ts';
 import type { JobName } from './stored-jobs.ts';
 
 const topicsByKind: Readonly<Record<JobName['kind'], readonly Topic[]>> = {
@@ -14,15 +15,22 @@ const topicsByKind: Readonly<Record<JobName['kind'], readonly Topic[]>> = {
   purchase: ['offers', 'received', 'outbox', 'activity', 'identity'],
 };
 
-/** Returns the topics that windows must reload after a job changes. */
-export function topicsOf(kind: JobName['kind']): readonly Topic[] {
-  return topicsByKind[kind];
-}
+type Work = MemberEvents['work'];
 
-type Work = Omit<TaskView, 'startedAtMs' | 'endedAtMs'>;
-/** The state that was last reported to the tasks drawer, the window's list of tasks. */
-export interface Shown {
-  readonly state: Work['state'];
+/** Returns the agenda's `onChange`. A run that changes nothing makes no window reload. */
+export function jobReporter(participant: Participant, host: MemberHost, changed: Member['changed']): AgendaPorts['onChange'] {
+  const shown = new Set<string>();
+  /** The jobs whose last reported state is not the usual wait for another party. */
+  const unusual = new Set<string>();
+  return (name, view) => {
+    const id = workId(participant, name);
+    const work = workOf(id, name, view, shown);
+    if (work !== undefined) host.tell('work', work);
+    if (view?.state === 'running' && view.progress?.state === undefined) return;
+    const wasUnusual = unusual.delete(id);
+    if (view !== null && view.state !== 'waiting-for-other') unusual.add(id);
+    if (wasUnusual || view?.state !== 'waiting-for-other') changed(...topicsByKind[name.kind]);
+  };
 }
 
 /**
@@ -30,14 +38,12 @@ export interface Shown {
  * There is nothing to show for a running step that has reported no progress yet, or for finished work that was never shown.
  * If a window started the work, there is no report either, because the main process already lists that work as a task.
  */
-export function workOf(participant: Participant, name: JobName, view: JobView | null, shown: Map<string, Shown>): Work | undefined {
-  const id = workId(participant, name);
-  const before = shown.get(id);
+function workOf(id: string, name: JobName, view: JobView | null, shown: Set<string>): Work | undefined {
   if (view?.attended === true) return undefined;
   const state = workState(view);
   const isQuiet = view?.state === 'running' && view.progress === null;
-  if (isQuiet || (before === undefined && (state === 'done' || state === 'cancelled'))) return undefined;
-  if (state === 'running' || state === 'waiting-for-network') shown.set(id, { state });
+  if (isQuiet || (!shown.has(id) && (state === 'done' || state === 'cancelled'))) return undefined;
+  if (state === 'running' || state === 'waiting-for-network') shown.add(id);
   else shown.delete(id);
   return {
     id,
