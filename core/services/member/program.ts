@@ -9,9 +9,9 @@ import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
 import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
-import { type CallContext, faultText } from '../hosting/link.ts';
+import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
-import { type Shown, topicsOf, workId, workOf } from './agenda/job-tasks.ts';
+import { jobReporter, workId } from './agenda/job-tasks.ts';
 import { goOn } from './agenda/jobs.ts';
 import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
@@ -22,10 +22,11 @@ import { networkAnswers } from './answers/network.ts';
 import { tradeAnswers } from './answers/trades.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
-import { ChainWatch } from './chain-watch.ts';
+import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Answers, Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
+import type { Caller } from './progress.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export type { Call };
@@ -54,7 +55,6 @@ export async function openProgram(
     chain.forget();
     host.tell('changed', { topics });
   };
-  const shown = new Map<string, Shown>();
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
   const agenda: Agenda = await Agenda.open({
@@ -65,11 +65,7 @@ export async function openProgram(
       return goOn(participant, job, caller);
     },
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
-    onChange: (name, view) => {
-      const told = workOf(participant, name, view, shown);
-      if (told !== undefined) host.tell('work', told);
-      if (view?.state !== 'running' || view.progress?.state !== undefined) changed(...topicsOf(name.kind));
-    },
+    onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,
     onFault: fault,
   });
@@ -136,15 +132,15 @@ function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): 
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    const answer = () => (answers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
+    // A window shows old data if the chain is away, and a command fails.
+    if (operations[name].kind === 'query')
+      return member.participant.index.reading(answer, isCommand ? {} : { orOld: true, freshMs: POLL_MS.busy });
     try {
-      return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
-        signal,
-        onProgress,
-        isCommand,
-      } as CallContext);
+      return await answer();
     } finally {
       if (sending.includes(name)) {
-        member.changed('offers', 'requirements', 'identity', 'activity', 'outbox');
+        member.changed(...ownTopics);
         chainWatch.lookNow();
       }
     }
