@@ -4,8 +4,8 @@
  */
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
-import type { TriedSlot } from '../proofs/conditions/trial.ts';
 import type { OfferView } from '../operations/offers.ts';
+import type { TriedSlot } from '../proofs/conditions/trial.ts';
 
 /** The latest time that a Date can represent, in Unix seconds. */
 const secondsMax = 8_640_000_000_000;

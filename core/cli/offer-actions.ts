@@ -10,10 +10,10 @@ import type { Claim, RequirementSlot } from '../proofs/conditions/words.ts';
 import type { Call } from '../services/member/program.ts';
 import type { Progress } from '../services/member/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';
+import { currentId } from './dataset-actions.ts';
 import { errorView, offerView, trialView } from './json-views.ts';
 import { addEntries, addResult, print, tell, warnIgnored } from './output.ts';
 import { tellProgress } from './progress.ts';
-import { currentId } from './dataset-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
@@ -132,7 +132,10 @@ async function listOffers(call: Call, home: string): Promise<void> {
           print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${unanswered(failure)}`);
           return { offerId, datasetId, error: errorView(failure) };
         }
-        print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`, `  ${turnWords(offer, 'owner', trust, home)}`);
+        print(
+          `${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
+          `  ${turnWords(offer, 'owner', trust, home)}`,
+        );
         return { ...offerView(offer), datasetId };
       });
       addEntries(entries);

@@ -1,10 +1,10 @@
 /** Describes the columns of an offer to its buyer. */
 import { english } from '../base/sentence.ts';
 import { stepOf } from '../dataset/table/rounding.ts';
+import type { StatedView } from '../operations/offers.ts';
 import type { ResponseOf } from '../operations/table.ts';
 import { boundInUnit } from '../proofs/conditions/in-unit.ts';
 import type { Requirement, RequirementSlot } from '../proofs/conditions/words.ts';
-import type { StatedView } from '../operations/offers.ts';
 import { claimWords } from './trade-words.ts';
 
 /** Returns the offered columns with their steps and the bounds in their own units, then all doubts and all rounding. */

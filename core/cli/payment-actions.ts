@@ -30,7 +30,10 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
   const entries = items.toReversed().map(({ atSeconds, offer }) => {
     const { offerId, requestId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const [price, subject] = [coins(offer.price), datasetName ?? words?.title ?? `dataset ${datasetId}`];
-    print(`${formatSeconds(BigInt(atSeconds))}  ${price} coins  ${subject}`, `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}`);
+    print(
+      `${formatSeconds(BigInt(atSeconds))}  ${price} coins  ${subject}`,
+      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}`,
+    );
     return { offerId, requestId, datasetId, owner, buyer, price, paidAt: isoTime(atSeconds) };
   });
   addEntries(entries);

@@ -31,7 +31,10 @@ export function goOn(
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
     await tellOffer(call, offerId);
     const watch = { onProgress: tellProgress };
-    const running = step === 'accept' ? call('purchase.accept', { offerId, ...agreed, confirms: false }, watch) : call(`purchase.${step}`, { offerId }, watch);
+    const running =
+      step === 'accept'
+        ? call('purchase.accept', { offerId, ...agreed, confirms: false }, watch)
+        : call(`purchase.${step}`, { offerId }, watch);
     const purchase = await running.catch((error: unknown) => {
       if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
         tell(termsWords(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
@@ -104,12 +107,16 @@ export function list(options: HomeOptions): Promise<void> {
 async function listPurchases(call: Call, home: string): Promise<void> {
   const trust = await call('offer.trust', {});
   // After a split, only the chain says which judge a delivered purchase has.
-  const needsChain = ({ workState }: OfferView) => workState !== 'ended' && (trust.isSplit || (workState !== 'received' && workState !== 'refused'));
+  const needsChain = ({ workState }: OfferView) =>
+    workState !== 'ended' && (trust.isSplit || (workState !== 'received' && workState !== 'refused'));
   await showRecords(call, 'consumer', needsChain, (purchases, failure) => {
     if (purchases.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
     const entries = purchases.map((purchase) => {
       const error = needsChain(purchase) ? failure : null;
-      print(`${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`, `  ${error ? unanswered(error) : nextStep(purchase, trust, home)}`);
+      print(
+        `${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`,
+        `  ${error ? unanswered(error) : nextStep(purchase, trust, home)}`,
+      );
       return { ...purchaseView(purchase), ...(error && { error: errorView(error) }) };
     });
     addEntries(entries);

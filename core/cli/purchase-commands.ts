@@ -32,7 +32,9 @@ export function purchaseCommand(): Command {
   homeCommand(purchase, 'list', 'list your purchases and their next steps').action(async (options) =>
     (await purchaseActions()).list(options),
   );
-  homeCommand(purchase, 'received', 'list the data that you have received').action(async (options) => (await receivedActions()).list(options));
+  homeCommand(purchase, 'received', 'list the data that you have received').action(async (options) =>
+    (await receivedActions()).list(options),
+  );
   homeCommand(purchase, 'check', 'check again that received data is what the owner recorded')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await receivedActions()).check(offerId, options));

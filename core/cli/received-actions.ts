@@ -38,8 +38,13 @@ export function check(offer: string, options: HomeOptions): Promise<void> {
     const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
     const holds = checks.every((each) => each.holds);
     addResult({ holds, checks: checks.map(({ what, local, chain, holds }) => ({ what, found: local, recorded: chain, holds })) });
-    for (const { what, local, chain, holds } of checks) print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
-    print(holds ? 'The data is exactly what the owner recorded.' : 'The data has changed since it was received. Restore the home from a backup, and check the disk.');
+    for (const { what, local, chain, holds } of checks)
+      print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
+    print(
+      holds
+        ? 'The data is exactly what the owner recorded.'
+        : 'The data has changed since it was received. Restore the home from a backup, and check the disk.',
+    );
     if (!holds) process.exitCode = 1;
   });
 }
@@ -59,7 +64,12 @@ export function origin(offer: string, options: HomeOptions): Promise<void> {
     const [price, terms] = [formatCoins(BigInt(found.price)), (found.terms?.hash ?? null) as Hex | null];
     const [doubts, rounding, warnings] = [found.doubts.map(english), found.rounding.map(english), differences(found)];
     addResult({ offerId, requirement: words, price, extent, terms, doubts, rounding, warnings });
-    print(`Request: ${requirementLine(words)}`, `Price: ${price} coins`, `Received: ${extentWords(extent)}`, termsWords(terms, options.home));
+    print(
+      `Request: ${requirementLine(words)}`,
+      `Price: ${price} coins`,
+      `Received: ${extentWords(extent)}`,
+      termsWords(terms, options.home),
+    );
     print(...rounding, ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
   });
 }
@@ -82,7 +92,11 @@ export function exportTo(
   file: string,
   options: HomeOptions & { readonly decimalComma?: boolean; readonly asRequested?: boolean },
 ): Promise<void> {
-  const choices = { format: exportFormatOf(file, options.decimalComma === true), asRequested: options.asRequested === true, forPrograms: true };
+  const choices = {
+    format: exportFormatOf(file, options.decimalComma === true),
+    asRequested: options.asRequested === true,
+    forPrograms: true,
+  };
   return withMember(options, async (call) => {
     const { bytes, notes = [], description: written } = await call('received.export', { ...(await saving(call, offer, file)), ...choices });
     const description = written ? join(dirname(file), basename(written)) : null;

@@ -6,6 +6,7 @@ import { visibleLine } from '../base/visible-text.ts';
 import { nameForPeople } from '../dataset/table/exported.ts';
 import { FIRST_MEASURE, placeOfFact } from '../dataset/table/facts.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
+import type { OfferView, TradeTrustView } from '../operations/offers.ts';
 import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
 import { timeOfBound } from '../proofs/conditions/encoding.ts';
 import { boundInUnit } from '../proofs/conditions/in-unit.ts';
@@ -14,7 +15,6 @@ import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked 
 import type { Participant } from '../services/member/home/participant.ts';
 import type { Call } from '../services/member/program.ts';
 import { requireUpgraded } from '../services/member/trade/tools.ts';
-import type { OfferView, TradeTrustView } from '../operations/offers.ts';
 import type { SaleState } from '../sharing/trade/market.ts';
 import { stateSentences, type TradeSide } from '../sharing/trade/turn.ts';
 import { timeInWords } from './arguments.ts';
@@ -67,7 +67,8 @@ export function turnWords({ offerId, sale }: OfferView, side: TradeSide, trust: 
   if (state === 'open' || state === 'sold') {
     const by = `, until ${formatSeconds(BigInt(sale.atSeconds))}`;
     if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
-    if (state === 'open') return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
+    if (state === 'open')
+      return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
     if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
     return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
   }

@@ -11,7 +11,9 @@ import { tell } from './output.ts';
 export function judgesClause({ judges: { names, needed, days }, earlierJudge }: TradeTrustView, isEarlierMarket = false): string | null {
   if (names.length === 1) return null;
   if (!isEarlierMarket) return `${needed} of these companies check the data ${days} days after the sale: ${names.join(', ')}`;
-  return earlierJudge === null ? 'the sale times out, because its judge has left the network' : `${earlierJudge} checks the data one day after the sale`;
+  return earlierJudge === null
+    ? 'the sale times out, because its judge has left the network'
+    : `${earlierJudge} checks the data one day after the sale`;
 }
 
 /** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text names that operator as the judge. */

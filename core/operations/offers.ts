@@ -2,16 +2,30 @@
 
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
+import { extentShape } from '../dataset/table/extent.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
+import { termsOfUseView } from './catalogue.ts';
 import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
-import { termsOfUseView } from './catalogue.ts';
-import { extentShape } from '../dataset/table/extent.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
-import { address, errorView, final, id32, line, nothing, offerIdText, offerRef, requirementRef, roleName, said, seconds, wei } from './shapes.ts';
+import {
+  address,
+  errorView,
+  final,
+  id32,
+  line,
+  nothing,
+  offerIdText,
+  offerRef,
+  requirementRef,
+  roleName,
+  said,
+  seconds,
+  wei,
+} from './shapes.ts';
 import { tradeSteps } from './trade-steps.ts';
 
 export const offerStateName = z.enum([...new Set([...offerStates, ...saleStates])]);
@@ -61,7 +75,9 @@ export const offerView = z.strictObject({
     })
     .exactOptional(),
   /** What the home has stored besides `workState`. `reason` says why the buyer refused the data. Missing in version 1. */
-  record: z.strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() }).exactOptional(),
+  record: z
+    .strictObject({ outcome: z.enum(saleStates).nullable(), reason: z.string().overwrite(visibleText).nullable(), received: z.boolean() })
+    .exactOptional(),
 });
 export type OfferView = z.infer<typeof offerView>;
 /** A paid trade and the time of its payment. */
@@ -103,7 +119,9 @@ export const offerOperations = {
   /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
   'requirement.offers': query(
     requirementRef.extend({ everybody: z.boolean().exactOptional() }),
-    z.array(offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() })),
+    z.array(
+      offerView.extend({ stated: statedView.exactOptional(), sales: z.strictObject({ paid: z.int(), atFault: z.int() }).exactOptional() }),
+    ),
   ),
   /**
    * For each column that the request asks for, `columns` has the index of the matching column in the dataset.
@@ -138,7 +156,10 @@ export const offerOperations = {
     pageView(offerView).extend({ wei }),
   ),
   /** Lists the paid trades, newest first. Without `limit` this is a statement, which fails if the chain is unreachable. */
-  'offer.payments': query(pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }), pageView(paymentView).extend({ wei })),
+  'offer.payments': query(
+    pageRequest.extend({ side: roleName.optional(), period: periodText.optional() }),
+    pageView(paymentView).extend({ wei }),
+  ),
   /** Sums the paid trades by month, newest first. A year with several months has an entry too. `isFound` says that a trade has the words of `search`. */
   'offer.earnings': query(
     z.strictObject({ side: roleName, search: z.string().optional() }),

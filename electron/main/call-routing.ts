@@ -182,7 +182,9 @@ export class CallRouting {
     context: CallContext,
   ): Promise<string> {
     if (!name.startsWith('received.')) return fallback;
-    const list = contract['received.list'].response.safeParse(await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context));
+    const list = contract['received.list'].response.safeParse(
+      await this.#ports.ask(service, 'received.list', { offerId: request.offerId }, context),
+    );
     const fileName = plainFileName(list.data?.items[0]?.fileName ?? '') || fallback;
     if (name === 'received.save') return savedName(fileName);
     const ending = String(request.format).replace(/-.*/, '');

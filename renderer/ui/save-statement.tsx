@@ -20,9 +20,11 @@ export function SaveStatement({
   const language = useLanguage();
   const saving = useAction('file.saveStatement');
   const save = (format: 'csv' | 'html') =>
-    Promise.resolve(typeof statement === 'function' ? statement() : statement).then((loaded) => saving.run({ format, statement: { ...loaded, language } })).then(({ path }) => {
-      if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
-    }, toastError);
+    Promise.resolve(typeof statement === 'function' ? statement() : statement)
+      .then((loaded) => saving.run({ format, statement: { ...loaded, language } }))
+      .then(({ path }) => {
+        if (path !== null) toast({ kind: 'success', text: t(`statement.saved-${format}`, { path }) });
+      }, toastError);
   return (
     <Menu
       label={t('statement.save')}

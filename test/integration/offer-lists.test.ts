@@ -54,7 +54,8 @@ async function wait(days: number): Promise<void> {
 }
 
 const list = (member: Member, asked: RequestOf<'offer.list'>) => index.reading(() => listOffers(member, asked, { isCommand: true }));
-const placesIn = async (member: Member, asked: RequestOf<'offer.list'>) => (await list(member, asked)).items.map(({ offerId }) => ids.indexOf(offerId));
+const placesIn = async (member: Member, asked: RequestOf<'offer.list'>) =>
+  (await list(member, asked)).items.map(({ offerId }) => ids.indexOf(offerId));
 
 beforeAll(async () => {
   chain = await startMarketChain();

@@ -40,4 +40,3 @@ export const stateSentences: Readonly<Record<SaleState, Sentence>> = {
   'no-verdict': say`Nobody confirmed or checked the data in time. The buyer got the price back, and the owner got the deposit back.`,
   unsold: say`The offer was taken back or not bought in time. The owner got the deposit back.`,
 };
-

@@ -43,7 +43,7 @@ export function DatasetSharing({ dataset }: { readonly dataset: DatasetView }) {
                 { id: 'price', header: t('sharing.price'), width: '5rem', align: 'end', cell: (offer) => <Amount wei={offer.price} /> },
               ]}
               rows={items}
- pager={pager}
+              pager={pager}
               rowKey={({ offerId }) => offerId}
               onOpen={({ offerId }) => navigate(`/grants/${offerId}`)}
             />

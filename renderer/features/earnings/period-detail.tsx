@@ -12,12 +12,12 @@ import {
   DetailPane,
   formatCoins,
   formatTime,
+  Query,
   SaveStatement,
   Time,
   TitleCell,
-  usePersonName,
   usePage,
-  Query,
+  usePersonName,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 
@@ -78,15 +78,18 @@ export function PeriodDetail({ sums: { period, count, wei }, onClose }: { readon
       onClose={onClose}
       fills
     >
-<Query result={result}>{({ items }) => (
-      <DataTable
-        label={name}
-        columns={columns}
-        rows={items}
- pager={pager}
-        rowKey={({ offer }) => offer.offerId}
-        onOpen={({ offer }) => navigate(`/grants/${offer.offerId}`)}
-      />)}</Query>
+      <Query result={result}>
+        {({ items }) => (
+          <DataTable
+            label={name}
+            columns={columns}
+            rows={items}
+            pager={pager}
+            rowKey={({ offer }) => offer.offerId}
+            onOpen={({ offer }) => navigate(`/grants/${offer.offerId}`)}
+          />
+        )}
+      </Query>
     </DetailPane>
   );
 }

@@ -3,9 +3,9 @@
  * The progress is derived from the profile's trades and is not stored.
  */
 
+import { isOver } from '../../../core/operations/offer-states.ts';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { type ProfileView, sampleNetworkName } from '../../../electron/views.ts';
-import { isOver } from '../../../core/operations/offer-states.ts';
 import { stagesOf } from '../my-offers/offer-turn.ts';
 import { matchingRequests } from '../open-requests/matching.ts';
 import type { UnderWay } from './waiting.ts';

@@ -1,11 +1,11 @@
 /** The key figures at the top of Home: the balance, and three figures for each of the profile's roles. */
 
+import { monthOf } from '../../../core/operations/offer-states.ts';
 import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { Amount, type Figure, Figures } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { monthOf } from '../../../core/operations/offer-states.ts';
 import { matchingRequests } from '../open-requests/matching.ts';
 import { useUnderWay } from './under-way.ts';
 

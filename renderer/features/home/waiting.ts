@@ -2,11 +2,11 @@
 
 import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
-import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';

@@ -2,6 +2,7 @@
 import { Play } from 'lucide-react';
 import { useState } from 'react';
 import { useLocation } from 'wouter';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
@@ -29,7 +30,6 @@ import {
 } from '../../ui/index.ts';
 import { RequirementWords } from '../open-requests/request-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
-import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
 export function OfferDetail({ offerId }: { readonly offerId: string }) {

@@ -2,6 +2,7 @@
 import { KeyRound, SearchX } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import { useLocation } from 'wouter';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import { useTexts } from '../../app/texts.ts';
 import {
@@ -15,16 +16,15 @@ import {
   ListHeader,
   ListPane,
   type PagerProps,
-  usePage,
   Query,
   SplitView,
   StateBadge,
   TitleCell,
+  usePage,
   usePersonName,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { OfferDetail } from './offer-detail.tsx';
-import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const;
 
@@ -58,7 +58,7 @@ export function OfferList({ selected }: { readonly selected: string | null }) {
             {({ items }) => (
               <OfferTable
                 offers={items}
- pager={pager}
+                pager={pager}
                 selected={selected}
                 empty={
                   search !== '' || filter !== 'all' ? (

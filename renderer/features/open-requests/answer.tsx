@@ -98,9 +98,7 @@ function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
   const [chosen, setChosen] = useState<MatchView['columns'] | null>(null);
   const trial = useCall('offer.dryRun', { requestId, datasetId, columns: chosen ?? match.columns }, { keepPrevious: true });
   const dataset = useCall('dataset.get', { datasetId }).data;
-  const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find(
-    (each) => !['none', 'unsold'].includes(each.chainState),
-  );
+  const offer = useCall('offer.list', { requestId, datasetId }).data?.items.find((each) => !['none', 'unsold'].includes(each.chainState));
   if (offer !== undefined) {
     return (
       <Step kind="info" title={t('offered.title')} text={t(`my-offers:turn.${offer.chainState}`)}>

@@ -50,53 +50,62 @@ function ReceivedList({ selected }: { readonly selected: string | null }) {
   const { result, pager } = usePage('received.list', { search: query });
   return (
     <ListPane header={<ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
-      <Query result={result}>{({ items, total }) => total === 0 && query === '' ? (
-        <EmptyState
-          icon={<PackageOpen />}
-          title={t('emptyTitle')}
-          text={t('emptyText')}
-          action={
-            <LinkButton to="/requirements" kind="primary">
-              {t('toRequirements')}
-            </LinkButton>
-          }
-        />
-      ) : (
-        <DataTable
-          label={t('title')}
-          rows={items}
- pager={pager}
-          rowKey={({ offerId }) => offerId}
-          selected={selected}
-          onOpen={({ offerId }) => navigate(`/received/${offerId}`)}
-          empty={<EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />}
-          columns={[
-            { id: 'file', header: t('file'), width: '2fr', cell: (one) => <TitleCell title={one.fileName}>{titleOf(one.words)}</TitleCell> },
-            {
-              id: 'owner',
-              header: t('owner'),
-              width: '10rem',
-              secondary: true,
-              cell: ({ owner }: ReceivedView) => <PersonName address={owner} side="owner" plain />,
-            },
-            {
-              id: 'rows',
-              header: t('rows'),
-              width: '7rem',
-              align: 'end',
-              secondary: true,
-              cell: ({ rows }: ReceivedView) => <Count value={rows} />,
-            },
-            {
-              id: 'state',
-              header: t('payment'),
-              width: '9rem',
-              secondary: true,
-              cell: ({ state }: ReceivedView) => <PaymentBadge state={state} />,
-            },
-          ]}
-        />
-      )}</Query>
+      <Query result={result}>
+        {({ items, total }) =>
+          total === 0 && query === '' ? (
+            <EmptyState
+              icon={<PackageOpen />}
+              title={t('emptyTitle')}
+              text={t('emptyText')}
+              action={
+                <LinkButton to="/requirements" kind="primary">
+                  {t('toRequirements')}
+                </LinkButton>
+              }
+            />
+          ) : (
+            <DataTable
+              label={t('title')}
+              rows={items}
+              pager={pager}
+              rowKey={({ offerId }) => offerId}
+              selected={selected}
+              onOpen={({ offerId }) => navigate(`/received/${offerId}`)}
+              empty={<EmptyState icon={<PackageOpen />} title={t('noMatchTitle')} text={t('noMatchText')} />}
+              columns={[
+                {
+                  id: 'file',
+                  header: t('file'),
+                  width: '2fr',
+                  cell: (one) => <TitleCell title={one.fileName}>{titleOf(one.words)}</TitleCell>,
+                },
+                {
+                  id: 'owner',
+                  header: t('owner'),
+                  width: '10rem',
+                  secondary: true,
+                  cell: ({ owner }: ReceivedView) => <PersonName address={owner} side="owner" plain />,
+                },
+                {
+                  id: 'rows',
+                  header: t('rows'),
+                  width: '7rem',
+                  align: 'end',
+                  secondary: true,
+                  cell: ({ rows }: ReceivedView) => <Count value={rows} />,
+                },
+                {
+                  id: 'state',
+                  header: t('payment'),
+                  width: '9rem',
+                  secondary: true,
+                  cell: ({ state }: ReceivedView) => <PaymentBadge state={state} />,
+                },
+              ]}
+            />
+          )
+        }
+      </Query>
     </ListPane>
   );
 }

@@ -1,10 +1,10 @@
 /** Lists the member's trades. The parameter `older` takes the complete views of trades from an earlier market. */
 
-import { offerFilters, isMyTurn, isOver } from '../../../operations/offer-states.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { isMyTurn, isOver, offerFilters } from '../../../operations/offer-states.ts';
 import type { OfferView } from '../../../operations/offers.ts';
 import { matches, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
-import type { Hex } from '../../../base/bytes.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
@@ -72,7 +72,11 @@ export function sumOf(entries: readonly Pick<Listed, 'price'>[]): string {
 }
 
 /** Keeps the entries whose dataset, request, id or other party has all words of `search`. */
-export async function searched<Entry extends Listed>(member: Member, entries: readonly Entry[], search?: string): Promise<readonly Entry[]> {
+export async function searched<Entry extends Listed>(
+  member: Member,
+  entries: readonly Entry[],
+  search?: string,
+): Promise<readonly Entry[]> {
   if (!search) return entries;
   const [views, names] = [await completeViews(member, entries), await namesOf(member)];
   return entries.filter((_, place) => {
@@ -124,5 +128,11 @@ async function listRecords(member: Member, asked: RequestOf<'offer.list'>): Prom
   const trades = all.filter(({ side, work }) => work !== undefined && side === (asked.side ?? side));
   const now = await timeFor(member, trades);
   const entries = trades.map((trade) => listed(member, trade, now));
-  return { ...pageOf(entries.map(({ view }) => view), asked), wei: sumOf(entries) };
+  return {
+    ...pageOf(
+      entries.map(({ view }) => view),
+      asked,
+    ),
+    wei: sumOf(entries),
+  };
 }

@@ -60,7 +60,9 @@ export async function listReceived(
   older: readonly ReceivedView[] = [],
 ): Promise<ResponseOf<'received.list'>> {
   const { offerId, search } = asked;
-  const trades = (await listedTrades(member, { side: 'consumer', offerId }, {})).filter(({ view }) => view.received && view.workState !== null);
+  const trades = (await listedTrades(member, { side: 'consumer', offerId }, {})).filter(
+    ({ view }) => view.received && view.workState !== null,
+  );
   const all = [...trades, ...older.filter((view) => view.offerId === (offerId ?? view.offerId))];
   const viewsOf = async (entries: typeof all) => {
     const views: ReceivedView[] = [];
@@ -70,7 +72,16 @@ export async function listReceived(
   if (!search) return { items: await viewsOf(pageOf(all, asked).items), total: all.length };
   const names = await namesOf(member);
   const found = (await viewsOf(all)).filter(({ fileName, owner, words, datasetId, columns }) =>
-    matches(search, fileName, owner, names.get(owner as Hex), words?.title, datasetId, ...columns.map(({ name }) => name), ...(words?.slots ?? []).map(({ asks }) => asks)),
+    matches(
+      search,
+      fileName,
+      owner,
+      names.get(owner as Hex),
+      words?.title,
+      datasetId,
+      ...columns.map(({ name }) => name),
+      ...(words?.slots ?? []).map(({ asks }) => asks),
+    ),
   );
   return pageOf(found, asked);
 }
@@ -105,6 +116,9 @@ export async function withNote<Saved extends SavedFile>(
   saved: Saved,
 ): Promise<Saved> {
   if (note !== undefined)
-    await writeOriginNote(participant, offerId, saved, { spoken: (said) => host.translate(said, note.language), conditions: note.conditions });
+    await writeOriginNote(participant, offerId, saved, {
+      spoken: (said) => host.translate(said, note.language),
+      conditions: note.conditions,
+    });
   return saved;
 }

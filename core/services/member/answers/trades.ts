@@ -7,6 +7,13 @@ import { purchaseAnswers } from './purchases.ts';
 import { receivedAnswers } from './received.ts';
 import { requestAnswers } from './request-answers.ts';
 
-export function tradeAnswers(member: Member): Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin' | 'version1.'> {
-  return withVersion1(member, { ...requestAnswers(member), ...offerAnswers(member), ...purchaseAnswers(member), ...receivedAnswers(member) });
+export function tradeAnswers(
+  member: Member,
+): Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin' | 'version1.'> {
+  return withVersion1(member, {
+    ...requestAnswers(member),
+    ...offerAnswers(member),
+    ...purchaseAnswers(member),
+    ...receivedAnswers(member),
+  });
 }

@@ -24,7 +24,12 @@ export type EndingStep = keyof typeof steps;
  * Does what is possible for the step, and returns the offer. A trade that has timed out is settled, even if the step wants another end.
  * `goOn` advances the workflow of the member's side.
  */
-export async function endTrade(participant: Participant, step: EndingStep, offerId: string, goOn: () => Promise<void>): Promise<TradeOffer> {
+export async function endTrade(
+  participant: Participant,
+  step: EndingStep,
+  offerId: string,
+  goOn: () => Promise<void>,
+): Promise<TradeOffer> {
   const recorded = () => recordedOffer(participant, offerId);
   if (step === 'refund') {
     const before = await recorded();

@@ -24,7 +24,7 @@ import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
 import { endOf } from '../../../sharing/trade/tools.ts';
-import { type Watch } from '../../../sharing/watch.ts';
+import type { Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { leaveTerms, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { DatasetView } from '../../../../core/operations/datasets.ts';
 import { goesOnByItself } from '../../../../core/operations/datasets.ts';
+import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
 import type { MatchView, RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
@@ -10,7 +11,6 @@ import { datasetSteps, nextAction } from '../../../../renderer/features/datasets
 import { balanceOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
 import {
   bestFit,
@@ -222,7 +222,20 @@ describe('outside the sample network, the first-trade guide', () => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
     return firstTrade(
-      { app, offers: [], moreOffers: 0, isPaid: false, datasets: none, watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
+      {
+        app,
+        offers: [],
+        moreOffers: 0,
+        isPaid: false,
+        datasets: none,
+        watched: [],
+        open: [],
+        mine: [],
+        outbox: [],
+        identity: null,
+        nowSeconds: 0,
+        ...over,
+      },
       profile,
     ).next?.id;
   };
