@@ -4,6 +4,7 @@ import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import { formatCoins } from '../base/coins.ts';
 import type { Participant } from '../services/member/home/participant.ts';
+import type { Call } from '../services/member/program.ts';
 import { askFor, isMarketClosed, publishRequest, requests } from '../services/member/trade/buying.ts';
 import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { tradeTools } from '../services/member/trade/tools.ts';
@@ -23,7 +24,7 @@ import { command } from './turns.ts';
 export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
 /** Publishes a request. */
-export async function publish(participant: Participant, options: PublishOptions): Promise<void> {
+export async function publish(participant: Participant, options: PublishOptions, call: Call): Promise<void> {
   const requirement = await requirementAsked(options);
   const pseudonym = ownPseudonym(participant, options.pseudonym);
   const terms = termsAsked(options, Number(await participant.trade.timeSeconds()));
@@ -36,7 +37,7 @@ export async function publish(participant: Participant, options: PublishOptions)
   if ((await participant.market.balance(address)) + (await tradeTools(participant).trade.balanceOf(address)) < price)
     tell(`Your balance is less than the price. You can publish the request, but you need ${formatCoins(price)} coins to buy.`);
   tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
-  await tellBeforeFirstTrade(participant);
+  await tellBeforeFirstTrade(call);
   await goOnPublishing(participant, requestId, options.home);
 }
 
@@ -71,7 +72,7 @@ export function isOwn({ pseudonyms }: Participant, member: Hex): boolean {
 }
 
 /** Shows the open requests on the chain. */
-export async function listOpen(participant: Participant, home: string): Promise<void> {
+export async function listOpen(participant: Participant, home: string, call: Call): Promise<void> {
   const { trade } = participant;
   const now = await trade.timeSeconds();
   addEntries([]);
@@ -109,5 +110,5 @@ export async function listOpen(participant: Participant, home: string): Promise<
     }
   });
   if (shown === 0) print('No request is open.');
-  else await tellBeforeFirstTrade(participant);
+  else await tellBeforeFirstTrade(call);
 }

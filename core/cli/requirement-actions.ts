@@ -36,7 +36,7 @@ export interface PublishOptions extends HomeOptions, RequirementOptions {
 
 /** Publishes a request. */
 export async function publish(options: PublishOptions): Promise<void> {
-  await trading(options, async (participant) => (await version2()).publish(participant, options));
+  await trading(options, async (participant, call) => (await version2()).publish(participant, options, call));
 }
 
 /** Resumes publishing a request. */
@@ -56,7 +56,7 @@ export async function list(options: HomeOptions): Promise<void> {
 
 /** Lists the open requests of all buyers. */
 export async function listOpen(options: HomeOptions): Promise<void> {
-  await trading(options, async (participant) => (await version2()).listOpen(participant, options.home));
+  await trading(options, async (participant, call) => (await version2()).listOpen(participant, options.home, call));
 }
 
 /** Reports that a request needs no funding. The command exists so that older scripts keep working. */

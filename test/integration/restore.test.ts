@@ -161,8 +161,8 @@ describe('restoring a lost home', () => {
       expect(await requests(participant)).toHaveLength(4);
       expect((await publishRequest(participant, requestId)).state).toBe('published');
       await saveBought(participant, paid, at('received.csv'));
-      const note = await writeOriginNote(participant, paid, { path: at('received.csv') }, { spoken: english, conditions: () => '' });
-      expect(readFileSync(note, 'utf8')).toContain(TERMS);
+      await writeOriginNote(participant, paid, { path: at('received.csv') }, { spoken: english, conditions: '' });
+      expect(readFileSync(at('received.csv.about.txt'), 'utf8')).toContain(TERMS);
       expect(readFileSync(at('received.csv'), 'utf8')).toBe(readFileSync(at('readings.csv'), 'utf8'));
       expect(await advanceBuying(participant, BigInt(sold), { buy: false, confirm: true })).toMatchObject({ outcome: 'paid' });
       expect(await boughtOffers(participant)).toHaveLength(2);

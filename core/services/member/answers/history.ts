@@ -132,7 +132,7 @@ export async function personName(member: Member, address: Hex, name: string): Pr
   return {};
 }
 
-async function namesOf({ participant }: Member): Promise<Map<Hex, string>> {
+export async function namesOf({ participant }: Member): Promise<Map<Hex, string>> {
   return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
 }
 

@@ -1,6 +1,5 @@
 /** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
-import type { DatasetView } from '../../../../core/operations/datasets.ts';
 import { goesOnByItself } from '../../../../core/operations/datasets.ts';
 import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
