@@ -216,7 +216,7 @@ describe('kill -9', () => {
     const [offer] = (await ask(window, 'offer.list', {})).items;
     expect(offer?.workState).not.toBe('ended');
     await offered(window, offer?.offerId ?? '');
-    expect((await ask(window, 'offer.list', {})).items).items.toHaveLength(1);
+    expect((await ask(window, 'offer.list', {})).total).toBe(1);
   });
 
   test.each([

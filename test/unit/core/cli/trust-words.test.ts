@@ -38,7 +38,7 @@ test.each(['sale-1', 'bought-1'])('prints the judges before the first trade, but
   await tellBeforeFirstTrade(call);
   home.documents.texts.set(document, '{}');
   await tellBeforeFirstTrade(call);
-  const lines = write.mock.calls.map(([line]) => String(line).trimEnd());
+  const lines = write.mock.calls.flatMap(([text]) => String(text).trimEnd().split('\n'));
   write.mockRestore();
   expect(lines).toEqual(trustLines(await trustIn(home)));
 });
