@@ -6,8 +6,9 @@ import { english } from '../base/sentence.ts';
 import type { RequestOf } from '../operations/table.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import type { Call } from '../services/member/member.ts';
-import { argumentInvalid, id32, timeInWords, wholeNumber } from './arguments.ts';
+import { argumentInvalid, id32, timeInWords } from './arguments.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
+import { ownPseudonym } from './person-actions.ts';
 import { tellProgress } from './progress.ts';
 import {
   type ConditionOptions,
@@ -28,7 +29,7 @@ export const closedWords = 'This request gets no more offers, because its market
 export async function publish(options: PublishOptions): Promise<void> {
   await withMember(options, async (call) => {
     const words = await requirementAsked(options);
-    const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+    const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
     const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
     addResult({ requestId });
     print(`requirement ${requestId}`);
@@ -44,23 +45,14 @@ export async function publish(options: PublishOptions): Promise<void> {
   });
 }
 
-/** Saves the draft. If an option is the reason for a refusal, the error names that option. */
+/** Saves the draft. Only the program knows the chain's time, from which the deadline is counted. */
 async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
   try {
     return await call('requirement.publish', asked);
   } catch (error) {
-    if (isAppError(error, 'EXCLUSIVITY_TOO_SHORT'))
-      throw argumentInvalid(
-        `--exclusive-until must be after the request's deadline, which is ${timeInWords(Number(error.data.deadline) * 1000)}`,
-      );
-    if (!isAppError(error, 'IDENTITY_NOT_LIVE')) throw error;
-    const { pseudonyms } = await call('identity.get', {});
-    if (pseudonyms.some(({ index }) => index === asked.pseudonymIndex)) throw error;
-    throw argumentInvalid(
-      pseudonyms.length === 0
-        ? 'this home has no enrolled pseudonym yet; see: vouchsafe identity enrol'
-        : `this home has no pseudonym ${asked.pseudonymIndex}, only 0 to ${pseudonyms.length - 1}`,
-    );
+    if (!isAppError(error, 'EXCLUSIVITY_TOO_SHORT')) throw error;
+    const deadline = timeInWords(Number(error.data.deadline) * 1000);
+    throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${deadline}`);
   }
 }
 
