@@ -2,7 +2,9 @@
  * The port for sending transactions. Signing and sending are separate, so callers can store a signed transaction before they send it.
  * The adapter uses plain Ethereum JSON-RPC and works with any EVM chain.
  */
+import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
+import { say } from '../base/sentence.ts';
 import type { ContractFunctions } from './contract-types.ts';
 
 /** The names of the deployed contracts. Version 1 trades use `sharingMarket`, and version 2 trades use `tradeMarket`. */
@@ -72,6 +74,15 @@ export interface SignedTransaction {
   readonly hash: Hex;
   readonly from: Hex;
   readonly nonce: number;
+  /** The hashes of earlier versions with lower fees. The chain may record one of them instead. */
+  readonly earlier?: readonly Hex[];
+}
+
+/** Lets a sender replace a pending transaction whose fee has become too low. */
+export interface Replacing {
+  readonly privateKey: Uint8Array;
+  /** Stores the new version. The sender sends that version only afterwards. */
+  store(transaction: SignedTransaction): Promise<void>;
 }
 
 /** The outcome of a transaction. */
@@ -92,6 +103,17 @@ export interface TransactionSender {
   prepare(call: ContractCall, privateKey: Uint8Array, nonce: number): Promise<SignedTransaction>;
   /** Returns whether the transaction encodes this call. */
   carries(transaction: SignedTransaction, call: ContractCall): boolean;
-  /** Sends the transaction and waits for its final outcome. Sending it twice is harmless. */
-  deliver(transaction: SignedTransaction, signal?: AbortSignal): Promise<TransactionFate>;
+  /**
+   * Sends the transaction and waits for its final outcome. Sending it twice is harmless.
+   * @throws AppError `CHAIN_FEE_TOO_HIGH` if the fee is too low and cannot be raised. The transaction may still become final.
+   */
+  deliver(transaction: SignedTransaction, signal?: AbortSignal, replacing?: Replacing): Promise<TransactionFate>;
+}
+
+export function accountInUse(account: Hex): AppError {
+  return new AppError('CHAIN_ACCOUNT_IN_USE', {
+    what: say`Another program keeps sending from the account ${account}.`,
+    consequence: 'This step has not happened.',
+    remedy: 'Use this recovery phrase on one installation at a time, then repeat the step.',
+  });
 }

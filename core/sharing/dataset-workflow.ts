@@ -184,7 +184,7 @@ async function recordDataset({ network, chain, outbox, keysOf }: DatasetPorts, w
       contract: 'dataRecords',
       address: domain.verifyingContract,
       method: 'record',
-      arguments: [salt, ...Object.values(signed), signature],
+      arguments: [salt, owner, datasetRoot, recordedHeader, ciphertextHash, ciphertextBytes, recordedAt, signature],
     }),
   );
   return { ...work, state: 'recorded', recordedInBlock: sent?.blockNumber ?? null };

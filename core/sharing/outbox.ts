@@ -1,53 +1,71 @@
 /**
  * The outbox stores each signed transaction before sending it. The name of the workflow step identifies the stored transaction.
- * After a crash, the step resends the same bytes instead of signing again.
- * Invariant: a step has at most one pending transaction.
- * A step signs again only if its transaction reverted, another transaction used the nonce, or the caller repeats the step deliberately.
+ * After a crash, the step resends the same bytes instead of signing again. The document is removed when the transaction has ended.
+ * Invariant: a step has at most one pending nonce. It gets a new nonce only if its transaction reverted,
+ * another transaction used the nonce, or the caller repeats the step deliberately.
  */
 import { z } from 'zod';
 import { AppError } from '../base/app-error.ts';
 import { type Hex, isHex } from '../base/bytes.ts';
+import { takeTurnsByKey } from '../base/in-turn.ts';
 import { say } from '../base/sentence.ts';
-import type { ContractCall, FinalTransaction, SignedTransaction, TransactionFate, TransactionSender } from './chain.ts';
+import {
+  accountInUse,
+  type ContractCall,
+  type FinalTransaction,
+  type SignedTransaction,
+  type TransactionFate,
+  type TransactionSender,
+} from './chain.ts';
 import type { Documents } from './documents.ts';
+import { type FinishedStep, FinishedSteps, finalSchema, type IsAwaited, isDamage } from './finished-steps.ts';
 
 const hex = z.custom<Hex>(isHex);
-const entrySchema = z.strictObject({
-  raw: hex,
-  hash: hex,
-  from: hex,
-  nonce: z.int().min(0),
-  final: z.strictObject({ hash: hex, blockNumber: z.int(), gasUsed: z.string() }).nullable(),
-});
-type Entry = z.infer<typeof entrySchema>;
+/** Released versions keep an ended transaction: with `final` if it succeeded, and as null if it failed. */
+const entrySchema = z
+  .strictObject({
+    raw: hex,
+    hash: hex,
+    from: hex,
+    nonce: z.int().min(0),
+    earlier: z.array(hex).readonly().exactOptional(),
+    final: finalSchema.nullable(),
+  })
+  .nullable();
 
 const documentPrefix = 'outbox-';
 export const outboxDocument = (name: string): string => `${documentPrefix}${name}`;
 /** The maximum number of retries when another program has used the nonce. */
 const REPLACEMENTS_MAX = 3;
 
+interface Account {
+  readonly address: Hex;
+  readonly privateKey: Uint8Array;
+}
+
 /** Each home directory has one outbox. For each account, the outbox sends one transaction at a time. */
 export class Outbox {
   readonly #documents: Documents;
   readonly #sender: TransactionSender;
-  readonly #queues = new Map<Hex, Promise<unknown>>();
+  readonly #finished: FinishedSteps;
+  readonly #keyOf: (address: Hex) => Uint8Array | undefined;
+  readonly #inTurn = takeTurnsByKey<Hex>();
+  #cleared: Promise<void> | undefined;
 
-  constructor(documents: Documents, sender: TransactionSender) {
+  /** @param home `keyOf` lets {@link finish} raise the fee of a transaction. */
+  constructor(documents: Documents, sender: TransactionSender, home?: { isAwaited: IsAwaited; keyOf(address: Hex): Uint8Array | undefined }) {
     this.#documents = documents;
     this.#sender = sender;
+    this.#finished = new FinishedSteps(documents, home?.isAwaited ?? (async () => false));
+    this.#keyOf = home?.keyOf ?? (() => undefined);
   }
 
   /**
-   * Sends the transaction of step `name` and returns it once it is final. Idempotent.
+   * Sends the transaction of step `name` and returns it once it is final. Repeating a pending or recently finished step sends nothing new.
    * @throws AppError `CHAIN_TRANSACTION_REJECTED` if the contract refuses it
    */
-  perform(
-    name: string,
-    account: { address: Hex; privateKey: Uint8Array },
-    call: ContractCall,
-    signal?: AbortSignal,
-  ): Promise<FinalTransaction> {
-    return this.#enqueue(account.address, () => this.#perform(name, account, call, 'once', signal));
+  perform(name: string, account: Account, call: ContractCall, signal?: AbortSignal): Promise<FinalTransaction> {
+    return this.#inTurn(account.address, () => this.#perform(name, account, call, 'once', signal));
   }
 
   /**
@@ -55,8 +73,8 @@ export class Outbox {
    * If the step still has a pending transaction, this method completes that transaction first.
    * If the pending transaction makes the same contract call as `call`, this method sends no new transaction.
    */
-  performAgain(name: string, account: { address: Hex; privateKey: Uint8Array }, call: ContractCall): Promise<FinalTransaction> {
-    return this.#enqueue(account.address, () => this.#perform(name, account, call, 'again'));
+  performAgain(name: string, account: Account, call: ContractCall): Promise<FinalTransaction> {
+    return this.#inTurn(account.address, () => this.#perform(name, account, call, 'again'));
   }
 
   /**
@@ -64,67 +82,47 @@ export class Outbox {
    * Some steps, such as a payment, do not belong to a workflow. Without this method, nothing would retry those steps.
    */
   async finish(signal?: AbortSignal): Promise<void> {
-    const unfinished = async (document: string): Promise<Entry | undefined> => {
-      const entry = await this.#documents.load(document, entrySchema.nullable());
-      return entry?.final === null ? entry : undefined;
-    };
-    for (const document of await this.#documents.list(documentPrefix)) {
-      const from = (await unfinished(document))?.from;
-      if (from === undefined) continue;
-      await this.#enqueue(from, async () => {
+    await this.#clearEnded();
+    const finishing = (await this.#allPending()).map(({ name, from }) =>
+      this.#inTurn(from, async () => {
         // Load the entry again, because an earlier task in the queue may have completed this transaction.
-        const entry = await unfinished(document);
-        if (entry !== undefined) await this.#settle(document, entry, signal);
-      });
-    }
+        const entry = await this.#load(name);
+        if (entry) await this.#settle(name, entry, this.#keyOf(from), signal);
+      }),
+    );
+    for (const outcome of await Promise.allSettled(finishing)) if (outcome.status === 'rejected') throw outcome.reason;
   }
 
-  /** Returns whether step `name` has a pending or a final transaction. */
+  /** Returns whether step `name` has a pending transaction, or a final one that the outbox remembers. */
   async has(name: string): Promise<boolean> {
-    return Boolean(await this.#documents.load(outboxDocument(name), entrySchema.nullable()));
+    // Read in this order, because a transaction is remembered before its document is removed.
+    return Boolean(await this.#load(name)) || (await this.finished()).some((step) => step.name === name);
   }
 
   /** Returns the names of the steps whose transactions are signed but not final. */
   async pending(): Promise<string[]> {
-    const names = [];
-    for (const document of await this.#documents.list(documentPrefix))
-      if ((await this.#documents.load(document, entrySchema.nullable()))?.final === null) names.push(document.slice(documentPrefix.length));
-    return names;
+    return (await this.#allPending()).map(({ name }) => name);
   }
 
-  #enqueue<Result>(account: Hex, step: () => Promise<Result>): Promise<Result> {
-    const previous = this.#queues.get(account) ?? Promise.resolve();
-    const result = previous.then(step);
-    // If a step fails, its caller gets the error. The queue continues with the next step.
-    this.#queues.set(
-      account,
-      result.then(
-        () => undefined,
-        () => undefined,
-      ),
-    );
-    return result;
+  /** Returns the latest finished steps, oldest first. */
+  finished(): Promise<readonly FinishedStep[]> {
+    return this.#finished.all();
   }
 
-  async #perform(
-    name: string,
-    account: { address: Hex; privateKey: Uint8Array },
-    call: ContractCall,
-    times: 'once' | 'again',
-    signal?: AbortSignal,
-  ): Promise<FinalTransaction> {
-    const document = `${documentPrefix}${name}`;
+  async #perform(name: string, account: Account, call: ContractCall, times: 'once' | 'again', signal?: AbortSignal): Promise<FinalTransaction> {
+    await this.#clearEnded();
     for (let attempt = 0; attempt <= REPLACEMENTS_MAX; attempt++) {
-      let entry = await this.#documents.load(document, entrySchema.nullable());
-      if (entry?.final && times === 'once')
-        return { hash: entry.final.hash, blockNumber: entry.final.blockNumber, gasUsed: BigInt(entry.final.gasUsed) };
-      if (!entry || entry.final) {
-        const signed = await this.#sender.prepare(call, account.privateKey, await this.#sender.nextNonce(account.address));
-        entry = { raw: signed.raw, hash: signed.hash, from: signed.from, nonce: signed.nonce, final: null };
-        await this.#documents.save(document, entrySchema.nullable(), entry);
-      }
-      const isOther = times === 'again' && !this.#sender.carries(entry, call);
-      const fate = await this.#settle(document, entry, signal);
+      let transaction: SignedTransaction | null | undefined = await this.#load(name);
+      if (!transaction) {
+        const done = times === 'once' ? (await this.finished()).find((step) => step.name === name) : undefined;
+        if (done !== undefined) return { hash: done.hash, blockNumber: done.blockNumber, gasUsed: BigInt(done.gasUsed) };
+        const nonce = await this.#sender.nextNonce(account.address);
+        await this.#finishBelow(nonce, account, signal);
+        transaction = await this.#sender.prepare(call, account.privateKey, nonce);
+        await this.#store(name, transaction);
+      } else await this.#finishBelow(transaction.nonce, account, signal);
+      const isOther = times === 'again' && !this.#sender.carries(transaction, call);
+      const fate = await this.#settle(name, transaction, account.privateKey, signal);
       if (isOther) continue;
       if (fate.kind === 'final') return fate.transaction;
       if (fate.kind === 'reverted') {
@@ -139,22 +137,64 @@ export class Outbox {
         );
       }
     }
-    throw new AppError('CHAIN_ACCOUNT_IN_USE', {
-      what: say`Another program keeps sending from the account ${account.address}.`,
-      consequence: 'This step has not happened.',
-      remedy: 'Use this recovery phrase on one installation at a time, then repeat the step.',
-    });
+    throw accountInUse(account.address);
   }
 
-  /** Sends the stored transaction, waits for it, and saves the outcome. */
-  async #settle(document: string, entry: Entry, signal: AbortSignal | undefined): Promise<TransactionFate> {
-    const fate = await this.#sender.deliver(entry satisfies SignedTransaction, signal);
-    let settled: Entry | null = null;
-    if (fate.kind === 'final') {
-      const { hash, blockNumber, gasUsed } = fate.transaction;
-      settled = { ...entry, final: { hash, blockNumber, gasUsed: gasUsed.toString() } };
-    }
-    await this.#documents.save(document, entrySchema.nullable(), settled);
+  /** Completes the account's interrupted transactions before `nonce`. If one of them needs a higher fee, it blocks all later ones. */
+  async #finishBelow(nonce: number, { address, privateKey }: Account, signal: AbortSignal | undefined): Promise<void> {
+    for (const { name, ...transaction } of await this.#allPending())
+      if (transaction.from === address && transaction.nonce < nonce) await this.#settle(name, transaction, privateKey, signal);
+  }
+
+  /** Sends the stored transaction, waits for its end, and removes it. */
+  async #settle(name: string, transaction: SignedTransaction, privateKey?: Uint8Array, signal?: AbortSignal): Promise<TransactionFate> {
+    const replacing = privateKey && { privateKey, store: (next: SignedTransaction) => this.#store(name, next) };
+    const fate = await this.#sender.deliver(transaction, signal, replacing);
+    if (fate.kind === 'final') await this.#finished.add([{ name, ...fate.transaction, gasUsed: String(fate.transaction.gasUsed) }]);
+    await this.#documents.remove(outboxDocument(name));
     return fate;
+  }
+
+  #store(name: string, transaction: SignedTransaction): Promise<void> {
+    return this.#documents.save(outboxDocument(name), entrySchema, { ...transaction, final: null });
+  }
+
+  #load(name: string) {
+    return this.#documents.load(outboxDocument(name), entrySchema);
+  }
+
+  /** Returns the stored entries by step. A damaged entry is left out, so that only its own step fails and reports the damage. */
+  async #entries() {
+    const entries = [];
+    for (const document of await this.#documents.list(documentPrefix)) {
+      const name = document.slice(documentPrefix.length);
+      try {
+        entries.push({ name, entry: await this.#load(name) });
+      } catch (error) {
+        if (!isDamage(error)) throw error;
+      }
+    }
+    return entries;
+  }
+
+  /** Returns the pending transactions in the order of their nonces. */
+  async #allPending(): Promise<(SignedTransaction & { readonly name: string })[]> {
+    const pending = (await this.#entries()).flatMap(({ name, entry }) => (entry?.final === null ? { ...entry, name } : []));
+    return pending.sort((left, right) => left.nonce - right.nonce);
+  }
+
+  /** Removes the ended transactions that a released version left. Runs once, before the first transaction. */
+  #clearEnded(): Promise<void> {
+    const clear = async () => {
+      const ended = (await this.#entries()).filter(({ entry }) => entry?.final !== null);
+      const steps = ended.flatMap(({ name, entry }) => (entry?.final ? { name, ...entry.final } : []));
+      if (steps.length > 0) await this.#finished.add(steps.sort((left, right) => left.blockNumber - right.blockNumber));
+      for (const { name } of ended) await this.#documents.remove(outboxDocument(name));
+    };
+    this.#cleared ??= clear().catch((error: unknown) => {
+      this.#cleared = undefined;
+      throw error;
+    });
+    return this.#cleared;
   }
 }

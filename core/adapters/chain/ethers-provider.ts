@@ -6,6 +6,7 @@ import {
   Network as EthersNetwork,
   type FetchGetUrlFunc,
   FetchRequest,
+  getBigInt,
   isError,
   type JsonRpcPayload,
   JsonRpcProvider,
@@ -152,6 +153,11 @@ export class ChainProvider extends JsonRpcProvider {
       },
     );
     return Number(answer?.result?.number) || 0;
+  }
+
+  /** Calls a method that has no parameters and returns a number. */
+  async quantityOf(method: string): Promise<bigint> {
+    return getBigInt(await this.send(method, []), method);
   }
 
   override _send(payload: JsonRpcPayload | JsonRpcPayload[]): Promise<JsonRpcResult[]> {

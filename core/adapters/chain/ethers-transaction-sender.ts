@@ -2,37 +2,32 @@
  * Simulates, signs and sends transactions over Ethereum JSON-RPC with ethers.
  * The outbox (core/sharing/outbox.ts) decides which transactions to send, and stores each one before it is sent.
  */
-import { setTimeout as delay } from 'node:timers/promises';
-import { type Interface, isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
+import { isError, Transaction, type TransactionReceipt, type TransactionRequest, Wallet } from 'ethers';
 import { AppError } from '../../base/app-error.ts';
-import { type Hex, toHex } from '../../base/bytes.ts';
-import { type Sentence, say, verbatim } from '../../base/sentence.ts';
+import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { say, sentenceOf, verbatim } from '../../base/sentence.ts';
 import {
   addressOf,
   type ContractAddresses,
   type ContractCall,
-  type ContractName,
+  type Replacing,
   type SignedTransaction,
   type TransactionFate,
   type TransactionSender,
 } from '../../sharing/chain.ts';
+import { tellSlowService } from '../http/connection/slow-services.ts';
+import { poll } from '../system/polling.ts';
 import { chainFailure } from './chain-failure.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
+import { abiOf } from './contract-artifacts.ts';
 import type { ChainProvider } from './ethers-provider.ts';
+import { defaultFeeLimit, feeFields, feeTooHigh, firstBid, gasPrices } from './fees.ts';
+import { finalReceipt, insufficientFunds, receiptPace, signed } from './transaction-delivery.ts';
 
-/** Polling interval for a pending transaction. */
-const POLL_MS = 100;
-/** We send a transaction again if it is still not in a block after this many polls. */
-const POLLS_PER_DELIVERY = 50;
-/** We switch to another node after this many polls, because the current node may be cut off from the other nodes. */
-const POLLS_PER_NODE = 100;
 /** The margin that we add to the gas estimate. The chain's state may change between the simulation and the real execution. */
 const GAS_MARGIN_PERCENT = 25n;
-/** The highest fee that we pay for one transaction. We do not sign a transaction that could cost more. */
-const FEE_WEI_MAX = 10n ** 18n / 4n;
 
-/** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
-const LIMIT_EXCEEDED = -32_005;
+/** The contracts whose errors a call can end with. One contract may pass on the error of another. */
+const revertingContracts = ['authorities', 'entityRegistry', 'dataRecords', 'groth16Verifier', 'sharingMarket', 'tradeMarket'] as const;
 
 /** Matches a node's error message for a call that ran and failed. */
 const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|invalid jump|stack (?:over|under)flow/i;
@@ -41,14 +36,14 @@ const EXECUTION_FAILED = /revert|out of gas|gas required exceeds|invalid opcode|
  * Returns the reason for a revert, or undefined if the error is not a revert.
  * ethers also reports a revert when the node is only lagging or overloaded. This function therefore checks the node's own message too.
  */
-function revertReason(error: unknown, abis: readonly Interface[]): string | undefined {
+function revertReason(error: unknown): string | undefined {
   if (!isError(error, 'CALL_EXCEPTION')) return undefined;
   const data = error.data;
   const said = (error.info?.error as { message?: unknown } | undefined)?.message;
   if (!data && typeof said === 'string' && !EXECUTION_FAILED.test(said)) return undefined;
   if (data) {
-    for (const abi of abis) {
-      const parsed = abi.parseError(data);
+    for (const contract of revertingContracts) {
+      const parsed = abiOf(contract).parseError(data);
       if (parsed) return `${parsed.name}(${parsed.args.map(String).join(', ')})`;
     }
   }
@@ -60,20 +55,14 @@ export class EthersTransactionSender implements TransactionSender {
   readonly provider: ChainProvider;
   readonly #addresses: ContractAddresses;
   readonly #confirmations: number;
-  readonly #abis: Readonly<Record<ContractName, Interface>>;
+  readonly #feeLimit: () => Promise<bigint>;
 
-  constructor(provider: ChainProvider, addresses: ContractAddresses, confirmations: number) {
+  /** @param feeLimit returns the most that one transaction may cost, in wei */
+  constructor(provider: ChainProvider, addresses: ContractAddresses, confirmations: number, feeLimit = async () => defaultFeeLimit()) {
     this.provider = provider;
     this.#addresses = addresses;
     this.#confirmations = confirmations;
-    this.#abis = {
-      authorities: loadContractArtifact('authorities').abi,
-      entityRegistry: loadContractArtifact('entityRegistry').abi,
-      dataRecords: loadContractArtifact('dataRecords').abi,
-      groth16Verifier: loadContractArtifact('groth16Verifier').abi,
-      sharingMarket: loadContractArtifact('sharingMarket').abi,
-      tradeMarket: loadContractArtifact('tradeMarket').abi,
-    };
+    this.#feeLimit = feeLimit;
   }
 
   async nextNonce(account: Hex): Promise<number> {
@@ -93,7 +82,7 @@ export class EthersTransactionSender implements TransactionSender {
   #encoded({ contract, address, method, arguments: values, value = 0n }: ContractCall) {
     return {
       to: address ?? addressOf(this.#addresses, contract),
-      data: this.#abis[contract].encodeFunctionData(method, values),
+      data: abiOf(contract).encodeFunctionData(method, values),
       value,
     };
   }
@@ -102,37 +91,28 @@ export class EthersTransactionSender implements TransactionSender {
     const wallet = new Wallet(toHex(privateKey));
     const { to, data, value } = this.#encoded(call);
     try {
-      const [gas, fees] = await Promise.all([
+      const [gas, prices, limit, { chainId }] = await Promise.all([
         this.provider.estimateGas({ from: wallet.address, to, data, value }),
-        this.provider.getFeeData(),
+        gasPrices(this.provider),
+        this.#feeLimit(),
+        this.provider.getNetwork(),
       ]);
       const gasLimit = (gas * (100n + GAS_MARGIN_PERCENT)) / 100n;
-      const maxFeePerGas = fees.maxFeePerGas ?? fees.gasPrice ?? 0n;
-      if (gasLimit * maxFeePerGas > FEE_WEI_MAX) throw feeTooHigh(call.method);
-      const transaction = Transaction.from({
-        type: 2,
-        to,
-        data,
-        value,
-        nonce,
-        chainId: (await this.provider.getNetwork()).chainId,
-        gasLimit,
-        maxFeePerGas,
-        maxPriorityFeePerGas: fees.maxPriorityFeePerGas ?? 0n,
-      });
-      transaction.signature = wallet.signingKey.sign(transaction.unsignedHash);
-      return { raw: transaction.serialized as Hex, hash: transaction.hash as Hex, from: wallet.address.toLowerCase() as Hex, nonce };
+      const needed = gasLimit * (prices.base + prices.tip);
+      if (needed > limit) throw feeTooHigh(call.method, needed, limit);
+      const fees = feeFields(firstBid(prices, limit / (gasLimit || 1n)), prices.isLegacy);
+      return signed({ to, data, value, nonce, chainId, gasLimit, ...fees }, privateKey);
     } catch (error) {
-      const reason = revertReason(error, Object.values(this.#abis));
+      const reason = revertReason(error);
       if (reason !== undefined) throw rejected(call.method, reason, error);
       if (isError(error, 'INSUFFICIENT_FUNDS')) throw insufficientFunds(wallet.address, verbatim(call.method), error);
       throw chainFailure(error);
     }
   }
 
-  async deliver(transaction: SignedTransaction, signal?: AbortSignal): Promise<TransactionFate> {
+  async deliver(transaction: SignedTransaction, signal?: AbortSignal, replacing?: Replacing): Promise<TransactionFate> {
     try {
-      const receipt = await finalReceipt(this.provider, transaction, this.#confirmations, signal);
+      const receipt = await finalReceipt(this.provider, transaction, { confirmations: this.#confirmations, signal, replacing: replacing && { ...replacing, limit: this.#feeLimit } });
       return receipt === null ? { kind: 'replaced' } : await this.#fateOf(receipt, transaction);
     } catch (error) {
       if (isError(error, 'INSUFFICIENT_FUNDS'))
@@ -142,18 +122,19 @@ export class EthersTransactionSender implements TransactionSender {
   }
 
   async #fateOf(receipt: TransactionReceipt, transaction: SignedTransaction): Promise<TransactionFate> {
+    const hash = receipt.hash as Hex;
     if (receipt.status === 1) {
       const { blockNumber, gasUsed } = receipt;
-      return { kind: 'final', transaction: { hash: transaction.hash, blockNumber, gasUsed } };
+      return { kind: 'final', transaction: { hash, blockNumber, gasUsed } };
     }
     const { to, data, value } = Transaction.from(transaction.raw);
     try {
       await this.provider.call({ from: transaction.from, to, data, value });
-      return { kind: 'reverted', reason: 'the state changed before the transaction was added to a block', hash: transaction.hash };
+      return { kind: 'reverted', reason: 'the state changed before the transaction was added to a block', hash };
     } catch (error) {
-      const reason = revertReason(error, Object.values(this.#abis));
+      const reason = revertReason(error);
       if (reason === undefined) throw error;
-      return { kind: 'reverted', reason, hash: transaction.hash };
+      return { kind: 'reverted', reason, hash };
     }
   }
 }
@@ -170,7 +151,12 @@ export async function sendAndWait(
   confirmations: number,
 ): Promise<TransactionReceipt> {
   try {
-    const receipt = await finalReceipt(provider, await signWith(wallet, request), confirmations);
+    const receipt = await finalReceipt(provider, await signWith(wallet, request), {
+      confirmations,
+      replacing: { privateKey: fromHex(wallet.privateKey as Hex), store: async () => undefined, limit: async () => defaultFeeLimit() },
+      // Keep waiting. After an error the operator would repeat the step, and the chain could record both transactions.
+      onStuck: ({ sentences }) => tellSlowService(say`${sentenceOf(sentences.what)} Waiting for fees to fall.`),
+    });
     if (receipt?.status === 1) return receipt;
     const reason = receipt === null ? 'another transaction used its nonce' : 'it was reverted';
     throw new AppError(
@@ -200,83 +186,7 @@ export async function signWith(wallet: Wallet, request: TransactionRequest): Pro
  * {@link finalReceipt} explains why polling is needed.
  */
 export async function waitUntilIncluded(provider: ChainProvider, hash: string): Promise<void> {
-  while ((await provider.getTransactionReceipt(hash)) === null) await delay(POLL_MS);
-}
-
-/**
- * Sends a signed transaction, resends it if needed, and returns its receipt once the transaction is final.
- * Returns null if another transaction has used the same nonce.
- * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
- */
-async function finalReceipt(
-  provider: ChainProvider,
-  transaction: SignedTransaction,
-  confirmations: number,
-  signal?: AbortSignal,
-): Promise<TransactionReceipt | null> {
-  for (let poll = 0; ; poll++) {
-    signal?.throwIfAborted();
-    const receipt = await provider.getTransactionReceipt(transaction.hash);
-    if (receipt) {
-      if (confirmations === 0 || (await provider.getBlockNumber()) >= receipt.blockNumber + confirmations) return receipt;
-    } else if ((await provider.getTransactionCount(transaction.from, 'latest')) > transaction.nonce) {
-      // Check again, because the receipt may have appeared between the two queries.
-      if (!(await provider.getTransactionReceipt(transaction.hash))) return null;
-    } else {
-      if (poll > 0 && poll % POLLS_PER_NODE === 0) provider.askAnother();
-      if (poll % POLLS_PER_DELIVERY === 0) await broadcast(provider, transaction);
-    }
-    await delay(POLL_MS, undefined, signal ? { signal } : undefined);
-  }
-}
-
-async function broadcast(provider: ChainProvider, transaction: SignedTransaction): Promise<void> {
-  try {
-    await provider.send('eth_sendRawTransaction', [transaction.raw]);
-  } catch (error) {
-    const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
-    const message = String(answer?.message ?? (error as Error).message);
-    if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
-    // Ignore two kinds of error: "the chain already has this transaction" and "the nonce is already used".
-    // The next poll finds out whether this transaction or another one used the nonce.
-    if (!/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message)) throw error;
-  }
-}
-
-function insufficientFunds(account: string, purpose: Sentence, cause: unknown): AppError {
-  return new AppError(
-    'CHAIN_INSUFFICIENT_FUNDS',
-    {
-      what: say`The account ${account} does not hold enough coins for ${purpose}.`,
-      consequence: 'Nothing was sent.',
-      remedy: 'Ask the network operator for coins, then repeat the step.',
-    },
-    { data: { account }, cause },
-  );
-}
-
-function limitReached(reason: string, cause: unknown): AppError {
-  return new AppError(
-    'CHAIN_LIMIT_REACHED',
-    {
-      what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
-      consequence: 'The chain is unchanged.',
-      remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
-    },
-    { data: { reason }, cause },
-  );
-}
-
-function feeTooHigh(method: string): AppError {
-  return new AppError(
-    'CHAIN_FEE_TOO_HIGH',
-    {
-      what: say`The fee that the node demands for ${method} is more than a quarter of a coin.`,
-      consequence: 'Nothing was signed and nothing was sent.',
-      remedy: 'Wait until the chain is less busy, or use another node.',
-    },
-    { data: { method } },
-  );
+  await poll(async () => (await provider.getTransactionReceipt(hash)) ?? undefined, receiptPace);
 }
 
 function rejected(method: string, reason: string, cause: unknown): AppError {

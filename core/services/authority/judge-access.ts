@@ -98,7 +98,7 @@ export class JudgeAccess {
     const enrolment = { pseudonym, ...publicKeys, roles: entityRoles.arbiter, expiry, secretCommitment: '0' };
     const domain = contractDomain(BigInt(followed.network.chain.chainId), followed.network.contracts.entityRegistry);
     const signature = await new Wallet(toHex(keys.account.privateKey)).signTypedData(domain, enrolmentTypes, enrolment);
-    const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature] } as const;
+    const call = { contract: 'entityRegistry', method: 'enrol', arguments: [enrolment, signature as Hex] } as const;
     await outbox.perform(`enrol-judge-${expiry}`, keys.account, call, stopped);
   }
 }

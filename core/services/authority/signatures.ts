@@ -152,7 +152,7 @@ export class Signatures {
    */
   async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
     const { outbox, keys, stopped } = this.#context;
-    const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
+    const made = { contract: 'authorities', address: this.#domain.contract, method: 'make', arguments: [call, signatures] } as const;
     for (;;) {
       try {
         return void (await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped));

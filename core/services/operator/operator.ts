@@ -222,7 +222,7 @@ function booksOf(
   const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
   const payments = paymentReader(provider, network);
   return {
-    startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: sender.deliver.bind(sender) }),
+    startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(wallet.privateKey as Hex), store }) }),
     settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
   };
 }

@@ -9,7 +9,7 @@ import { paymentEffect } from '../../adapters/chain/call-effects.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { InTurn } from '../../base/in-turn.ts';
 import { callSchema } from '../../sharing/authorities/calls.ts';
-import type { SignedTransaction, TransactionSender } from '../../sharing/chain.ts';
+import type { Replacing, SignedTransaction, TransactionFate } from '../../sharing/chain.ts';
 import type { Documents } from '../../sharing/documents.ts';
 import { hexOfLength, hexUpTo } from '../../sharing/enrolment.ts';
 import type { ApplicationState } from '../../sharing/pkg-messages.ts';
@@ -19,7 +19,7 @@ const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
-  transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0) }).nullable(),
+  transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0), earlier: z.array(hexOfLength(32)).readonly().exactOptional() }).nullable(),
   /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
   call: callSchema.optional(),
   isSent: z.boolean(),
@@ -29,7 +29,8 @@ interface StartingCoinsPorts {
   readonly documents: Documents;
   /** The queue of all transactions of the treasury. */
   readonly inTurn: InTurn;
-  readonly deliver: TransactionSender['deliver'];
+  /** Sends a transfer and waits for its end. If the fee must be raised, passes the new version to `store` first. */
+  deliver(transfer: SignedTransaction, signal: AbortSignal, store: Replacing['store']): Promise<TransactionFate>;
   sign(to: Hex, wei: bigint): Promise<SignedTransaction>;
   /**
    * Returns the object that sends proposals to the authorities.
@@ -86,8 +87,9 @@ export class StartingCoins {
       return isSent;
     }
     const transfer = promised.transfer ?? (await sign(address, BigInt(promised.wei)));
-    await documents.save(name, promiseSchema, { ...promised, transfer });
-    const isSent = (await deliver(transfer, signal)).kind === 'final';
+    const store = (version: SignedTransaction) => documents.save(name, promiseSchema, { ...promised, transfer: version });
+    await store(transfer);
+    const isSent = (await deliver(transfer, signal, store)).kind === 'final';
     await documents.save(name, promiseSchema, { ...promised, transfer: isSent ? transfer : null, isSent });
     // If the transfer comes from an earlier run and has now failed, sign a new transfer and try again.
     // After a crash, another transaction may have used the nonce of the stored transfer.

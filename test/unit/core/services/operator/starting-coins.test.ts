@@ -3,7 +3,6 @@ import { expect, it, vi } from 'vitest';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { takeTurns } from '../../../../../core/base/in-turn.ts';
 import { StartingCoins } from '../../../../../core/services/operator/starting-coins.ts';
-import type { TransactionSender } from '../../../../../core/sharing/chain.ts';
 import type { ApplicationState } from '../../../../../core/sharing/pkg-messages.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 
@@ -14,7 +13,7 @@ async function memberOwed(wei: bigint | null) {
   let nonce = 0;
   const member = { applicationId: hex(16), state: 'approved' as ApplicationState, addresses: [hex(20)] };
   const sign = vi.fn(async () => ({ raw: hex(100), hash: hex(32), from: hex(20), nonce: nonce++ }));
-  const deliver = vi.fn<TransactionSender['deliver']>(async ({ hash }) => ({
+  const deliver = vi.fn<ConstructorParameters<typeof StartingCoins>[0]['deliver']>(async ({ hash }) => ({
     kind: 'final',
     transaction: { hash, blockNumber: 1, gasUsed: 0n },
   }));

@@ -1,0 +1,179 @@
+/**
+ * Sends a signed transaction and waits until it is final. If its fee becomes too low, signs a new version with a higher fee.
+ * Invariant: all versions have the same nonce, so at most one of them takes effect. Any of them may be that one.
+ */
+import { isError, SigningKey, Transaction, type TransactionLike, type TransactionReceipt } from 'ethers';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { accountInUse, type Replacing, type SignedTransaction } from '../../sharing/chain.ts';
+import { poll } from '../system/polling.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { bidOf, feeFields, feeTooHigh, firstBid, gasPrices, least, lowestReplacement, most, tipLeft } from './fees.ts';
+import { finalBlock, finalStateTag } from './finality.ts';
+
+/** The first looks are quick, because our own chain needs less than a second. Hosted nodes count every call. */
+export const receiptPace = { everyMs: 50, mostMs: 3_200 };
+/** We send the transaction at the first look, after about 3 seconds, and then about every 10 seconds. */
+const sendsAt = (look: number): boolean => look === 0 || (look >= 6 && look % 3 === 0);
+/** From this look on, each sending goes to the next node, because the current one may be cut off from the other nodes. */
+const NEXT_NODE_LOOK = 9;
+/** Until this look, we wait for the end of another program's transaction that has our nonce. */
+const RIVAL_LOOK_MAX = 12;
+/** The EIP-1474 error code for a request that exceeds a limit of the node. Our validators return it when a quota is used up. */
+const LIMIT_EXCEEDED = -32_005;
+
+interface Delivery {
+  readonly confirmations: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Without this field, the fee is never raised. */
+  readonly replacing?: (Replacing & { limit(): Promise<bigint> }) | undefined;
+  /** Called if the fee is too low and cannot be raised. By default, the error is thrown. */
+  onStuck?(error: AppError): void;
+}
+
+/** A node's answer to a transaction. `rival` means that another transaction with the same nonce is pending. */
+type Reception = { readonly kind: 'taken' | 'rival' } | { readonly kind: 'underpriced'; readonly error: unknown };
+
+export function signed(fields: TransactionLike<string>, privateKey: Uint8Array | string): SignedTransaction {
+  const transaction = Transaction.from(fields);
+  transaction.signature = new SigningKey(privateKey).sign(transaction.unsignedHash);
+  const { serialized, hash, from, nonce } = transaction;
+  return { raw: serialized as Hex, hash: hash as Hex, from: from?.toLowerCase() as Hex, nonce };
+}
+
+/**
+ * Returns the receipt of the version that became final, or null if another transaction has used the nonce.
+ * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
+ */
+export async function finalReceipt(provider: ChainProvider, first: SignedTransaction, delivery: Delivery): Promise<TransactionReceipt | null> {
+  const { confirmations, signal } = delivery;
+  const { from, nonce } = first;
+  let transaction = first;
+  let [looks, misses, minedIn] = [0, 0, 0];
+  const isFinal = async (block: number) => confirmations === 0 || (await finalBlock(provider, confirmations)) >= block;
+  const look = async (): Promise<TransactionReceipt | null | undefined> => {
+    if (minedIn > 0 && !(await isFinal(minedIn))) return undefined;
+    if ((await provider.getTransactionCount(from, 'latest')) <= nonce) {
+      [misses, minedIn] = [0, 0];
+      if (sendsAt(looks)) transaction = await send(provider, transaction, looks, delivery);
+      looks++;
+      return undefined;
+    }
+    for (const hash of [transaction.hash, ...(transaction.earlier ?? [])]) {
+      const receipt = await provider.getTransactionReceipt(hash);
+      if (receipt === null) continue;
+      minedIn = receipt.blockNumber;
+      return (await isFinal(minedIn)) ? receipt : undefined;
+    }
+    // The caller signs again after null. So look several times, because a node may report the nonce before it has the receipt.
+    if (++misses < 5) return undefined;
+    return (await provider.getTransactionCount(from, await finalStateTag(provider, confirmations))) > nonce ? null : undefined;
+  };
+  return poll(look, { ...receiptPace, signal });
+}
+
+/** Sends the transaction, or a replacement with a higher fee. Returns the newest version. */
+async function send(provider: ChainProvider, transaction: SignedTransaction, look: number, delivery: Delivery): Promise<SignedTransaction> {
+  if (look >= NEXT_NODE_LOOK) provider.askAnother();
+  const reception = await broadcast(provider, transaction);
+  if (reception.kind === 'rival' && look >= RIVAL_LOOK_MAX) throw accountInUse(transaction.from);
+  // Outbidding a rival would cancel the other program's step.
+  if (reception.kind === 'rival' || (reception.kind === 'taken' && look === 0)) return transaction;
+  const next = await replacement(provider, transaction, reception, delivery);
+  if (next === undefined) return transaction;
+  await delivery.replacing?.store(next);
+  await broadcast(provider, next);
+  return next;
+}
+
+/** Signs a version with a higher fee. Returns undefined if the fee is high enough, or if we wait with the present fee. */
+async function replacement(
+  provider: ChainProvider,
+  transaction: SignedTransaction,
+  reception: Reception,
+  { replacing, onStuck }: Delivery,
+): Promise<SignedTransaction | undefined> {
+  const isRefused = reception.kind === 'underpriced';
+  if (replacing === undefined) {
+    if (isRefused) throw reception.error;
+    return undefined;
+  }
+  const [prices, old] = [await gasPrices(provider), Transaction.from(transaction.raw)];
+  const left = tipLeft(bidOf(old), prices);
+  // The recommended tip changes with every block, so half of it is enough unless the node refuses the transaction.
+  if (left >= (isRefused ? prices.tip : prices.tip / 2n)) {
+    if (isRefused) throw reception.error;
+    return undefined;
+  }
+  const { to, data, value, nonce, chainId, gasLimit } = old;
+  const isLegacy = old.type === 0;
+  const lowest = lowestReplacement(bidOf(old), prices, isLegacy);
+  const [limit, balance] = await Promise.all([replacing.limit(), provider.getBalance(transaction.from)]);
+  const capMax = least(limit, balance - value) / gasLimit;
+  if (lowest.cap <= capMax) {
+    const bid = { cap: most(lowest.cap, firstBid(prices, capMax).cap), tip: lowest.tip };
+    const next = signed({ to, data, value, nonce, chainId, gasLimit, ...feeFields(bid, isLegacy) }, replacing.privateKey);
+    return { ...next, earlier: [transaction.hash, ...(transaction.earlier ?? [])] };
+  }
+  if (left >= 0n && !isRefused) return undefined;
+  const needed = lowest.cap * gasLimit;
+  const error = needed > limit ? feeTooHigh(null, needed, limit) : insufficientForRaise(transaction.from);
+  if (onStuck === undefined) throw error;
+  onStuck(error);
+  return undefined;
+}
+
+async function broadcast(provider: ChainProvider, transaction: SignedTransaction): Promise<Reception> {
+  try {
+    await provider.send('eth_sendRawTransaction', [transaction.raw]);
+    return { kind: 'taken' };
+  } catch (error) {
+    if (isError(error, 'REPLACEMENT_UNDERPRICED')) return { kind: 'rival' };
+    const answer = (error as { error?: { code?: unknown; message?: unknown } }).error;
+    const message = String(answer?.message ?? (error as Error).message);
+    if (answer?.code === LIMIT_EXCEEDED) throw limitReached(message, error);
+    // The node has this transaction, or the nonce is used. The next look finds out which transaction used it.
+    if (/already ?known|already imported|nonce too low|oldnonce|known transaction|nonce has already been used/i.test(message))
+      return { kind: 'taken' };
+    if (/replacement ?not ?allowed|could not replace/i.test(message)) return { kind: 'rival' };
+    if (/underpriced|base ?fee|fee ?too ?low|(?:gas price|tip cap).*(?:low|minimum)/i.test(message)) return { kind: 'underpriced', error };
+    throw error;
+  }
+}
+
+export function insufficientFunds(account: string, purpose: Sentence, cause: unknown): AppError {
+  return new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`The account ${account} does not hold enough coins for ${purpose}.`,
+      consequence: 'Nothing was sent.',
+      remedy: 'Ask the network operator for coins, then repeat the step.',
+    },
+    { data: { account }, cause },
+  );
+}
+
+function insufficientForRaise(account: Hex): AppError {
+  return new AppError(
+    'CHAIN_INSUFFICIENT_FUNDS',
+    {
+      what: say`Fees have risen, and the account ${account} does not hold enough coins for the higher fee.`,
+      consequence: 'The transaction is signed with a lower fee. The chain may still record it when fees fall.',
+      remedy: 'Ask the network operator for coins, then repeat the step.',
+    },
+    { data: { account } },
+  );
+}
+
+function limitReached(reason: string, cause: unknown): AppError {
+  return new AppError(
+    'CHAIN_LIMIT_REACHED',
+    {
+      what: say`The node accepts no more transactions from this account now: ${reason.replace(/\.$/, '')}.`,
+      consequence: 'The chain is unchanged.',
+      remedy: 'Wait until your earlier transactions are final, or ask the network operator for coins. Then repeat the step.',
+    },
+    { data: { reason }, cause },
+  );
+}

@@ -1,0 +1,56 @@
+/**
+ * Remembers the outbox's latest finished steps in one document. A step that is repeated after a crash then gets its first result.
+ * A forgotten step cannot take effect twice either, because workflows read the chain before they send, and contracts refuse a repeat.
+ */
+import { z } from 'zod';
+import { AppError } from '../base/app-error.ts';
+import { type Hex, isHex } from '../base/bytes.ts';
+import { takeTurns } from '../base/in-turn.ts';
+import type { Documents } from './documents.ts';
+
+const document = 'finished-steps';
+const REMEMBERED = 100;
+
+export const finalSchema = z.strictObject({ hash: z.custom<Hex>(isHex), blockNumber: z.int(), gasUsed: z.string() });
+const stepsSchema = z.array(finalSchema.extend({ name: z.string() }));
+export type FinishedStep = z.infer<typeof stepsSchema>[number];
+
+/** Returns whether a step's workflow still has to store the step's result. Such a step is not forgotten. */
+export type IsAwaited = (name: string) => Promise<boolean>;
+
+/** Returns whether `error` says that a stored document cannot be decoded. */
+export function isDamage(error: unknown): boolean {
+  return error instanceof AppError && (error.code.startsWith('SEALED_') || error.code === 'HOME_DOCUMENT_INVALID');
+}
+
+export class FinishedSteps {
+  readonly #documents: Documents;
+  readonly #isAwaited: IsAwaited;
+  readonly #inTurn = takeTurns();
+
+  constructor(documents: Documents, isAwaited: IsAwaited) {
+    this.#documents = documents;
+    this.#isAwaited = isAwaited;
+  }
+
+  /** Returns the remembered steps, oldest first. */
+  async all(): Promise<readonly FinishedStep[]> {
+    try {
+      return (await this.#documents.load(document, stepsSchema)) ?? [];
+    } catch (error) {
+      // Forgetting is safe, but a damaged document that stays would stop every transaction.
+      if (isDamage(error)) return [];
+      throw error;
+    }
+  }
+
+  add(steps: readonly FinishedStep[]): Promise<void> {
+    return this.#inTurn(async () => {
+      const names = new Set(steps.map(({ name }) => name));
+      const known = [...(await this.all()).filter(({ name }) => !names.has(name)), ...steps];
+      const awaited = [];
+      for (const step of known.slice(0, -REMEMBERED)) if (await this.#isAwaited(step.name)) awaited.push(step);
+      await this.#documents.save(document, stepsSchema, [...awaited, ...known.slice(-REMEMBERED)]);
+    });
+  }
+}
