@@ -10,6 +10,7 @@ import { ceremonyCommand } from './ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { consumerCommands } from './consumer-commands.ts';
 import { demoCommand } from './demo-command.ts';
+import { addFeesCommand } from './fees-command.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { errorView } from './json-views.ts';
 import { networkCommand } from './network-commands.ts';
@@ -39,6 +40,7 @@ export function commandLine(): Command {
   for (const command of [...serviceCommands(), ...personCommands(), ...ownerCommands(), ...consumerCommands(), ...catalogueCommands()])
     program.addCommand(command);
   program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
+  addFeesCommand(program);
   program.addCommand(completionCommand(program));
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {

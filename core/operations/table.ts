@@ -6,6 +6,7 @@
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
+import { feeOperations } from './fees.ts';
 import { historyOperations } from './history.ts';
 import { identityOperations } from './identity.ts';
 import { networkOperations } from './network.ts';
@@ -23,6 +24,7 @@ export const operations = {
   ...historyOperations,
   ...identityOperations,
   ...networkOperations,
+  ...feeOperations,
   ...version1Operations,
 } as const;
 

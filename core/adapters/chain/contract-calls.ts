@@ -1,5 +1,5 @@
 /** Encodes calls, reads state and decodes events with the types of the contracts' ABIs. All results are plain data. */
-import type { BlockTag, JsonRpcProvider, ParamType, Result } from 'ethers';
+import type { BlockTag, EventFragment, JsonRpcProvider, ParamType, Result } from 'ethers';
 import { assert } from '../../base/assert.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { ArgumentsOf, MethodOf, ResultOf } from '../../sharing/chain.ts';
@@ -52,8 +52,19 @@ export function decodeEvent<Contract extends Name>(
   contract: Contract,
   log: { readonly topics: readonly string[]; readonly data: string },
 ): EventOf<Contract> | null {
-  const parsed = abiOf(contract).parseLog(log);
-  return parsed && ({ event: parsed.name, args: fields(parsed.fragment.inputs, parsed.args) } as EventOf<Contract>);
+  const event = eventsOf(contract).get(log.topics[0] ?? '');
+  if (event === undefined) return null;
+  return { event: event.name, args: fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)) } as EventOf<Contract>;
+}
+
+const eventsByTopic = new Map<Name, Map<string, EventFragment>>();
+
+/** Returns a contract's events by their first topic. ethers would hash every event's signature again for each log. */
+function eventsOf(contract: Name): ReadonlyMap<string, EventFragment> {
+  const events = eventsByTopic.get(contract) ?? new Map<string, EventFragment>();
+  if (events.size === 0) abiOf(contract).forEachEvent((event) => events.set(event.topicHash, event));
+  eventsByTopic.set(contract, events);
+  return events;
 }
 
 /** Returns an object, or a list if the fields have no names. */

@@ -3,6 +3,9 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 /** Full nodes keep the state of about 128 blocks. The rest is a margin for the blocks that arrive during a query. */
 const STATE_DEPTH_MAX = 100;
+/** If the tag `finalized` is missing or older than the confirmed block, we save the call for this long. */
+const TAG_PAUSE_MS = 60_000;
+const tagUnusedUntilMs = new WeakMap<ChainProvider, number>();
 
 /**
  * Returns the number of the newest final block. A block is final if `confirmations` blocks follow it, or if the chain has finalized it.
@@ -23,6 +26,8 @@ export async function finalStateTag(provider: ChainProvider, confirmations: numb
 }
 
 async function heights(provider: ChainProvider, confirmations: number): Promise<{ newest: number; final: number }> {
-  const [newest, finalized] = await Promise.all([provider.getBlockNumber(), confirmations === 0 ? 0 : provider.finalizedNumber()]);
+  const asksTag = confirmations > 0 && performance.now() >= (tagUnusedUntilMs.get(provider) ?? 0);
+  const [newest, finalized] = await Promise.all([provider.getBlockNumber(), asksTag ? provider.finalizedNumber() : 0]);
+  if (asksTag && finalized < newest - confirmations) tagUnusedUntilMs.set(provider, performance.now() + TAG_PAUSE_MS);
   return { newest, final: Math.min(newest, Math.max(finalized, newest - confirmations)) };
 }

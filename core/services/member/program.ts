@@ -15,6 +15,7 @@ import { goOn } from './agenda/jobs.ts';
 import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
 import { datasetAnswers } from './answers/datasets.ts';
+import { feeAnswers } from './answers/fees.ts';
 import { historyAnswers } from './answers/history.ts';
 import { identityAnswers } from './answers/identity.ts';
 import { networkAnswers } from './answers/network.ts';
@@ -124,6 +125,7 @@ function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): 
     ...historyAnswers(member),
     ...identityAnswers(member),
     ...networkAnswers(member),
+    ...feeAnswers(member),
   };
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
