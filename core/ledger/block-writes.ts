@@ -13,6 +13,7 @@ import {
   type StoreWrite,
   transactionKey,
 } from './ledger-store.ts';
+import { topicWrites } from './log-index.ts';
 import type { ExecutedBlock } from './ordering.ts';
 import { encodeReceipts } from './receipt.ts';
 import { epochAfter, ledgerEpochFormat } from './system-transactions.ts';
@@ -43,5 +44,5 @@ export function blockWrites(
   for (const address of addresses) writes.push({ key: logKey(address, height), value: new Uint8Array(0) });
   const next = epochAfter(block);
   if (next !== null) writes.push({ key: epochKey(next.number), value: encodeAs(ledgerEpochFormat, next) });
-  return writes;
+  return [...writes, ...topicWrites(height, receipts)];
 }

@@ -1,12 +1,13 @@
 /** Reads final blocks and their logs from the store. */
-import type { Hex } from '../base/bytes.ts';
+import { type Hex, toHex } from '../base/bytes.ts';
 import { Decoder } from '../base/codec.ts';
 import { say } from '../base/sentence.ts';
-import { type Block, type BlockCertificate, blockHash, decodeBlock, decodeBlockHeader, decodeCertificate } from './block.ts';
+import { type Block, type BlockCertificate, blockHash, decodeBlock, decodeCertificate } from './block.ts';
 import { corruptStore } from './head-record.ts';
-import { blockKey, certificateKey, heightKey, logKey, receiptsKey, type StoreView, transactionKey } from './ledger-store.ts';
+import { blockKey, certificateKey, heightKey, receiptsKey, type StoreView, transactionKey } from './ledger-store.ts';
 import { logQueryBlocksMax, logResultBytesMax, logResultsMax } from './limits.ts';
-import { bloomMatcher, type LogFilter, matchesLog } from './log-filter.ts';
+import { type LogFilter, matchesLog } from './log-filter.ts';
+import { candidateHeights } from './log-index.ts';
 import type { Keccak256 } from './merkle-patricia-trie.ts';
 import { decodeReceipts, type Log, type Receipt } from './receipt.ts';
 import type { SignedTransaction, TransactionDecoder } from './transaction.ts';
@@ -101,18 +102,12 @@ export class FinalBlocks {
 
   /** Returns the matching logs from `fromHeight` to `toHeight`, inclusive. */
   async logs(filter: LogFilter, fromHeight: number, toHeight: number): Promise<LogsVerdict> {
-    const heights =
-      filter.addresses.length > 0 ? await this.#loggingHeights(filter.addresses, fromHeight, toHeight) : heightRange(fromHeight, toHeight);
+    const heights = await candidateHeights(this.#options.store, filter, fromHeight, toHeight);
     if (heights === null) return { ok: false, reason: `query covers more than ${logQueryBlocksMax} blocks: narrow the block range` };
-    const mayMatch = bloomMatcher(filter, this.#options.keccak256);
     const logs: PlacedLog[] = [];
     let dataBytes = 0;
     for (const height of heights) {
-      const bloom = this.#bloomOf(height);
-      const final = bloom !== undefined && mayMatch(bloom) ? this.at(height) : undefined;
-      if (final === undefined) continue;
-      for (const placed of placedLogs(final)) {
-        if (!matchesLog(filter, placed.log)) continue;
+      for (const placed of this.#logsAt(height, filter)) {
         logs.push(placed);
         dataBytes += placed.log.data.length;
       }
@@ -125,45 +120,43 @@ export class FinalBlocks {
     return { ok: true, logs };
   }
 
-  #bloomOf(height: number): Uint8Array | undefined {
-    const recent = this.#recent.get(height);
-    if (recent !== undefined) return recent.block.header.logsBloom;
-    const bytes = this.#options.store.get(blockKey(height));
-    return bytes === undefined ? undefined : decodeBlockHeader(bytes).logsBloom;
+  /** Returns a block's matching logs. It does not decode the transactions, because recovering their senders is slow. */
+  #logsAt(height: number, filter: LogFilter): PlacedLog[] {
+    const { store, keccak256 } = this.#options;
+    const receiptBytes = store.get(receiptsKey(height));
+    if (receiptBytes === undefined) return [];
+    const found = numberedLogs(decodeReceipts(new Decoder(receiptBytes))).filter(({ log }) => matchesLog(filter, log));
+    if (found.length === 0) return [];
+    const blockBytes = store.get(blockKey(height));
+    if (blockBytes === undefined) throw corruptStore(say`Block ${height} is missing.`);
+    const { header, transactions } = decodeBlock(blockBytes);
+    const hash = blockHash(header, keccak256);
+    const hashes: Hex[] = [];
+    return found.map((numbered) => {
+      const index = numbered.transactionIndex;
+      hashes[index] ??= this.#hashOf(transactions[index] as Uint8Array, height, index);
+      return { ...numbered, blockHash: hash, height, transactionHash: hashes[index] };
+    });
   }
 
-  async #loggingHeights(addresses: readonly Hex[], fromHeight: number, toHeight: number): Promise<number[] | null> {
-    const heights = new Set<number>();
-    for (const address of addresses) {
-      const entries = await this.#options.store.scan({
-        from: logKey(address, fromHeight),
-        to: logKey(address, toHeight + 1),
-        limit: logQueryBlocksMax + 1,
-      });
-      for (const [key] of entries) heights.add(new Decoder(key.slice(-8)).count(8));
-      if (heights.size > logQueryBlocksMax) return null;
-    }
-    return [...heights].sort((left, right) => left - right);
+  /** A transaction's hash is that of its canonical encoding. That is the stored encoding, unless the sender padded a number. */
+  #hashOf(raw: Uint8Array, height: number, index: number): Hex {
+    const hash = toHex(this.#options.keccak256(raw));
+    return this.placeOf(hash) === undefined ? ((this.at(height) as FinalBlock).transactions[index] as SignedTransaction).hash : hash;
   }
 }
 
 /** Returns all logs of a block with their positions. */
-export function placedLogs(final: FinalBlock): PlacedLog[] {
-  let logIndex = 0;
-  return final.receipts.flatMap((receipt, transactionIndex) =>
-    receipt.logs.map((log) => ({
-      log,
-      blockHash: final.hash,
-      height: final.block.header.height,
-      transactionHash: (final.transactions[transactionIndex] as SignedTransaction).hash,
-      transactionIndex,
-      logIndex: logIndex++,
-    })),
-  );
+export function placedLogs({ hash, block, transactions, receipts }: FinalBlock): PlacedLog[] {
+  return numberedLogs(receipts).map((numbered) => ({
+    ...numbered,
+    blockHash: hash,
+    height: block.header.height,
+    transactionHash: (transactions[numbered.transactionIndex] as SignedTransaction).hash,
+  }));
 }
 
-function heightRange(fromHeight: number, toHeight: number): number[] | null {
-  const count = toHeight - fromHeight + 1;
-  if (count > logQueryBlocksMax) return null;
-  return Array.from({ length: Math.max(0, count) }, (_, index) => fromHeight + index);
+function numberedLogs(receipts: readonly Receipt[]): Pick<PlacedLog, 'log' | 'transactionIndex' | 'logIndex'>[] {
+  let logIndex = 0;
+  return receipts.flatMap(({ logs }, transactionIndex) => logs.map((log) => ({ log, transactionIndex, logIndex: logIndex++ })));
 }

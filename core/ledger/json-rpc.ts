@@ -41,6 +41,8 @@ export interface RpcGuest {
    * Subtracts the running time of `piece` from the budget. If `piece` returns a promise, the wait for that promise is not subtracted.
    */
   work<Result>(piece: () => Result): Promise<Awaited<Result>>;
+  /** Like {@link work}, but does not wait. Use it to finish a call, because waiting then would only delay the answer. */
+  finish<Result>(piece: () => Result): Result;
   /** Subtracts the running time of asynchronous work from the budget. */
   spend(ms: number): void;
 }
@@ -119,7 +121,8 @@ async function answerOne(handler: RpcHandler, body: unknown, client: RpcClient, 
     const implementation = handler.methods.get(method);
     if (implementation === undefined) throw new RpcError(rpcErrorCodes.method, `method ${method} is not available`);
     const result = await workFor(client, () => implementation(params ?? [], client));
-    answer = await workFor(client, () => JSON.stringify({ jsonrpc: '2.0', id: id ?? null, result }));
+    const encode = () => JSON.stringify({ jsonrpc: '2.0', id: id ?? null, result });
+    answer = client.guest === null ? encode() : client.guest.finish(encode);
     room.length -= answer.length;
     if (room.length < 0) throw tooLong();
   } catch (error) {

@@ -43,6 +43,8 @@ const prefix = {
   height: 'h',
   transaction: 't',
   log: 'l',
+  topic: 'o',
+  topicMark: 'O',
   epoch: 'e',
   pending: 'p',
   account: 'a',
@@ -72,6 +74,11 @@ export const heightKey = (hash: Hex): Uint8Array => key('height', fromHex(hash))
 export const transactionKey = (hash: Hex): Uint8Array => key('transaction', fromHex(hash));
 /** This key exists if the contract at `address` emitted a log in the block at `height`. These keys sort by address, then by height. */
 export const logKey = (address: Hex, height: number): Uint8Array => key('log', fromHex(address), toBigEndian(BigInt(height), 8));
+/** This key exists if a log in the block at `height` has `topic` at `position`. */
+export const topicKey = (position: number, topic: Hex, height: number): Uint8Array =>
+  key('topic', Uint8Array.of(position), fromHex(topic), toBigEndian(BigInt(height), 8));
+/** The key under which the height (8 bytes) of the last block with topic keys is stored. */
+export const topicMarkKey = key('topicMark');
 export const epochKey = (number: number): Uint8Array => key('epoch', toBigEndian(BigInt(number), 8));
 /** The key under which a pending transaction is stored, as its signed bytes. */
 export const pendingKey = (hash: Hex): Uint8Array => key('pending', fromHex(hash));
@@ -91,4 +98,6 @@ export const stateRanges = [accountRange, range('code'), range('slot')];
 /** The key ranges that hold the trie nodes, which are derived from the state. */
 export const trieRanges = [range('node'), range('storageNode')];
 /** The key ranges that hold the final blocks and their indexes, in key order. */
-export const historyRanges = (['block', 'epoch', 'certificate', 'height', 'log', 'receipts', 'transaction'] as const).map(range);
+export const historyRanges = (
+  ['topicMark', 'block', 'epoch', 'certificate', 'height', 'log', 'topic', 'receipts', 'transaction'] as const
+).map(range);

@@ -26,6 +26,7 @@ import {
   clockDriftSecondsMax,
   proposalMsMax,
 } from './limits.ts';
+import { completeTopics } from './log-index.ts';
 import type { Misbehaviour } from './misbehaviour.ts';
 import type { BlockVerdict, ExecutedBlock, OrderedLedger, ProposalPlace, SubmitVerdict } from './ordering.ts';
 import { endsEpoch, epochAfter, type LedgerEpoch } from './system-transactions.ts';
@@ -74,6 +75,7 @@ export class Ledger implements OrderedLedger {
    */
   static async open(options: LedgerOptions): Promise<Ledger> {
     const ledger = new Ledger(options, await openChain(options));
+    await completeTopics(options.store, ledger.#head.header.height);
     await ledger.#waiting.restore();
     return ledger;
   }

@@ -67,7 +67,7 @@ export const callGasMax = blockGasMax;
 export const guestCallGasMax = 6_000_000n;
 /** Maximum number of calls that wait for the EVM, across all clients. */
 export const callsWaitingMax = 256;
-/** Maximum number of blocks that a log query may span if it does not filter by address. */
+/** Maximum number of blocks that one log query may read. */
 export const logQueryBlocksMax = 10_000;
 /** Maximum number of logs that one query returns. */
 export const logResultsMax = 10_000;

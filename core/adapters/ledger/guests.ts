@@ -5,6 +5,7 @@
  * An IP network that exceeds its budget has to wait, but other IP networks are not delayed.
  */
 import { setTimeout as delay } from 'node:timers/promises';
+import { takeTurns } from '../../base/in-turn.ts';
 import { TokenBucket } from '../../base/token-bucket.ts';
 import type { RpcGuest } from '../../ledger/json-rpc.ts';
 
@@ -13,24 +14,32 @@ const rate = { burst: 2_000, perSecond: 200 };
 /** `waitingMax` limits the queued requests of one IP network. `networksMax` limits the number of IP networks that we track. */
 const waitingMax = 128;
 const networksMax = 10_000;
+/** A request that has not begun after this time is refused as busy. After 5 seconds of silence, a client takes a validator for dead. */
+const waitingMsMax = 3_000;
 
 class Guest implements RpcGuest {
   waiting = 0;
-  last: Promise<unknown> = Promise.resolve();
+  readonly inTurn = takeTurns();
   readonly #time = new TokenBucket(rate);
 
-  async work<Result>(piece: () => Result): Promise<Awaited<Result>> {
-    // A long computation can make the time budget negative. Wait until the budget is back at zero.
+  /** A long computation can make the time budget negative. This method waits until the budget is back at zero. */
+  async rested(): Promise<void> {
     const waitSeconds = this.#time.secondsUntil(0, performance.now());
     if (waitSeconds > 0) await delay(1_000 * waitSeconds);
+  }
+
+  async work<Result>(piece: () => Result): Promise<Awaited<Result>> {
+    await this.rested();
+    return await this.finish(piece);
+  }
+
+  finish<Result>(piece: () => Result): Result {
     const begunMs = performance.now();
-    let result: Result;
     try {
-      result = piece();
+      return piece();
     } finally {
       this.spend(performance.now() - begunMs);
     }
-    return await result;
   }
 
   spend(ms: number): void {
@@ -42,18 +51,24 @@ export class Guests {
   /** The guests by IP network, least recently used first. */
   readonly #guests = new Map<string, Guest>();
 
-  /** Queues a request behind earlier requests from the same IP network. Returns false at once if the queue is full. */
+  /** Queues a request behind earlier requests from the same IP network. Returns false if the queue is full or too slow. */
   async serve(network: string, answer: (guest: RpcGuest) => Promise<void>): Promise<boolean> {
     const guest = this.#guestAt(network);
     if (guest.waiting >= waitingMax) return false;
     guest.waiting++;
-    const answered = guest.last.then(() => answer(guest));
-    guest.last = answered.then(
-      () => guest.waiting--,
-      () => guest.waiting--,
-    );
-    await answered;
-    return true;
+    const late = Promise.withResolvers<false>();
+    let isLate = false;
+    const timer = setTimeout(() => {
+      isLate = true;
+      late.resolve(false);
+    }, waitingMsMax);
+    const turn = async (): Promise<boolean> => {
+      if (!isLate) await guest.rested();
+      clearTimeout(timer);
+      if (!isLate) await answer(guest);
+      return !isLate;
+    };
+    return Promise.race([late.promise, guest.inTurn(turn).finally(() => guest.waiting--)]);
   }
 
   #guestAt(network: string): Guest {

@@ -1,14 +1,17 @@
 /** Tests how a validator limits the EVM time and the memory that one client or contract can use. Blocks take priority over calls. */
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createEthereumjsEvm } from '../../../../core/adapters/ledger/ethereumjs-evm.ts';
 import { loadLedgerCrypto } from '../../../../core/adapters/ledger/ledger-crypto.ts';
 import { loadMclBn254 } from '../../../../core/adapters/ledger/mcl-bn254.ts';
 import { rememberingVerifier } from '../../../../core/adapters/system/node-ed25519.ts';
-import { fromHex, type Hex, toBigEndian } from '../../../../core/base/bytes.ts';
+import { fromHex, type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
+import { type FinalBlock, placedLogs } from '../../../../core/ledger/final-blocks.ts';
 import { answerRpc, type RpcHandler } from '../../../../core/ledger/json-rpc.ts';
 import { Ledger } from '../../../../core/ledger/ledger.ts';
 import type { LedgerStore } from '../../../../core/ledger/ledger-store.ts';
 import { answerLengthMax, batchCallsAtOnceMax, blockHashesMax, cachedEntriesMax, callsWaitingMax } from '../../../../core/ledger/limits.ts';
+import { type LogFilter, matchesLog } from '../../../../core/ledger/log-filter.ts';
 import { emptyTrieRoot } from '../../../../core/ledger/merkle-patricia-trie.ts';
 import { ledgerCommon, transactionDecoder } from '../../../../core/ledger/transaction.ts';
 import { WorkQueue } from '../../../../core/ledger/work-queue.ts';
@@ -19,8 +22,8 @@ const certificate = { kind: 'local', votes: new Uint8Array(0) };
 const zero: Hex = '0x0000000000000000000000000000000000000000';
 
 /** Creates a store that counts reads. */
-function countingStore(): LedgerStore & { reads: number } {
-  const store = memoryStore();
+function countingStore(entries?: Map<string, Uint8Array>): LedgerStore & { reads: number } {
+  const store = memoryStore(entries);
   const counting = {
     ...store,
     reads: 0,
@@ -149,6 +152,61 @@ describe('read-only contract calls', () => {
     const context = { height: 1, timestampSeconds: 1, blockHash: () => undefined };
     await evm.call({ from: zero, to: zero, value: 0n, data: new Uint8Array(0), gasLimit: 100_000n, accessList: [] }, context);
     expect(readAgain()).toBe(1);
+  });
+});
+
+describe('log queries', () => {
+  const topic = (value: number): Hex => toHex(toBigEndian(BigInt(value), 32));
+  const byte = (value: number) => `60${value.toString(16).padStart(2, '0')}`;
+  /** Code that logs these topics: PUSH1 for each topic, PUSH0 PUSH0 LOGn. */
+  const logging = (...topics: number[]) => `${topics.toReversed().map(byte).join('')}5f5fa${topics.length}`;
+  const HEAD = 60;
+
+  const scanned = (ledger: Ledger, filter: LogFilter, from: number, to: number) =>
+    Array.from({ length: to - from + 1 }, (_, offset) => placedLogs(ledger.blocks.at(from + offset) as FinalBlock))
+      .flat()
+      .filter(({ log }) => matchesLog(filter, log));
+
+  function expectSameAsScan(ledger: Ledger): Promise<unknown> {
+    const addresses = scanned(ledger, { addresses: [], topics: [] }, 0, HEAD).map(({ log }) => log.address);
+    const topics = fc.option(fc.array(fc.integer({ min: 0, max: 6 }).map(topic), { maxLength: 3 }));
+    const filters = fc.record({ addresses: fc.shuffledSubarray(addresses, { maxLength: 25 }), topics: fc.array(topics, { maxLength: 3 }) });
+    const anyAddress = filters.map((filter) => ({ ...filter, addresses: [] }));
+    return fc.assert(
+      fc.asyncProperty(fc.oneof(filters, anyAddress), fc.nat(30), fc.nat(30), async (filter, from, fewer) => {
+        expect(await ledger.blocks.logs(filter, from, HEAD - fewer)).toEqual({
+          ok: true,
+          logs: scanned(ledger, filter, from, HEAD - fewer),
+        });
+      }),
+      { numRuns: 40 },
+    );
+  }
+
+  it('equal a plain scan and read only blocks with the rarest topic, also in a ledger that an older program wrote or continued', async () => {
+    const entries = new Map<string, Uint8Array>();
+    const store = countingStore(entries);
+    const ledger = await openLedger(store);
+    let halfway = new Map(entries);
+    for (let nonce = 0; nonce < HEAD; nonce++) {
+      const code = nonce % 7 === 0 ? '00' : logging(1, nonce, nonce % 3) + logging(nonce % 5) + logging() + logging(2, 1, nonce % 4, 5);
+      await addBlock(ledger, nonce, { data: `0x${code}`, gasLimit: 200_000n });
+      if (nonce === HEAD / 2) halfway = new Map(entries);
+    }
+    await expectSameAsScan(ledger);
+    store.reads = 0;
+    const rare = { addresses: [], topics: [[topic(1)], [topic(40)], [topic(1)]] };
+    expect(await ledger.blocks.logs(rare, 0, HEAD)).toMatchObject({ logs: [{ height: 41 }] });
+    expect(store.reads).toBe(3);
+
+    const isTopicEntry = ([key]: [string, unknown]) => /^[46]f/.test(key);
+    const released = [...entries].filter((entry) => !isTopicEntry(entry));
+    for (const indexed of [[], [...halfway].filter(isTopicEntry)]) {
+      const older = new Map([...released, ...indexed]);
+      const reopened = await openLedger(memoryStore(older));
+      expect(older).toEqual(entries);
+      expect(await reopened.blocks.logs(rare, 0, HEAD)).toMatchObject({ logs: [{ height: 41 }] });
+    }
   });
 });
 
