@@ -1,0 +1,35 @@
+/**
+ * The HTTP bodies for changing the list of authorities.
+ * An operator sends a proposal to the operator's own authority, and then polls that authority for the result.
+ */
+import { z } from 'zod';
+import { authoritiesMax } from '../../../base/limits.ts';
+import { saidShape } from '../../../base/said-shape.ts';
+import { hexOfLength, hexUpTo } from '../../enrolment.ts';
+import { callSchema } from '../calls.ts';
+import { proposalSchema } from './document.ts';
+
+const version = z.literal(3);
+const names = z.array(z.string()).max(2 * authoritiesMax);
+const said = saidShape(z.string(), 8);
+
+const progressSchema = z.discriminatedUnion('kind', [
+  z.object({ kind: z.literal('running') }),
+  z.object({ kind: z.literal('waiting'), missing: names }),
+  z.object({ kind: z.literal('failed'), code: z.string(), what: said, consequence: said, remedy: said }),
+  // When a network is founded, the founder's authority has no coins yet.
+  // So the operator, and not the authority, sends the signed call to the chain.
+  z.object({ kind: z.literal('signed'), call: callSchema, signatures: z.array(hexOfLength(65)) }),
+  z.object({ kind: z.literal('final'), parameters: hexUpTo(1024), faulty: names }),
+]);
+export type ChangeProgress = z.infer<typeof progressSchema>;
+
+/**
+ * The body of `POST /v3/change-proposals`. If the field `run` holds a new id, the request starts an attempt.
+ * Later requests with the same id ask for the progress of that attempt.
+ */
+export const changeProposalSchema = z.strictObject({ version, run: hexOfLength(16), proposal: proposalSchema });
+export const changeProgressSchema = z.object({ version, progress: progressSchema });
+
+/** `GET /v3/share`. */
+export const shareStatusSchema = z.object({ version, account: hexOfLength(20), hasShare: z.boolean() });
