@@ -19,7 +19,7 @@ import { createFragment, generateReEncryptionKey, shareReEncryptionKey } from '.
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeGrant, decodeHeader, decodeProxyShare, encodeFragment, encodeGrant, encodeProxyShare } from '../crypto/scheme-encodings.ts';
 import { grantHash, grantPreimage, headerPreimage } from '../crypto/scheme-hashes.ts';
-import { firstRecords } from '../sharing/chain.ts';
+import { firstRecords, type MethodCall } from '../sharing/chain.ts';
 import { type OfferOutcome, offerOutcomes, outcomeOf } from '../sharing/chain-reader.ts';
 import type { ReadyDataset } from '../sharing/dataset-record.ts';
 import { datasetKeyOf } from '../sharing/dataset-workflow.ts';
@@ -172,7 +172,7 @@ async function revokeUnproved(ports: OfferPorts, work: OfferWork): Promise<Offer
     const outcome = outcomeOf(offer.state);
     return outcome === undefined ? ({ ...work, state: 'verified' } as OfferWork) : ended(work, outcome);
   }
-  await send(ports, work, 'revoke', 'revoke', [work.offerId]);
+  await send(ports, work, { method: 'revoke', arguments: [work.offerId] });
   return ended(work, 'revoked');
 }
 
@@ -216,7 +216,8 @@ async function recordGrant(ports: OfferPorts, work: OfferIn<'grant-made'>): Prom
   const signature = signTypedData(account, domain, grantTypes, grant);
   await bring(
     async () => (await offerOnChain(ports, work)).state !== 'accepted',
-    () => send(ports, work, 'grant', 'grant', [...Object.values(grant), signature]),
+    () =>
+      send(ports, work, { method: 'grant', arguments: [offerId, grant.grantHash, grant.threshold, grant.proxies, liveUntil, signature] }),
   );
   return { ...work, state: 'grant-recorded' };
 }
@@ -262,9 +263,9 @@ async function endOf(ports: OfferPorts, work: OfferWork): Promise<OfferWork | un
   return outcome && ended(work, outcome);
 }
 
-function send({ outbox, keysOf, signal }: OfferPorts, work: OfferWork, step: string, method: string, values: readonly unknown[]) {
+function send({ outbox, keysOf, signal }: OfferPorts, work: OfferWork, call: MethodCall<'sharingMarket'>) {
   const { account } = keysOf(work.pseudonymIndex);
-  return outbox.perform(`${step}-${work.offerId}`, account, { contract: 'sharingMarket', method, arguments: values }, signal);
+  return outbox.perform(`${call.method}-${work.offerId}`, account, { contract: 'sharingMarket', ...call }, signal);
 }
 
 async function termsOf({ market }: OfferPorts, work: OfferWork): Promise<MarketTerms> {
@@ -289,7 +290,7 @@ async function mustPost(ports: OfferPorts, work: OfferWork, offer: MarketOffer):
  */
 function post(ports: OfferPorts, work: OfferIn<'granted' | 'grant-recorded'>) {
   const { engine, parameters, dataset, random } = ports;
-  return send(ports, work, 'post', 'post', [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)]);
+  return send(ports, work, { method: 'post', arguments: [work.offerId, deliveryToPost(engine, parameters, dataset, work, random)] });
 }
 
 /**

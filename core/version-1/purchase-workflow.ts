@@ -17,6 +17,7 @@ import { type Delivery, isOfRecordedSize, type OpenVerdict, open, verifyFragment
 import type { Fragment, PublicParameters } from '../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader, decodeIdentityKey, encodeIdentityKey } from '../crypto/scheme-encodings.ts';
 import { decodeGrantPreimage, grantHash, headerHash } from '../crypto/scheme-hashes.ts';
+import type { MethodCall } from '../sharing/chain.ts';
 import type { ChainDataRecord, ChainReader } from '../sharing/chain-reader.ts';
 import { datasetIdentity } from '../sharing/dataset-workflow.ts';
 import type { Documents } from '../sharing/documents.ts';
@@ -141,7 +142,7 @@ export function purchaseMachine(ports: PurchasePorts): Machine<PurchaseState, Pu
           const { state } = (await onChain(ports, work)).offer;
           if (state === 'paid' || state === 'refunded' || state === 'revoked') return { ...work, state: 'ended', outcome: state };
           if (!decided.confirm) return undefined;
-          await send(ports, work, 'confirm', [work.offerId]);
+          await send(ports, work, { method: 'confirm', arguments: [work.offerId] });
           return { ...work, state: 'ended', outcome: 'paid' };
         },
       },
@@ -198,7 +199,7 @@ async function acceptOffer(ports: PurchasePorts, work: PurchaseIn<'keyed'>): Pro
     price: requirement.terms.price,
     arbitersHash: requirement.terms.arbitersHash,
   };
-  await send(ports, work, 'accept', [work.offerId, acceptance]).catch((error: unknown) => {
+  await send(ports, work, { method: 'accept', arguments: [work.offerId, acceptance] }).catch((error: unknown) => {
     throw escrowUsedUp(error);
   });
   return { ...work, state: 'accepted' };
@@ -243,14 +244,9 @@ function closed(work: PurchaseWork, offer: MarketOffer): PurchaseWork | undefine
   return { version, offerId, requestId, datasetId, pseudonymIndex, state: 'closed', outcome };
 }
 
-function send({ outbox, keysOf, transfer }: PurchasePorts, work: PurchaseWork, step: string, values: readonly unknown[]) {
+function send({ outbox, keysOf, transfer }: PurchasePorts, work: PurchaseWork, call: MethodCall<'sharingMarket'>) {
   const { account } = keysOf(work.pseudonymIndex);
-  return outbox.perform(
-    `${step}-${work.offerId}`,
-    account,
-    { contract: 'sharingMarket', method: step, arguments: values },
-    transfer.signal,
-  );
+  return outbox.perform(`${call.method}-${work.offerId}`, account, { contract: 'sharingMarket', ...call }, transfer.signal);
 }
 
 /** Converts the contract's error `EscrowTooSmall` to a message for the user. Returns other errors unchanged. */

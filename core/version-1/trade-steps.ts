@@ -8,7 +8,7 @@ import type { Hex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import type { ChainAccount } from '../crypto/key-derivation.ts';
 import { sideOfStep, type TradeStep } from '../operations/trade-steps.ts';
-import type { FinalTransaction } from '../sharing/chain.ts';
+import type { FinalTransaction, MethodCall } from '../sharing/chain.ts';
 import type { ChainGrant } from '../sharing/chain-reader.ts';
 import { isPast } from '../sharing/terms.ts';
 import type { FirstHome } from './home.ts';
@@ -27,11 +27,12 @@ export async function trade(home: FirstHome, step: TradeStep, offerId: string): 
       remedy: 'List the offers and use the id that is shown.',
     });
   const account = home.keysOf(sideOf(home, offer, step)).account;
-  const values = step === 'post' ? [offerId, await ownDelivery(home, offerId)] : [offerId];
+  const called: MethodCall<'sharingMarket'> =
+    step === 'post' ? { method: step, arguments: [offerId, await ownDelivery(home, offerId)] } : { method: step, arguments: [offerId] };
   const value = step === 'notDelivered' ? ((await market.requirement(offer.requestId))?.terms.bond ?? 0n) : 0n;
   try {
     const name = `${step.toLowerCase()}-${offerId}`;
-    const call = { contract: 'sharingMarket', method: step, arguments: values, value } as const;
+    const call = { contract: 'sharingMarket', ...called, value } as const;
     // `post` is the only step that can be repeated. The owner repeats it to correct an earlier delivery.
     return await (step === 'post' ? outbox.performAgain(name, account, call) : outbox.perform(name, account, call));
   } catch (error) {

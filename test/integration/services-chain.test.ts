@@ -137,7 +137,12 @@ describe('the PKG on a real chain', () => {
         recordedAt: 1_790_000_000n,
       };
       const signature = signTypedData(keys.account, { chainId, verifyingContract: addresses.dataRecords }, dataRecordTypes, record);
-      await send({ contract: 'dataRecords', method: 'record', arguments: [salt, ...Object.values(record).slice(1), signature] });
+      const { headerHash, ciphertextHash, recordedAt } = record;
+      await send({
+        contract: 'dataRecords',
+        method: 'record',
+        arguments: [salt, pseudonym, 7n, headerHash, ciphertextHash, 1000n, recordedAt, signature],
+      });
       const { recordedAt: _, ...expected } = record;
       expect(await chain.dataRecord(datasetId)).toEqual(expected);
       expect((await client.identityKey(keys, identity, scheme)).a1).toBeDefined();
@@ -146,7 +151,7 @@ describe('the PKG on a real chain', () => {
 
       await client.decide(operator, applicationId, { outcome: 'revoke', roles: 0, reason: 'fraud' });
       const [revocation] = await client.revocations(operator);
-      await send({ contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [pseudonym, revocation?.signature] });
+      await send({ contract: 'entityRegistry', method: 'revoke(address,bytes)', arguments: [pseudonym, revocation?.signature as Hex] });
       expect((await chain.entity(pseudonym))?.revoked).toBe(true);
       expect(await codeOf(client.identityKey(keys, identity, scheme))).toBe('REQUEST_ENROLMENT_REVOKED');
 

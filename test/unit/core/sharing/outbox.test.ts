@@ -3,16 +3,18 @@
  * the caller asks it to repeat a finished step. This rule must hold even if steps run concurrently, the chain is unreachable, or two
  * machines use the same recovery phrase.
  */
-import { beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
+import { z } from 'zod';
 import { AppError } from '../../../../core/base/app-error.ts';
-import { type Hex, toHex } from '../../../../core/base/bytes.ts';
+import { type Hex, toBigEndian, toHex } from '../../../../core/base/bytes.ts';
 import type { ContractCall, SignedTransaction, TransactionFate, TransactionSender } from '../../../../core/sharing/chain.ts';
 import { Outbox } from '../../../../core/sharing/outbox.ts';
 import { freshPseudonym, MemoryDocuments } from '../../../kit/services-scene.ts';
 
 const { account } = freshPseudonym();
-const call = (method: string): ContractCall => ({ contract: 'sharingMarket', method, arguments: [] });
-const step = call('post');
+const call = (method: 'claim' | 'expire' | 'refund' | 'revoke'): ContractCall => ({ contract: 'sharingMarket', method, arguments: [1] });
+const withdrawal = (to: Hex): ContractCall => ({ contract: 'sharingMarket', method: 'withdraw', arguments: [to] });
+const step = call('claim');
 const powerLoss = new Error('power loss');
 
 let documents: MemoryDocuments;
@@ -34,7 +36,7 @@ const sender: TransactionSender = {
   nextNonce: async () => nonce,
   prepare: async (call, _key, at) => {
     log.push(`sign ${call.method} ${at}`);
-    const hash = toHex(new Uint8Array(32).fill(calls.size + 1));
+    const hash = toHex(toBigEndian(BigInt(calls.size + 1), 32));
     calls.set(hash, call);
     return { raw: hash, hash, from: account.address, nonce: at };
   },
@@ -59,16 +61,16 @@ beforeEach(() => {
 });
 
 test('performs a step once', async () => {
-  const first = await outbox().perform('post-1', account, step);
-  expect(await outbox().perform('post-1', account, step)).toEqual(first);
+  const first = await outbox().perform('claim-1', account, step);
+  expect(await outbox().perform('claim-1', account, step)).toEqual(first);
   expect([calls.size, delivered.length]).toEqual([1, 1]);
 });
 
 test('repeats a finished step on request', async () => {
-  const first = await outbox().perform('post-1', account, step);
-  const second = await outbox().performAgain('post-1', account, step);
+  const first = await outbox().perform('claim-1', account, step);
+  const second = await outbox().performAgain('claim-1', account, step);
   expect(second.hash).not.toBe(first.hash);
-  expect((await outbox().performAgain('post-1', account, step)).hash).not.toBe(second.hash);
+  expect((await outbox().performAgain('claim-1', account, step)).hash).not.toBe(second.hash);
   expect([calls.size, delivered.length]).toEqual([3, 3]);
 });
 
@@ -76,25 +78,25 @@ test.each(['perform', 'performAgain'] as const)('%s resends the same bytes after
   onDelivery = () => {
     throw powerLoss;
   };
-  await expect(outbox()[method]('post-1', account, step)).rejects.toBe(powerLoss);
+  await expect(outbox()[method]('claim-1', account, step)).rejects.toBe(powerLoss);
   onDelivery = final;
-  const { hash } = await outbox()[method]('post-1', account, step);
+  const { hash } = await outbox()[method]('claim-1', account, step);
   expect(delivered).toEqual([hash, hash]);
   expect(calls.size).toBe(1);
 });
 
 test('signs again if another transaction has used the nonce, but does not retry a reverted transaction', async () => {
   onDelivery = (transaction) => (delivered.length === 1 ? { kind: 'replaced' } : final(transaction));
-  await outbox().performAgain('post-1', account, step);
+  await outbox().performAgain('claim-1', account, step);
   expect(calls.size).toBe(2);
   onDelivery = ({ hash }) => ({ kind: 'reverted', reason: 'WrongState', hash });
-  await expect(outbox().performAgain('post-1', account, step)).rejects.toMatchObject({ code: 'CHAIN_TRANSACTION_REJECTED' });
+  await expect(outbox().performAgain('claim-1', account, step)).rejects.toMatchObject({ code: 'CHAIN_TRANSACTION_REJECTED' });
   expect(calls.size).toBe(3);
 });
 
 test.each(['final', 'reverted'] as const)('pays a new recipient only after an earlier, interrupted payment has become %s', async (kind) => {
-  const first: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
-  const second: ContractCall = { ...step, method: 'withdraw', arguments: ['0x02'] };
+  const first = withdrawal('0x01');
+  const second = withdrawal('0x02');
   onDelivery = () => {
     throw powerLoss;
   };
@@ -109,14 +111,14 @@ test.each(['final', 'reverted'] as const)('pays a new recipient only after an ea
 });
 
 test("finishes an interrupted transaction at start-up, and does not run the account's other steps at the same time", async () => {
-  const other: ContractCall = { ...step, method: 'withdraw', arguments: ['0x01'] };
+  const other = withdrawal('0x01');
   onDelivery = () => {
     throw powerLoss;
   };
   await expect(outbox().performAgain('withdraw', account, other)).rejects.toBe(powerLoss);
   onDelivery = final;
   const started = outbox();
-  await Promise.all([started.finish(), started.perform('post-1', account, step)]);
+  await Promise.all([started.finish(), started.perform('claim-1', account, step)]);
   await started.finish();
   expect(delivered.map((each) => calls.get(each)).sort((left) => (left === other ? -1 : 1))).toEqual([other, other, step]);
   expect(calls.size).toBe(2);
@@ -126,9 +128,11 @@ test("sends an account's transactions one at a time, and continues after a failu
   const started = outbox();
   onDelivery = (transaction) =>
     delivered.length === 1 ? { kind: 'reverted', reason: 'WrongState', hash: transaction.hash } : final(transaction);
-  const results = await Promise.allSettled(['first', 'second', 'third'].map((name) => started.perform(name, account, call(name))));
+  const results = await Promise.allSettled(
+    (['expire', 'refund', 'revoke'] as const).map((name) => started.perform(name, account, call(name))),
+  );
   expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
-  expect(log).toEqual(['sign first 0', 'send 0', 'sign second 0', 'send 0', 'sign third 1', 'send 1']);
+  expect(log).toEqual(['sign expire 0', 'send 0', 'sign refund 0', 'send 0', 'sign revoke 1', 'send 1']);
 });
 
 test('keeps a signed transaction while the chain is down, and resends it after a restart', async () => {
@@ -140,7 +144,7 @@ test('keeps a signed transaction while the chain is down, and resends it after a
   onDelivery = final;
   const { gasUsed } = await outbox().perform('step', account, step);
   expect(gasUsed).toBe(21_000n);
-  expect(log).toEqual(['sign post 0', 'send 0', 'send 0']);
+  expect(log).toEqual(['sign claim 0', 'send 0', 'send 0']);
 });
 
 test('signs nothing if a transaction cannot be prepared, and allows a retry', async () => {
@@ -149,7 +153,7 @@ test('signs nothing if a transaction cannot be prepared, and allows a retry', as
   await expect(new Outbox(documents, refusing).perform('step', account, step)).rejects.toBe(rejected);
   expect([...documents.texts.keys()]).toEqual([]);
   await outbox().perform('step', account, step);
-  expect(log).toEqual(['sign post 0', 'send 0']);
+  expect(log).toEqual(['sign claim 0', 'send 0']);
 });
 
 test('reports that a recovery phrase is in use on two machines, instead of retrying forever', async () => {
@@ -158,4 +162,46 @@ test('reports that a recovery phrase is in use on two machines, instead of retry
     code: 'CHAIN_ACCOUNT_IN_USE',
   });
   expect(log.length).toBeLessThan(20);
+});
+
+test.each([1, 2, 3].flatMap((write) => ['before', 'after'].map((moment) => [moment, write] as const)))(
+  'signs one transaction that takes effect, and keeps no document of it, if the power fails %s write %i',
+  async (moment, write) => {
+    let writes = 0;
+    const failing = async (change: () => Promise<void>) => {
+      const isLast = ++writes === write;
+      if (!isLast || moment === 'after') await change();
+      if (isLast) throw powerLoss;
+    };
+    const [save, remove] = [documents.save.bind(documents), documents.remove.bind(documents)];
+    vi.spyOn(documents, 'save').mockImplementation((...values) => failing(() => save(...values)));
+    vi.spyOn(documents, 'remove').mockImplementation((name) => failing(() => remove(name)));
+    await expect(outbox().perform('step', account, step)).rejects.toBe(powerLoss);
+    expect(await outbox().has('step')).toBe(write > 1 || moment === 'after');
+    await outbox().finish();
+    const { hash } = await outbox().perform('step', account, step);
+    expect(new Set(delivered)).toEqual(new Set([hash]));
+    expect(await documents.list('')).toEqual(['finished-steps']);
+  },
+);
+
+test("clears a released version's ended transactions, and remembers the latest steps and those that a workflow awaits", async () => {
+  const store = (name: string, value: unknown) => documents.save(`outbox-${name}`, z.unknown(), value);
+  const signed = { raw: '0x01', hash: '0x02', from: account.address, nonce: 0 };
+  for (let block = 0; block < 150; block++)
+    await store(`old-${block}`, { ...signed, final: { hash: '0x02', blockNumber: block, gasUsed: '1' } });
+  await store('refused', null);
+  await store('pending', { ...signed, final: null });
+  const started = new Outbox(documents, sender, { isAwaited: async (name) => name === 'old-3', keyOf: () => undefined });
+  expect(await started.perform('old-3', account, step)).toEqual({ hash: '0x02', blockNumber: 3, gasUsed: 1n });
+  expect(await documents.list('')).toEqual(['finished-steps', 'outbox-pending']);
+  await started.finish();
+  await started.perform('new', account, step);
+  expect((await started.finished()).map(({ name }) => name)).toEqual([
+    'old-3',
+    ...Array.from({ length: 98 }, (_, index) => `old-${52 + index}`),
+    'pending',
+    'new',
+  ]);
+  expect([await documents.list(''), calls.size]).toEqual([['finished-steps'], 1]);
 });

@@ -118,12 +118,21 @@ beforeEach(() => {
 /** Simulates the contracts for this trade. */
 function execute({ method, arguments: values }: ContractCall): void {
   if (method === 'record') {
-    const [recordSalt, signer, root, headerHash, ciphertextHash, size] = values as [Hex, Hex, string, Hex, Hex, number];
+    const [recordSalt, signer, root, headerHash, ciphertextHash, size] = values as readonly [
+      Hex,
+      Hex,
+      string,
+      Hex,
+      Hex,
+      number,
+      number,
+      Hex,
+    ];
     const record = { owner: signer, datasetRoot: BigInt(root), headerHash, ciphertextHash, ciphertextSize: BigInt(size) };
     chain.record = { datasetId: datasetIdOf(signer, recordSalt), ...record };
   } else if (method === 'accept') chain.state = 'accepted';
   else if (method === 'grant') {
-    const [, grantHash, threshold, count, liveUntil] = values as [string, Hex, number, number, number];
+    const [, grantHash, threshold, count, liveUntil] = values as readonly [string, Hex, number, number, number, Hex];
     chain.grant = { grantHash, threshold, proxies: count, liveUntil: BigInt(liveUntil), revoked: false, live: true };
     chain.state = 'granted';
   } else if (method === 'confirm') chain.state = 'paid';

@@ -13,6 +13,7 @@ import { createAuthoritiesReader } from '../../../../../core/adapters/chain/ethe
 import { ChainProvider } from '../../../../../core/adapters/chain/ethers-provider.ts';
 import { EthersTransactionSender } from '../../../../../core/adapters/chain/ethers-transaction-sender.ts';
 import { finalBlock, finalStateTag } from '../../../../../core/adapters/chain/finality.ts';
+import { finalReceipt } from '../../../../../core/adapters/chain/transaction-delivery.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 
 vi.mock('node:timers/promises', () => ({ setTimeout: vi.fn(async () => undefined) }));
@@ -160,6 +161,28 @@ test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction if
   );
   await expect(sender.deliver({ raw: '0x', hash: `0x${'22'.repeat(32)}`, from, nonce: 0 }, enough.signal)).rejects.toThrow();
   expect(sent).toBe(2);
+});
+
+const waiting = { raw: '0x', hash: ZeroHash as Hex, from: ZeroAddress as Hex, nonce: 0 } as const;
+
+test('makes fewer than 40 calls in the first minute that a transaction waits', async () => {
+  const enough = new AbortController();
+  let calls = 0;
+  vi.mocked(delay).mockClear();
+  const provider = await nodeThat(() => {
+    calls++;
+    if (vi.mocked(delay).mock.calls.reduce((sum, [ms = 0]) => sum + ms, 0) > 60_000) enough.abort(new Error('enough'));
+    return { result: '0x0' };
+  });
+  await expect(finalReceipt(provider, waiting, { confirmations: 0, signal: enough.signal })).rejects.toThrow('enough');
+  expect(calls).toBeLessThan(40);
+});
+
+test("reports another program's pending transaction with the same nonce as such", async () => {
+  const provider = await nodeThat(({ method }) =>
+    method === 'eth_sendRawTransaction' ? { refusal: 'replacement transaction underpriced' } : { result: '0x0' },
+  );
+  await expect(finalReceipt(provider, waiting, { confirmations: 0 })).rejects.toMatchObject({ code: 'CHAIN_ACCOUNT_IN_USE' });
 });
 
 test.each([
