@@ -17,6 +17,7 @@ import { networkCommand } from './network-commands.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
 import { ownerCommands } from './owner-commands.ts';
 import { personCommands } from './person-commands.ts';
+import { runCommand } from './run-command.ts';
 import { serviceCommands } from './service-commands.ts';
 import { verifyCommand } from './verify-command.ts';
 
@@ -41,6 +42,7 @@ export function commandLine(): Command {
     program.addCommand(command);
   program.commands.find((command) => command.name() === 'identity')?.addCommand(identityRestoreCommand());
   addFeesCommand(program);
+  program.addCommand(runCommand());
   program.addCommand(completionCommand(program));
   addSharedRules(program);
   program.hook('preAction', async (_, command) => {

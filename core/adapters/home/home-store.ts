@@ -7,10 +7,11 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { equalBytes, fromHex, isHex, toHex } from '../../base/bytes.ts';
+import { fromHex, isHex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import {
@@ -47,6 +48,8 @@ export interface HomeAccess {
   readonly key: Uint8Array;
 }
 
+const noLock: HomeLock = { release: () => undefined };
+
 /** An open home. Close it when done. Nothing is buffered, so exiting without closing loses no data. */
 export class HomeStore {
   readonly folder: string;
@@ -54,7 +57,7 @@ export class HomeStore {
   readonly #lock: HomeLock;
   readonly #key: Uint8Array;
   /** Writes run one after another, so the last write to a document wins. */
-  readonly #inTurn = takeTurns();
+  #inTurn = takeTurns();
   #memory: DocumentMemory | undefined;
   #closed = false;
 
@@ -119,6 +122,12 @@ export class HomeStore {
     return { folder, snapshot: async () => ({ key: key.slice(), documents: await documentsOfOneMoment(folder) }) };
   }
 
+  /** Opens a home that another process holds. The caller must not write to it. @throws the errors of {@link HomeStore.openForBackup} */
+  static async openToRead(folder: string, lock: DocumentLock): Promise<HomeStore> {
+    await requireHome(folder);
+    return new HomeStore(folder, systemSealing, noLock, await readHomeKey(folder, systemSealing, lock));
+  }
+
   /**
    * Turns a folder of restored documents into a home. `key` is the home key of those documents.
    * This method seals the home key with `lock`, which is a passphrase or another key.
@@ -167,6 +176,15 @@ export class HomeStore {
     this.#memory ??= new DocumentMemory(() => documentNames(this.folder));
   }
 
+  /** Returns a second handle for this store. Closing that handle leaves this store open and locked. */
+  lend(): HomeStore {
+    this.keepInMemory();
+    const lent = new HomeStore(this.folder, this.#ports, noLock, this.#key.slice());
+    lent.#inTurn = this.#inTurn;
+    lent.#memory = this.#memory;
+    return lent;
+  }
+
   /** Saves a document durably. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE`, `SEALED_TOO_LARGE` */
   async write(name: string, value: unknown): Promise<void> {
     this.#requireOpen(name);
@@ -195,7 +213,9 @@ export class HomeStore {
   async snapshot(): Promise<HomeSnapshot> {
     return this.#inTurn(async () => {
       assert(!this.#closed, 'the home must be open');
-      return { key: this.#key.slice(), documents: await readDocuments(this.folder) };
+      const documents = new Map<string, Uint8Array>();
+      await readDocuments(this.folder, documents);
+      return { key: this.#key.slice(), documents };
     });
   }
 
@@ -293,13 +313,20 @@ function documentNames(folder: string): string[] {
   return names.filter((name) => name !== homeKeyName && documentNamePattern.test(name)).sort();
 }
 
-async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
-  const documents = new Map<string, Uint8Array>();
-  for (const name of documentNames(folder)) {
-    const sealed = readOrNull(folder, name);
-    if (sealed !== null) documents.set(name, sealed);
+/** Brings `documents` up to date with the disk. Returns whether anything differed. */
+async function readDocuments(folder: string, documents: Map<string, Uint8Array>): Promise<boolean> {
+  const gone = new Set(documents.keys());
+  let hasChanged = false;
+  for (const [index, name] of documentNames(folder).entries()) {
+    if (index % 1000 === 999) await breathe();
+    const [sealed, known] = [readOrNull(folder, name), documents.get(name)];
+    if (sealed !== null) gone.delete(name);
+    if (sealed === null || (known !== undefined && Buffer.compare(known, sealed) === 0)) continue;
+    documents.set(name, sealed);
+    hasChanged = true;
   }
-  return documents;
+  for (const name of gone) documents.delete(name);
+  return hasChanged || gone.size > 0;
 }
 
 /**
@@ -307,13 +334,8 @@ async function readDocuments(folder: string): Promise<Map<string, Uint8Array>> {
  * bytes. Two equal reads therefore prove that nothing was saved between them.
  */
 async function documentsOfOneMoment(folder: string): Promise<Map<string, Uint8Array>> {
-  let before = await readDocuments(folder);
-  for (let reading = 0; reading < readingsMax; reading++) {
-    const after = await readDocuments(folder);
-    const isSame = ([name, sealed]: [string, Uint8Array]): boolean => equalBytes(before.get(name) ?? new Uint8Array(), sealed);
-    if (after.size === before.size && [...after].every(isSame)) return after;
-    before = after;
-  }
+  const documents = new Map<string, Uint8Array>();
+  for (let reading = 0; reading < readingsMax; reading++) if (!(await readDocuments(folder, documents))) return documents;
   throw new AppError(
     'HOME_BUSY',
     {
