@@ -56,13 +56,6 @@ interface Traces {
 /** The number of proxies that are needed to deliver a dataset. */
 const threshold = 2;
 
-const sentTransaction = z
-  .object({
-    hash: z.string(),
-    final: z.object({ blockNumber: z.int() }).nullable(),
-  })
-  .nullable();
-
 /** Checks the results of the stories. The network must still be running. Call `examineHomes` after the network has stopped. */
 export async function examineStories(
   network: Network,
@@ -96,17 +89,12 @@ export async function examineStories(
   return traces;
 }
 
-/**
- * A member's outbox stores the transactions that the member sent. This function checks each transaction that the outbox marks as final. The
- * transaction must be on the chain, in the block that the outbox states.
- */
-async function examineOutbox({ documents }: Participant, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
-  for (const name of await documents.list('outbox-')) {
-    const sent = await documents.load(name, sentTransaction);
-    if (!sent?.final) continue;
-    const receipt = await provider.getTransactionReceipt(sent.hash);
-    if (receipt?.status !== 1 || receipt.blockNumber !== sent.final.blockNumber)
-      found.violations.push(`${name} was final in block ${sent.final.blockNumber}, but that block has no successful receipt for it`);
+/** Checks each transaction that a member's outbox remembers as final. It must be on the chain, in the block that the outbox states. */
+async function examineOutbox({ outbox }: Participant, provider: JsonRpcProvider, found: Aftermath): Promise<void> {
+  for (const { name, hash, blockNumber } of await outbox.finished()) {
+    const receipt = await provider.getTransactionReceipt(hash);
+    if (receipt?.status !== 1 || receipt.blockNumber !== blockNumber)
+      found.violations.push(`${name} was final in block ${blockNumber}, but that block has no successful receipt for it`);
     found.transactions++;
   }
 }

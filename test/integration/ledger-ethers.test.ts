@@ -1,10 +1,12 @@
 /** Tests the unmodified ethers library against the ledger, over HTTP and WebSocket and across a restart. */
+import { join } from 'node:path';
 import { Contract, ContractFactory, isError, JsonRpcProvider, type Log, Wallet, WebSocketProvider } from 'ethers';
 import { describe, expect, it } from 'vitest';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { unfundedTransactionGasMax } from '../../core/ledger/limits.ts';
 import { start, type Validator } from '../../core/services/validator/validator.ts';
+import { trustCertificate, writeCertificate } from '../kit/certificate.ts';
 import { compileContract, testGenesis, testWallet, withFolder } from '../kit/ledger-network.ts';
 import { alone } from '../kit/local-proposer.ts';
 
@@ -48,6 +50,22 @@ async function withCounter(work: (network: Network) => Promise<void>, clock?: { 
     }
   });
 }
+
+it('answers every call of 20 members who read at once from one address over HTTPS', async () => {
+  await withFolder(async (folder) => {
+    trustCertificate();
+    const tls = writeCertificate(folder);
+    const validator = await start({ folder: join(folder, 'ledger'), genesis: testGenesis(), port: 0, order: alone, tls });
+    const members = Array.from({ length: 20 }, () => new ChainProvider([validator.rpcUrl], testGenesis().chainId));
+    try {
+      const reads = members.flatMap((member) => Array.from({ length: 130 }, () => member.getBlockNumber()));
+      expect(await Promise.all(reads)).toEqual(Array(2_600).fill(0));
+    } finally {
+      for (const member of members) member.destroy();
+      await validator.stop();
+    }
+  });
+});
 
 describe('ethers over HTTP', () => {
   it('deploys and calls a contract that survives a restart', async () => {

@@ -5,15 +5,19 @@ import { isError, type JsonRpcError, type JsonRpcResult } from 'ethers';
 const busyWords =
   /rate.?limit|too many (?:requests|queued calls)|requests? (?:rate|count|limit)|compute units|throughput|^limit exceeded$/i;
 
+/** The text of a revert comes from a contract. A query that is too large must be split, not repeated. */
+const otherWords = /revert|range|results/i;
+const saysBusy = (text: string): boolean => busyWords.test(text) && !otherWords.test(text);
+
 /** A node stayed busy for longer than we wait. */
 export class NodeBusyError extends Error {
   override name = 'NodeBusyError';
 }
 
-/** Returns whether a JSON-RPC answer refuses its call because the node is busy. The text of a revert comes from a contract. */
+/** Returns whether a JSON-RPC answer refuses its call because the node is busy. */
 export function isBusyAnswer(answer: JsonRpcResult | JsonRpcError | null): boolean {
   const { code, message } = (answer as Partial<JsonRpcError> | null)?.error ?? {};
-  return code === 429 || (busyWords.test(String(message)) && !/revert/i.test(String(message)));
+  return code === 429 || saysBusy(String(message));
 }
 
 /** If `error` is an HTTP response that says "busy", returns the pause that the node asks for, or 0. Otherwise returns undefined. */
@@ -22,7 +26,7 @@ export function askedPauseMs(error: unknown): number | undefined {
   const { statusCode, headers, body } = error.response;
   const asked = headers['retry-after'] ?? '';
   const text = new TextDecoder().decode(body?.subarray(0, 500));
-  if (statusCode !== 429 && !(statusCode === 503 && asked !== '') && !busyWords.test(text)) return undefined;
+  if (statusCode !== 429 && !(statusCode === 503 && asked !== '') && !saysBusy(text)) return undefined;
   // The header holds a number of seconds or a date.
   return Math.max(0, (/^\d+$/.test(asked) ? 1000 * Number(asked) : Date.parse(asked) - Date.now()) || 0);
 }

@@ -5,8 +5,9 @@
 import { ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesCall } from '../../sharing/authorities/calls.ts';
-import type { ContractName } from '../../sharing/chain.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
+import type { ContractName, MethodOf } from '../../sharing/chain.ts';
+import { abiOf } from './contract-artifacts.ts';
+import { encodeCall } from './contract-calls.ts';
 
 /** A call without its deadline. */
 export type CallEffect = Omit<AuthoritiesCall, 'until'>;
@@ -16,15 +17,15 @@ export function paymentEffect(target: Hex, wei: bigint): CallEffect {
 }
 
 export function nameEffect(contract: Hex, previousFile: Hex | null, file: Hex): CallEffect {
-  return effectOf('authorities', contract, 'name', [previousFile ?? ZeroHash, file]);
+  return effectOf(contract, encodeCall('authorities', 'name', [previousFile ?? (ZeroHash as Hex), file]));
 }
 
 export function orderEffect(contract: Hex, order: Hex): CallEffect {
-  return effectOf('authorities', contract, 'order', [order]);
+  return effectOf(contract, encodeCall('authorities', 'order', [order]));
 }
 
 export function revocationEffect(registry: Hex, pseudonym: Hex): CallEffect {
-  return effectOf('entityRegistry', registry, 'revoke(address)', [pseudonym]);
+  return effectOf(registry, encodeCall('entityRegistry', 'revoke(address)', [pseudonym]));
 }
 
 export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
@@ -35,17 +36,22 @@ export function isSameEffect(left: CallEffect, right: CallEffect): boolean {
  * Returns the call's arguments in hexadecimal if `call` invokes `method` on the contract at `target`. Otherwise returns null.
  * Also returns null if the call sends coins or has extra bytes. An operator who reviews only the arguments would miss those coins or bytes.
  */
-export function argumentsOf(call: CallEffect, contract: ContractName, target: Hex | undefined, method: string): Hex[] | null {
+export function argumentsOf<Name extends ContractName>(
+  call: CallEffect,
+  contract: Name,
+  target: Hex | undefined,
+  method: MethodOf<Name>,
+): Hex[] | null {
   if (call.target !== target) return null;
-  const { abi } = loadContractArtifact(contract);
+  const abi = abiOf(contract);
   try {
     const values = [...abi.decodeFunctionData(method, call.data)].map((value) => String(value).toLowerCase() as Hex);
-    return isSameEffect(call, effectOf(contract, target, method, values)) ? values : null;
+    return isSameEffect(call, effectOf(target, abi.encodeFunctionData(method, values) as Hex)) ? values : null;
   } catch {
     return null; // ethers throws for another method or malformed arguments
   }
 }
 
-function effectOf(contract: ContractName, target: Hex, method: string, values: readonly string[]): CallEffect {
-  return { target, value: '0', data: loadContractArtifact(contract).abi.encodeFunctionData(method, values) as Hex };
+function effectOf(target: Hex, data: Hex): CallEffect {
+  return { target, value: '0', data };
 }

@@ -10,6 +10,7 @@ import { contractVerifyingKey } from '../../proofs/proof.ts';
 import type { VerifyingKey } from '../../proofs/verifying-key.ts';
 import { type ContractName, noContract, type Registers } from '../../sharing/chain.ts';
 import { loadContractArtifact } from './contract-artifacts.ts';
+import { encodeCall } from './contract-calls.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
@@ -77,15 +78,13 @@ export function deployMarket(
 async function deployVerifier(deployment: Deployer & Pick<Deployment, 'verifyingKeys'>): Promise<Hex> {
   const { provider, deployerKey, verifyingKeys, onStep } = deployment;
   const verifier = await deployerOf(deployment)('groth16Verifier');
-  const { abi } = loadContractArtifact('groth16Verifier');
   const wallet = new Wallet(toHex(deployerKey), provider);
-  const call = (method: string, ...values: unknown[]) =>
-    sendAndWait(provider, wallet, { to: verifier, data: abi.encodeFunctionData(method, values) }, 0);
+  const send = (data: Hex) => sendAndWait(provider, wallet, { to: verifier, data }, 0);
   for (const [name, key] of Object.entries(verifyingKeys)) {
-    await call('register', circuitId(name), contractVerifyingKey(key));
+    await send(encodeCall('groth16Verifier', 'register', [circuitId(name), contractVerifyingKey(key)]));
     onStep?.(say`verifying key of ${name}`);
   }
-  await call('seal');
+  await send(encodeCall('groth16Verifier', 'seal', []));
   return verifier;
 }
 

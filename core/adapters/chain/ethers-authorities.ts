@@ -1,14 +1,15 @@
 /** Implements {@link AuthoritiesReader} with ethers. */
-import { Contract, isError, type JsonRpcProvider, ZeroHash } from 'ethers';
+import { isError, ZeroHash } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import type { AuthoritiesReader } from '../../sharing/authorities/reader.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
-import { asking, finalBlock, hex } from './contract-events.ts';
+import { contractReader } from './contract-calls.ts';
+import { asking } from './contract-events.ts';
+import type { ChainProvider } from './ethers-provider.ts';
+import { finalStateTag } from './finality.ts';
 
-export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex, confirmations: number): AuthoritiesReader {
-  const contract = new Contract(address, loadContractArtifact('authorities').abi, provider);
-  const finalTag = async () => (confirmations === 0 ? 'latest' : finalBlock(provider, confirmations));
-  const stateAt = (blockTag: number | string) => contract.getFunction('state').staticCall({ blockTag });
+export function createAuthoritiesReader(provider: ChainProvider, address: Hex, confirmations: number): AuthoritiesReader {
+  const read = contractReader(provider, 'authorities', address);
+  const finalTag = () => finalStateTag(provider, confirmations);
   /**
    * Reads the time and the contract's state from the same block.
    * An authority's new share expires unless the contract publishes it by a deadline.
@@ -18,13 +19,13 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
     const tag = await finalTag();
     const block = await provider.getBlock(tag);
     try {
-      if (block !== null) return { values: await stateAt(block.number), blockSeconds: block.timestamp };
+      if (block !== null) return { values: await read('state', [], block.number), blockSeconds: block.timestamp };
     } catch (error) {
       if (!isError(error, 'CALL_EXCEPTION')) throw error;
     }
     // The node cannot return that block's state. Either the node lags behind after a failover, or it has just added a newer block.
     // Report the time as 0, so that no share looks expired.
-    return { values: await stateAt(tag), blockSeconds: 0 };
+    return { values: await read('state', [], tag), blockSeconds: 0 };
   };
   return {
     state: asking(async () => {
@@ -32,13 +33,13 @@ export function createAuthoritiesReader(provider: JsonRpcProvider, address: Hex,
       const [changes, accounts, threshold, shares, file] = values;
       return {
         changes: Number(changes),
-        accounts: [...accounts].map(hex),
+        accounts: [...accounts],
         threshold: Number(threshold),
-        shares: hex(shares),
-        networkFile: file === ZeroHash ? null : hex(file),
+        shares,
+        networkFile: file === ZeroHash ? null : file,
         blockSeconds,
       };
     }),
-    isMade: asking(async (call) => contract.getFunction('isMade').staticCall(call, { blockTag: await finalTag() })),
+    isMade: asking(async (call) => read('isMade', [call], await finalTag())),
   };
 }

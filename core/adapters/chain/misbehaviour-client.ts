@@ -1,9 +1,9 @@
 /** Reads the chain's records of misbehaviour. Each record proves that a validator broke the consensus rules. */
-import { Contract } from 'ethers';
 import type { Hex } from '../../base/bytes.ts';
 import { misbehaviourAddress } from '../../ledger/misbehaviour.ts';
 import { chainFailure } from './chain-failure.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
+import { abiOf } from './contract-artifacts.ts';
+import { contractReader, decodeEvent } from './contract-calls.ts';
 import type { ChainProvider } from './ethers-provider.ts';
 
 const pageSize = 100n;
@@ -36,18 +36,10 @@ export interface RecordedMisbehaviour {
 export async function recordedMisbehaviour(provider: ChainProvider): Promise<RecordedMisbehaviour[]> {
   try {
     if ((await provider.getCode(misbehaviourAddress)) === '0x') return [];
-    const contract = new Contract(misbehaviourAddress, loadContractArtifact('misbehaviourRecords').abi, provider);
-    const ask = contract.getFunction('records');
+    const read = contractReader(provider, 'misbehaviourRecords', misbehaviourAddress);
     const records: Omit<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>[] = [];
     for (;;) {
-      const page = (await ask.staticCall(BigInt(records.length), pageSize)) as {
-        accused: Hex;
-        kind: bigint;
-        epoch: bigint;
-        height: bigint;
-        view_: bigint;
-        blockTime: bigint;
-      }[];
+      const page = await read('records', [records.length, pageSize]);
       for (const { accused, kind, epoch, height, view_, blockTime } of page)
         records.push({
           accused,
@@ -59,7 +51,7 @@ export async function recordedMisbehaviour(provider: ChainProvider): Promise<Rec
         });
       if (BigInt(page.length) < pageSize) break;
     }
-    const places = await placesOf(provider, contract, records.length);
+    const places = await placesOf(provider, records.length);
     return records.map((record, position) => ({ ...record, ...(places[position] as RecordPlace) }));
   } catch (error) {
     throw chainFailure(error);
@@ -72,14 +64,14 @@ type RecordPlace = Pick<RecordedMisbehaviour, 'blockNumber' | 'transactionHash'>
  * Finds the block and the transaction that added each record. The contract emits one event per record, with the record's number.
  * This function searches for these events, starting with the newest blocks.
  */
-async function placesOf(provider: ChainProvider, contract: Contract, count: number): Promise<RecordPlace[]> {
-  const topics = contract.interface.encodeFilterTopics('MisbehaviourRecorded', []);
+async function placesOf(provider: ChainProvider, count: number): Promise<RecordPlace[]> {
+  const topics = abiOf('misbehaviourRecords').encodeFilterTopics('MisbehaviourRecorded', []);
   const places: RecordPlace[] = [];
   if (count === 0) return places;
   for (let toBlock = await provider.getBlockNumber(); toBlock >= 0 && places[0] === undefined; toBlock -= logBlocksMax) {
     const fromBlock = Math.max(0, toBlock - logBlocksMax + 1);
     for (const log of await provider.getLogs({ address: misbehaviourAddress, topics, fromBlock, toBlock }))
-      places[Number(contract.interface.parseLog(log)?.args.number) - 1] = {
+      places[Number(decodeEvent('misbehaviourRecords', log)?.args.number) - 1] = {
         blockNumber: log.blockNumber,
         transactionHash: log.transactionHash as Hex,
       };

@@ -1,10 +1,10 @@
 /** Copies enrolments and revocations from a network's earlier registry to its new one (docs/authorities.md, "Splitting a PKG"). */
 
-import { Contract, Wallet } from 'ethers';
+import { Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';
-import { loadContractArtifact } from './contract-artifacts.ts';
+import { contractReader, decodeEvent, encodeCall } from './contract-calls.ts';
 import type { Deployer } from './contract-deployment.ts';
-import { finalEvents, hex } from './contract-events.ts';
+import { logsUpTo } from './contract-events.ts';
 import { sendAndWait } from './ethers-transaction-sender.ts';
 
 /**
@@ -18,18 +18,21 @@ const BATCH = 50;
  * It is safe to call this function again, as long as the PKG has not yet been split among the authorities.
  */
 export async function adoptMembers({ provider, deployerKey, confirmations = 0 }: Deployer, registry: Hex): Promise<void> {
-  const { abi } = loadContractArtifact('entityRegistry');
-  const current = new Contract(registry, abi, provider);
-  const earlier = new Contract(await current.getFunction('earlier')(), abi, provider);
+  const readCurrent = contractReader(provider, 'entityRegistry', registry);
+  const earlier = await readCurrent('earlier', []);
+  const readEarlier = contractReader(provider, 'entityRegistry', earlier);
   // Expired pseudonyms are copied too, because they may still request the keys of their datasets.
-  const events = (await finalEvents(provider, earlier, [], 0)).filter(({ event }) => event === 'Enrolled' || event === 'Revoked');
+  const pseudonyms = (await logsUpTo(provider, { address: earlier }, await provider.getBlockNumber())).flatMap((log) => {
+    const decoded = decodeEvent('entityRegistry', log);
+    return decoded?.event === 'Enrolled' || decoded?.event === 'Revoked' ? [decoded.args.pseudonym] : [];
+  });
   const missing: Hex[] = [];
-  for (const pseudonym of new Set(events.map(({ args }) => hex(args.pseudonym)))) {
-    const [original, copy] = await Promise.all([earlier, current].map((contract) => contract.getFunction('entity')(pseudonym)));
+  for (const pseudonym of new Set(pseudonyms)) {
+    const [original, copy] = await Promise.all([readEarlier('entity', [pseudonym]), readCurrent('entity', [pseudonym])]);
     if (!copy.revoked && (original.revoked || original.expiry > copy.expiry)) missing.push(pseudonym);
   }
   for (let start = 0; start < missing.length; start += BATCH) {
-    const data = abi.encodeFunctionData('adopt', [missing.slice(start, start + BATCH)]);
+    const data = encodeCall('entityRegistry', 'adopt', [missing.slice(start, start + BATCH)]);
     await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: registry, data }, confirmations);
   }
 }
