@@ -283,6 +283,8 @@ export const contract = {
     'network.status',
     'network.dismissWarning',
     'network.checkKeys',
+    'fees.get',
+    'fees.setLimit',
     'ceremony.get',
     'ceremony.contribute',
   ),

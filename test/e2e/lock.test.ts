@@ -380,6 +380,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.proxies': { networkId },
   'network.dismissWarning': { company: 'Birch' },
   'network.checkKeys': {},
+  'fees.get': {},
+  'fees.setLimit': { limit: '1' },
   'ceremony.get': {},
   'ceremony.contribute': { name: 'Ada' },
   'ownNetwork.createAuthority': { name: 'Birch', host: 'localhost', port: 0 },

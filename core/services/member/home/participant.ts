@@ -43,7 +43,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
+import { type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -62,6 +62,8 @@ import { Workspace } from '../../ceremony/workspace.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { Membership } from '../membership/membership.ts';
+import { awaitedSteps } from './awaited-steps.ts';
+import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 
@@ -159,10 +161,16 @@ export class Participant {
     this.#seed = parts.seed;
     const { confirmations } = network.chain;
     const provider = providerOf(network, config.rpcUrl);
-    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
-    this.outbox = new Outbox(this.documents, this.#checkedSender());
+    this.outbox = new Outbox(this.documents, this.#checkedSender(), {
+      isAwaited: awaitedSteps(this.documents),
+      keyOf: (account) => {
+        const pseudonym = this.pseudonyms.find(({ address }) => address === account);
+        return pseudonym && this.keysOf(pseudonym.index).account.privateKey;
+      },
+    });
     this.index = new ChainIndex(provider, { network }, parts.store.folder);
     this.chain = indexedChainReader(this.index);
     this.market = createEthersMarket(this.index);
@@ -360,7 +368,11 @@ export class Participant {
     // If there is no balance, call the newest market anyway, so that the contract reports the missing balance to the user.
     for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
-        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
+        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, {
+          ...market,
+          method: 'withdraw',
+          arguments: [to as Hex],
+        }),
       );
     return payments.at(-1) as FinalTransaction;
   }
@@ -369,7 +381,7 @@ export class Participant {
    * Returns an account's balance on each market, newest market first.
    * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
    */
-  async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
+  async #credits(account: Hex): Promise<readonly { contract: 'tradeMarket' | 'sharingMarket'; address?: Hex; wei: bigint }[]> {
     const { markets, contracts } = this.network;
     const credits = [];
     for (const { address } of markets.toReversed())
