@@ -64,8 +64,9 @@ export function useCommands(onTasks: () => void): SearchSections {
 export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();
-  const { datasets, open, mine } = useUnderWay().world;
-  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data ?? [];
+  const { open, mine } = useUnderWay().world;
+  const datasets = useCall('dataset.list', {}, { enabled: trader?.roles.includes('owner') ?? false }).data?.items ?? [];
+  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data?.items ?? [];
   const people = useCall('person.list', {}, { enabled: trader !== null }).data ?? [];
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();

@@ -183,7 +183,7 @@ describe('the lock', () => {
     await unlock();
     const [offer] = await until(
       'the offer',
-      () => ask(window, 'offer.list', {}),
+      async () => (await ask(window, 'offer.list', {})).items,
       (offers) => offers.length === 1,
     );
     const offerId = offer?.offerId ?? '';
@@ -321,6 +321,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'offer.continue': { offerId },
   'offer.list': {},
   'offer.payments': {},
+  'offer.earnings': { side: 'owner' },
   'offer.get': { offerId },
   'offer.step': { offerId, step: 'revoke' },
   'purchase.fetch': { offerId },

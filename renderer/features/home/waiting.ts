@@ -1,12 +1,13 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 
-import { type DatasetView, goesOnByItself, type WatchedFolderView } from '../../../core/operations/datasets.ts';
+import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
 import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
-import { isMyTurn, isOver, turnKey } from '../my-offers/offer-turn.ts';
+import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
 import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';
 
@@ -25,8 +26,12 @@ export interface WaitingItem {
 /** The data from which the lists are built. While loading, arrays are empty and `identity` is null. */
 export interface UnderWay {
   readonly app: AppView;
+  /** The most urgent trades that are under way, and the number of the others. */
   readonly offers: readonly OfferView[];
-  readonly datasets: readonly DatasetView[];
+  readonly moreOffers: number;
+  /** Whether any trade has been paid. */
+  readonly isPaid: boolean;
+  readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
   readonly open: ResponseOf<'requirement.open'>;
   readonly mine: readonly RequirementView[];
@@ -48,7 +53,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       (isMyTurn(offer) ? forMe : forOthers).push({
         id: `offer-${offer.offerId}`,
         kind: 'offer',
-        text: { area: 'grants', key: `turn.${turnKey(offer)}` },
+        text: { area: 'my-offers', key: `turn.${turnKey(offer)}` },
         subject: offer.datasetName,
         to: `/grants/${offer.offerId}`,
         dueAt: offer.dueAt,
@@ -65,6 +70,11 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
         dueAt: isOver(offer) ? null : offer.dueAt,
       });
     }
+  }
+  if (world.moreOffers > 0) {
+    const kind = world.offers.at(-1)?.side === 'owner' ? 'offer' : 'purchase';
+    const to = kind === 'offer' ? '/grants' : '/requirements';
+    forOthers.push({ id: 'more-trades', kind, text: home('more-trades', { count: world.moreOffers }), subject: null, to, dueAt: null });
   }
   const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
   if (count > 0)
@@ -87,8 +97,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  for (const dataset of datasets) {
-    if (dataset.obstacle === null || dataset.state === 'ready' || goesOnByItself(dataset)) continue;
+  for (const dataset of datasets.stopped) {
     forMe.push({
       id: `dataset-${dataset.datasetId}`,
       kind: 'dataset',
@@ -135,7 +144,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
   const profile = app.profiles.find(({ id }) => id === app.activeProfile);
   if (profile?.phraseUnseen === true) {
     forMe.push({ id: 'phrase', kind: 'phrase', text: home('phrase'), subject: null, to: '/settings/profile', dueAt: null });
-  } else if (profile !== undefined && datasets.length > 0) {
+  } else if (profile !== undefined && datasets.total > 0) {
     if (app.lastBackupAtMs === null)
       forMe.push({ id: 'backup', kind: 'backup', text: home('backup'), subject: null, to: '/settings/backup', dueAt: null });
     const network = app.networks.find(({ id }) => id === profile.networkId);
