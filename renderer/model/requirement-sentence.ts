@@ -27,7 +27,7 @@ export type Slot = RequirementWordsView['slots'][number];
 export type Claim = Slot['claims'][number];
 type Say = (key: string, values: Record<string, string>, count?: number) => SentencePart;
 
-const catalogue = 'open-requirements:sentence';
+const catalogue = 'open-requests:sentence';
 // These two characters mark the start and end of a value in a translated text. They come from Unicode's private use area.
 // A value cannot contain them, because the app replaces such characters before it sends text to the window (core/base/visible-text.ts).
 const open = '\ue000';

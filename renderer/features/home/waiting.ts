@@ -65,7 +65,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       (mine && next !== null ? forMe : forOthers).push({
         id: `purchase-${offer.offerId}`,
         kind: 'purchase',
-        text: { area: 'requirements', key: `turn.${turn}` },
+        text: { area: 'my-requests', key: `turn.${turn}` },
         subject: offer.words?.title ?? null,
         to: `/requirements/${offer.requestId}`,
         dueAt: isOver(offer) ? null : offer.dueAt,

@@ -26,7 +26,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
   const { offerId, owner, price } = offer;
   const ofData = useTexts('received');
   const ofOffer = useTexts('catalogue');
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const nameOf = usePersonName();
   const stated = useCall('market.stated', { offerId });

@@ -7,7 +7,7 @@ import { useTexts } from '../../app/texts.ts';
 import { ConfirmDialog, Menu, toast } from '../../ui/index.ts';
 
 export function CloseRequest({ requirement: { requestId, closable } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [isAsking, setAsking] = useState(false);
   const closing = useAction('requirement.close');
   return (

@@ -12,7 +12,7 @@ import { RequirementList } from './request-list.tsx';
  * `/requirements/offers/:offerId` opens the request that an offer belongs to.
  */
 export default function Requirements() {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const [isNew, from] = useRoute('/requirements/new/:source?/:id?');
   const [, params] = useRoute('/requirements/:requestId');

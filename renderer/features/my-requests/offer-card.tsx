@@ -36,7 +36,7 @@ interface OfferProps {
 }
 
 export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const { turn, mine, next, others } = buyerTurn(offer, useNowSeconds());
   const language = useLanguage();
   const actions = useBuyerActions(offer);
@@ -100,7 +100,7 @@ export function OfferCard({ offer, isPrimary, isSought }: OfferProps) {
 
 /** Runs the buyer's actions on an offer, and returns their tasks for the progress display. */
 function useBuyerActions({ offerId }: OfferView) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const purchases = {
     buy: useTask('purchase.accept'),
     fetch: useTask('purchase.fetch'),
@@ -137,7 +137,7 @@ function useBuyerActions({ offerId }: OfferView) {
 }
 
 function Details({ offer }: { readonly offer: OfferView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Disclosure title={t('details')}>
       {(['offerId', 'datasetId'] as const).map((name) => (

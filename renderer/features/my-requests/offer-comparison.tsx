@@ -21,7 +21,7 @@ interface ComparisonProps {
 }
 
 export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const ofData = useTexts('received');
   const conditions = useConditionsText();
   const now = useNowSeconds();

@@ -16,7 +16,7 @@ import { useConditionsText } from './request-words.ts';
  * The buyer needs to know the precision, because a coarsely rounded value can meet a condition that the exact value narrowly misses.
  */
 export function ProvedColumns({ offer }: { readonly offer: OfferView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const conditions = useConditionsText();
   if (!isProved(offer)) return t('verdict.unproved');

@@ -37,7 +37,7 @@ import { StartFrom } from './start-from.tsx';
 
 /** The page under /requirements/new. */
 export function RequirementBuilder({ first }: { readonly first: Start | null }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const mark = decimalMarkOf(language);
   const inWords = useSaid();
@@ -136,7 +136,7 @@ function useVerdict(words: RequirementWordsView | null): {
 const emptyWords: RequirementWordsView = { version: 2, slots: [{ asks: '', kind: 'text', claims: [] }], keywords: [] };
 
 function usePublication() {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const task = useTask('requirement.publish');
   const publish = async (request: PublishRequest): Promise<void> => {
@@ -167,7 +167,7 @@ function Cost({
   readonly wasTried: boolean;
   readonly onPublish: () => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
   const language = useLanguage();
   const isEnrolled = identity.data === undefined || identity.data.state === 'enrolled';
@@ -210,7 +210,7 @@ function AskToPublish({
   readonly onClose: () => void;
   readonly onPublish: (request: PublishRequest) => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>

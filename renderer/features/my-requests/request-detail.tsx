@@ -48,7 +48,7 @@ export function RequirementDetail({
   readonly onClose: () => void;
 }) {
   const requirement = useCall('requirement.get', { requestId });
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return requirement.data === undefined ? (
     <DetailPane title={t('requirement')} onClose={onClose}>
       <Query result={requirement}>{() => null}</Query>
@@ -67,7 +67,7 @@ function Loaded({
   readonly offerId: string | null;
   readonly onClose: () => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
   const { words, state, obstacle, escrow, marketClosed } = requirement;
@@ -121,7 +121,7 @@ function Draft({
   readonly requirement: RequirementView;
   readonly onDiscarded: () => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [isAsking, setAsking] = useState(false);
   const publication = useTask('requirement.continue');
   const discarding = useAction('requirement.discard');
@@ -177,7 +177,7 @@ function Draft({
  * The button is needed only for requests from the first release (version 1). That release's market contract holds money for each request.
  */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const [isAsking, setAsking] = useState(false);
   const reclaiming = useAction('requirement.reclaim');
@@ -216,7 +216,7 @@ function Offers({
 }
 
 function Terms({ requirement: { terms, escrow } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Section title={t('priceTitle')}>
       <KeyValueList
@@ -243,7 +243,7 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
 }
 
 function OnChain({ requirement: { requestId, publisher, requirementHash, publishedInBlock } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Disclosure title={t('details')}>
       <KeyValueList

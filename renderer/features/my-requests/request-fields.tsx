@@ -30,7 +30,7 @@ export function Columns({
   problemAt,
   onChange,
 }: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequirementDraft) => void }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const add = () => onChange(withColumn(draft, emptyNumberColumn(Math.max(...draft.columns.map(({ key }) => key)) + 1)));
   return (
     <Section title={t('columnsTitle')} lead={t('columnsLead')}>
@@ -72,7 +72,7 @@ function Column({
   onChange,
   onRemove,
 }: ColumnProps & { readonly index: number; readonly onRemove: (() => void) | null }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const title = column.name.trim() === '' ? t('columnNumber', { number: index + 1 }) : column.name;
   return (
     <Card
@@ -119,7 +119,7 @@ function Column({
 }
 
 function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnDraft>) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const inWords = useSaid();
   const { unit, choices, note } = askedUnit(column.name.trim(), column.unit);
   const field = (name: 'unit' | 'low' | 'high' | 'meanLow' | 'meanHigh', help?: string) => (
@@ -167,7 +167,7 @@ function NumberFields({ column, problemAt, onChange }: ColumnProps<NumberColumnD
 }
 
 export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Section title={t('rowsTitle')} lead={t('rowsLead')}>
       <div className={styles.grid}>
@@ -223,7 +223,7 @@ export function RowsAndTime({ draft, problemAt, onChange }: PartProps) {
 }
 
 export function Price({ draft, problemAt, onChange }: PartProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const identity = useCall('identity.get', {});
   const pseudonyms = identity.data?.pseudonyms ?? [];
   const field = (name: 'price' | 'days' | 'exclusiveDays', suffix: string, help: string) => (
@@ -265,7 +265,7 @@ export function Price({ draft, problemAt, onChange }: PartProps) {
 }
 
 export function Keywords({ draft, problemAt, onChange }: PartProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Section title={t('keywordsTitle')} lead={t('keywordsLead')}>
       <TextField

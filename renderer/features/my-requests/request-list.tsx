@@ -23,7 +23,7 @@ import { useRequirementText } from '../open-requests/request-words.tsx';
 import { useRequestTitle } from './request-words.ts';
 
 export function RequirementList({ selected }: { readonly selected: string | null }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const words = useRequirementText();

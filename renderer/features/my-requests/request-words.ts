@@ -5,7 +5,7 @@ import { useRequirementText } from '../open-requests/request-words.tsx';
 
 /** Returns a function that gives a request's title. A request without a title is named after its columns. */
 export function useRequestTitle(): (words: RequirementWordsView | null) => string {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('requirement');
 }
 

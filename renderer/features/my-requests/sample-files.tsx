@@ -18,7 +18,7 @@ interface SampleProps {
 }
 
 export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const choosing = useAction('file.choose');
   const choose = () => {
     choosing.run({ kind: 'data' }).then(onAdd, () => undefined); // the error panel below shows the error
@@ -48,7 +48,7 @@ export function SampleFiles({ files, words, onAdd, onRemove }: SampleProps) {
 }
 
 function Trial({ file, words }: { readonly file: string; readonly words: RequirementWordsView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const { data, error } = useCall('file.try', { file, words });
   if (error !== null) return <ErrorPanel error={error} compact />;
   if (data === undefined) return <Text tone="quiet">{t('samples.trying')}</Text>;
@@ -62,7 +62,7 @@ function Trial({ file, words }: { readonly file: string; readonly words: Require
 }
 
 function Reasons({ words, trial }: { readonly words: RequirementWordsView; readonly trial: DryRunView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const inWords = useSaid();
   const conditions = useConditionsText();

@@ -6,7 +6,7 @@ import { useLanguage, useTexts } from '../../app/texts.ts';
 import { formatCoins, Text } from '../../ui/index.ts';
 
 export function SimilarPrices({ words }: { readonly words: RequirementWordsView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const { data, isError } = useCall('market.prices', { words }, { keepPrevious: true });
   if (data === undefined) return <Text tone="quiet">{t(isError ? 'similar.unknown' : 'similar.loading')}</Text>;

@@ -34,7 +34,7 @@ export function StartFrom({
   readonly start: Start | null;
   readonly onStart: (start: Start, example?: FileView) => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const mark = decimalMarkOf(useLanguage());
   const [isChoosing, setChoosing] = useState(false);
   const choosing = useAction('file.choose');
@@ -80,7 +80,7 @@ export function StartFrom({
 }
 
 function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => void }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const mark = decimalMarkOf(useLanguage());
   const sentence = useRequirementText();
   const titleOf = useRequestTitle();

@@ -42,7 +42,7 @@ const SHOWN_ON_A_PAGE = 20;
 
 /** Lists the datasets, or only the dataset `datasetId`, and preselects the best match. */
 export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: string | null }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const { requestId } = asked.requirement;
   const [showsAll, setShowsAll] = useState(false);
   const { result, pager } = usePage(
@@ -99,7 +99,7 @@ export function Answer({ datasetId, ...asked }: Asked & { readonly datasetId: st
 }
 
 function ImportFor({ requirement }: Asked) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   return (
     <LinkButton to={`/datasets/import/for/${requirement.requestId}`} kind="primary" icon={<FileUp />}>
       {t('answer.prepare')}
@@ -108,7 +108,7 @@ function ImportFor({ requirement }: Asked) {
 }
 
 function Trial({ match, ...asked }: Asked & { readonly match: MatchView }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const { requestId } = asked.requirement;
   const { datasetId } = match;
   // The dataset columns to offer. Null until the owner has chosen columns or has confirmed the suggested columns.
@@ -146,7 +146,7 @@ function NextStep({
   onConfirm,
   ...asked
 }: Asked & { readonly match: MatchView; readonly result: DryRunView; readonly onConfirm: (() => void) | null }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const inWords = useSaid();
   const { verdict } = match;
   const doubts = result.slots.flatMap(({ doubt }) => (doubt === null ? [] : inWords(doubt))).join(' ');
@@ -211,7 +211,7 @@ function AddUnits({
   match: { datasetId, columns },
   result,
 }: Asked & { readonly match: MatchView; readonly result: DryRunView }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const copying = useTask('dataset.copyWithUnits');
   const copyId = copying.value?.datasetId;
   if (copyId !== undefined) return <Redirect to={`/open-requirements/for/${copyId}/${requestId}`} />;
@@ -234,7 +234,7 @@ function AddUnits({
 }
 
 function RecordFirst({ match: { datasetId } }: { readonly match: MatchView }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const d = useTexts('datasets');
   const publish = useTask('dataset.publish');
   return (

@@ -25,7 +25,7 @@ export function Conditions({
   readonly words: RequirementWordsView;
   readonly onChoose: (columns: (number | null)[]) => void;
 }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   // A column can fill only one slot, so remove it from any other slot.
   const choose = (slot: number, column: number) =>
     onChoose(slots.map((tried, index) => (index === slot ? column : tried.column === column ? null : tried.column)));
@@ -61,7 +61,7 @@ function SlotRow({
   readonly columns: readonly ColumnView[];
   readonly onChoose: (column: number) => void;
 }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const unit = slot.kind === 'number' ? unitForPeople(slot.unit) : '';
   const ownUnit = columns.find(({ source }) => source === column)?.unit ?? '';
   return (
@@ -124,7 +124,7 @@ function ClaimRow({
   readonly tried: DryRunView['slots'][number]['claims'][number] | undefined;
   readonly isDoubted: boolean;
 }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const language = useLanguage();
   const bound = boundText(slot, claim, unit, language, tried?.own?.bound ?? null);
   const found = tried === undefined ? null : foundText(claim, unit, language, tried);

@@ -26,7 +26,7 @@ export function MakeOffer({
   readonly answers: readonly ColumnView[];
   readonly acceptUnits: boolean;
 }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const language = useLanguage();
   const [path, navigate] = useLocation();
   const make = useTask('offer.make');

@@ -30,7 +30,7 @@ export function RequirementDetail({
   readonly datasetId: string | null;
   readonly onClose: () => void;
 }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const language = useLanguage();
   const titleOf = useRequestTitle();
   const nameOf = usePersonName();
@@ -48,7 +48,7 @@ export function RequirementDetail({
 }
 
 function Requirement({ requirement, datasetId }: { readonly requirement: RequirementView; readonly datasetId: string | null }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const { words } = requirement;
   const closed = closedBecause(requirement, Math.floor(Date.now() / 1000));
   return (
@@ -63,7 +63,7 @@ function Requirement({ requirement, datasetId }: { readonly requirement: Require
 }
 
 function Terms({ requirement: { terms, publisher } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   return (
     <Section title={t('terms')}>
       <KeyValueList

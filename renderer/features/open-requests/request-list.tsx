@@ -31,7 +31,7 @@ const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neu
 
 /** If `datasetId` is set, requests are matched against that dataset only. */
 export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>(datasetId === null ? 'all' : 'can-meet');
@@ -82,7 +82,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
 }
 
 function OnlyFor({ datasetId }: { readonly datasetId: string }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const name = useCall('dataset.get', { datasetId }).data?.name;
   return (
     <Row justify="between" wrap>
@@ -93,7 +93,7 @@ function OnlyFor({ datasetId }: { readonly datasetId: string }) {
 }
 
 function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   if (isFiltered) return <EmptyState icon={<SearchX />} title={t('none-found.title')} text={t('none-found.text')} />;
   return (
     <EmptyState
@@ -110,7 +110,7 @@ function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
 }
 
 function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const text = useRequirementText();
   const titleOf = useRequestTitle();
   return [

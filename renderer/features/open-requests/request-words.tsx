@@ -11,7 +11,7 @@ import { Notice, Sentence, Slot } from '../../ui/index.ts';
  * If the request has no valid description, the function returns a warning text instead.
  */
 export function useRequirementText(): (words: RequirementWordsView | null) => string {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const language = useLanguage();
   return (words) =>
     words === null
@@ -24,7 +24,7 @@ export function useRequirementText(): (words: RequirementWordsView | null) => st
 
 /** Shows a request's conditions as a sentence, and highlights the values that the buyer entered. */
 export function RequirementWords({ words }: { readonly words: RequirementWordsView }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const language = useLanguage();
   return (
     <Sentence>

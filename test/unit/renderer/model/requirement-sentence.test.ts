@@ -50,11 +50,11 @@ const whole: RequirementWordsView = {
 };
 
 async function translator(language: 'en' | 'de'): Promise<Translate> {
-  const file = new URL(`../../../../renderer/texts/${language}/open-requirements.json`, import.meta.url);
+  const file = new URL(`../../../../renderer/texts/${language}/open-requests.json`, import.meta.url);
   const i18n = createInstance();
   await i18n.init({
     lng: language,
-    resources: { [language]: { 'open-requirements': JSON.parse(readFileSync(file, 'utf8')) } },
+    resources: { [language]: { 'open-requests': JSON.parse(readFileSync(file, 'utf8')) } },
     keySeparator: false,
     interpolation: { escapeValue: true, escape: isolated },
   });
@@ -87,7 +87,7 @@ describe('the sentence of a requirement', () => {
     for (const language of ['en', 'de'] as const) {
       const translate = await translator(language);
       for (const kind of KINDS)
-        for (const fact of factNames(kind)) expect(translate(`open-requirements:sentence.fact.${fact}`)).not.toContain('sentence.fact');
+        for (const fact of factNames(kind)) expect(translate(`open-requests:sentence.fact.${fact}`)).not.toContain('sentence.fact');
     }
   });
 
