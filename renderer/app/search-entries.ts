@@ -16,7 +16,7 @@ import {
 import { call, useCall } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
-import { useRequirementText } from '../features/open-requests/request-words.tsx';
+import { useRequestText } from '../features/open-requests/request-words.tsx';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
 import { operatorPath, screensFor } from './routes.tsx';
@@ -70,7 +70,7 @@ export function useThings(): SearchSections {
   const people = useCall('person.list', {}, { enabled: trader !== null }).data ?? [];
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
-  const sentenceOf = useRequirementText();
+  const sentenceOf = useRequestText();
   const settings = Object.entries(settingsTopics)
     .filter(([part]) => trader !== null || !personalParts.includes(part))
     .flatMap(([part, keys]) => {

@@ -7,7 +7,7 @@ import type { DatasetView } from '../../../core/operations/datasets.ts';
 import { useAction, useCall } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import { Button, DropZone, ErrorPanel, formatCount, Notice, Page, PageHeader, Query, Section, Stack, toast } from '../../ui/index.ts';
-import { RequirementWords } from '../open-requests/request-words.tsx';
+import { RequestWords } from '../open-requests/request-words.tsx';
 import { afterFirst, type Batch, batchOf, InspectedFile } from './inspected-file.tsx';
 
 /**
@@ -124,7 +124,7 @@ function AskedFor({ requestId }: { readonly requestId: string }) {
           <Notice kind="warning">{t('import.no-words')}</Notice>
         ) : (
           <Section title={t('import.asked')}>
-            <RequirementWords words={words} />
+            <RequestWords words={words} />
           </Section>
         )
       }

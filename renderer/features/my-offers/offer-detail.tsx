@@ -28,7 +28,7 @@ import {
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
-import { RequirementWords } from '../open-requests/request-words.tsx';
+import { RequestWords } from '../open-requests/request-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
@@ -100,7 +100,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         />
         <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
-            {words === null ? null : <RequirementWords words={words} />}
+            {words === null ? null : <RequestWords words={words} />}
             <KeyValueList items={[{ label: t('consumer'), value: <PersonName address={consumer} side="consumer" /> }]} />
             <Row gap={2} wrap>
               <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">

@@ -9,21 +9,14 @@ import { misreadUnit } from '../../../core/proofs/conditions/asked-unit.ts';
 import { boundOf, SLOTS_MAX, TITLE_LENGTH_MAX } from '../../../core/proofs/conditions/words.ts';
 import type { InspectionView } from '../../../electron/views.ts';
 import type { Claim, Slot } from '../../model/requirement-sentence.ts';
-import {
-  type ColumnDraft,
-  emptyDraft,
-  emptyNumberColumn,
-  type NumberColumnDraft,
-  type RequirementDraft,
-  readDraft,
-} from './request-draft.ts';
+import { type ColumnDraft, emptyDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, readDraft } from './request-draft.ts';
 
 const DAY_SECONDS = 86_400;
 /** The maximum number of columns in the form. A request can have `SLOTS_MAX` columns, but one of them is reserved for the time. */
 const COLUMNS_MAX = SLOTS_MAX - 1;
 
 export interface Start {
-  readonly draft: RequirementDraft;
+  readonly draft: RequestDraft;
   readonly source: 'request' | 'catalogue' | 'file';
   /** True if the draft is a complete copy of its source. False if the source has conditions or columns that the form cannot represent. */
   readonly isWhole: boolean;
@@ -47,7 +40,7 @@ export function startFromRequest(
 ): Start {
   const time = words.slots.find(({ kind }) => kind === 'time');
   const others = words.slots.filter(({ kind }) => kind !== 'time');
-  const draft: RequirementDraft = {
+  const draft: RequestDraft = {
     ...emptyDraft(),
     ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => columnOf(slot, key, mark)) }),
     ...(exclusiveUntil === 0 ? {} : { exclusive: true, exclusiveDays: String(Math.ceil((exclusiveUntil - deadline) / DAY_SECONDS)) }),
@@ -71,7 +64,7 @@ export function startFromRequest(
  */
 export function startFromListing({ title, columns, moreColumns, rows, period, keywords }: ListingView): Start {
   const numbers = columns.filter(({ kind }) => kind === 'number');
-  const draft: RequirementDraft = {
+  const draft: RequestDraft = {
     ...withNumbers(numbers.map(({ title: name, unit }) => ({ name, unit: sureSpelling(unit, name), gapsAllowed: true }))),
     ...(period === null ? {} : { timeUsed: true, from: period[0], to: period[1] }),
     title,
@@ -89,7 +82,7 @@ export function startFromListing({ title, columns, moreColumns, rows, period, ke
 export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'file' | 'columns' | 'rows'>, mark: DecimalMark): Start {
   const numbers = columns.filter(({ type, least }) => type === 'number' && least !== null);
   const values = Math.min(rows, ...numbers.slice(0, COLUMNS_MAX).map(({ missing }) => rows - missing));
-  const draft: RequirementDraft = {
+  const draft: RequestDraft = {
     ...withNumbers(
       numbers.map(({ name, unit, least, greatest, missing }) => ({
         name,
@@ -105,7 +98,7 @@ export function startFromFile({ file, columns, rows }: Pick<InspectionView, 'fil
   return { draft, source: 'file', isWhole: numbers.length > 0 && numbers.length <= COLUMNS_MAX };
 }
 
-function withNumbers(columns: readonly Partial<NumberColumnDraft>[]): RequirementDraft {
+function withNumbers(columns: readonly Partial<NumberColumnDraft>[]): RequestDraft {
   if (columns.length === 0) return emptyDraft();
   return { ...emptyDraft(), columns: columns.slice(0, COLUMNS_MAX).map((column, key) => ({ ...emptyNumberColumn(key), ...column })) };
 }

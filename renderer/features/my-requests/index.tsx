@@ -4,14 +4,14 @@ import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
 import { DetailPane, Query, SplitView } from '../../ui/index.ts';
 import { NewRequest } from './new-request.tsx';
-import { RequirementDetail } from './request-detail.tsx';
-import { RequirementList } from './request-list.tsx';
+import { RequestDetail } from './request-detail.tsx';
+import { RequestList } from './request-list.tsx';
 
 /**
  * Routes: `/requirements`, `/requirements/new/:source?/:id?` and `/requirements/:requestId`.
  * `/requirements/offers/:offerId` opens the request that an offer belongs to.
  */
-export default function Requirements() {
+export default function MyRequests() {
   const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const [isNew, from] = useRoute('/requirements/new/:source?/:id?');
@@ -24,17 +24,17 @@ export default function Requirements() {
   const close = () => navigate('/requirements');
   return (
     <SplitView
-      list={<RequirementList selected={requestId} />}
+      list={<RequestList selected={requestId} />}
       detail={
         requestId !== null ? (
-          <RequirementDetail key={requestId} requestId={requestId} offerId={offerId} onClose={close} />
+          <RequestDetail key={requestId} requestId={requestId} offerId={offerId} onClose={close} />
         ) : offerId !== null ? (
-          <DetailPane title={t('requirement')} onClose={close}>
+          <DetailPane title={t('request')} onClose={close}>
             <Query result={offer}>{() => null}</Query>
           </DetailPane>
         ) : null
       }
-      detailLabel={t('requirement')}
+      detailLabel={t('request')}
       onClose={close}
     />
   );

@@ -7,7 +7,7 @@ import { useLanguage } from '../../app/texts.ts';
 import { Query } from '../../ui/index.ts';
 import { decimalMarkOf } from './decimal-input.ts';
 import { listedFilter, startFromListing, startFromRequest } from './draft-sources.ts';
-import { RequirementBuilder } from './request-builder.tsx';
+import { RequestBuilder } from './request-builder.tsx';
 
 export function NewRequest({ source, id }: { readonly source: string; readonly id: string }) {
   const mark = decimalMarkOf(useLanguage());
@@ -15,10 +15,8 @@ export function NewRequest({ source, id }: { readonly source: string; readonly i
   const listed = source === 'catalogue' ? listedFilter(id) : null;
   const catalogue = useCall('catalogue.list', listed ?? {}, { enabled: listed !== null });
   if (source === 'request')
-    return (
-      <Query result={request}>{({ words, terms }) => <RequirementBuilder first={words && startFromRequest(words, terms, mark)} />}</Query>
-    );
-  if (listed === null) return <RequirementBuilder first={null} />;
+    return <Query result={request}>{({ words, terms }) => <RequestBuilder first={words && startFromRequest(words, terms, mark)} />}</Query>;
+  if (listed === null) return <RequestBuilder first={null} />;
   const entry = catalogue.data?.items[0];
-  return <Query result={catalogue}>{() => <RequirementBuilder first={entry === undefined ? null : startFromListing(entry)} />}</Query>;
+  return <Query result={catalogue}>{() => <RequestBuilder first={entry === undefined ? null : startFromListing(entry)} />}</Query>;
 }

@@ -25,23 +25,23 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
-import { RequirementWords } from '../open-requests/request-words.tsx';
+import { RequestWords } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
 import styles from './request-builder.module.css';
-import { type DraftReading, emptyDraft, type PublishRequest, type RequirementDraft, readDraft } from './request-draft.ts';
+import { type DraftReading, emptyDraft, type PublishRequest, type RequestDraft, readDraft } from './request-draft.ts';
 import { Columns, Keywords, Price, type ProblemAt, RowsAndTime } from './request-fields.tsx';
 import { SampleFiles } from './sample-files.tsx';
 import { SimilarPrices } from './similar-prices.tsx';
 import { StartFrom } from './start-from.tsx';
 
 /** The page under /requirements/new. */
-export function RequirementBuilder({ first }: { readonly first: Start | null }) {
+export function RequestBuilder({ first }: { readonly first: Start | null }) {
   const t = useTexts('my-requests');
   const language = useLanguage();
   const mark = decimalMarkOf(language);
   const inWords = useSaid();
-  const [draft, setDraft] = useState<RequirementDraft>(first?.draft ?? emptyDraft);
+  const [draft, setDraft] = useState<RequestDraft>(first?.draft ?? emptyDraft);
   const [start, setStart] = useState(first);
   const [samples, setSamples] = useState<readonly FileView[]>([]);
   const addSamples = (files: readonly FileView[]) =>
@@ -65,7 +65,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
     );
     return spellings === '' ? t(`problem.${problem}`) : `${t(`problem.${problem}`)} ${t('suggestion', { spellings })}`;
   };
-  const change = (part: Partial<RequirementDraft>) => setDraft({ ...draft, ...part });
+  const change = (part: Partial<RequestDraft>) => setDraft({ ...draft, ...part });
   const tryToPublish = () => {
     setTried(true);
     if (reading.request !== null && verdict.problem === null) setAsking(true);
@@ -79,7 +79,7 @@ export function RequirementBuilder({ first }: { readonly first: Start | null }) 
           {/* The preview stays in view only if the request has at most two columns. A longer preview would cover the fields. */}
           <div className={draft.columns.length <= 2 ? styles.sentence : undefined}>
             <Card>
-              <RequirementWords words={reading.sketch} />
+              <RequestWords words={reading.sketch} />
               <div aria-live="polite">
                 {verdict.problem !== null && <Notice kind="danger">{inWords(verdict.problem)}</Notice>}
                 {verdict.error !== null && <ErrorPanel error={verdict.error} compact />}
@@ -161,7 +161,7 @@ function Cost({
   wasTried,
   onPublish,
 }: {
-  readonly draft: RequirementDraft;
+  readonly draft: RequestDraft;
   readonly reading: DraftReading;
   readonly publication: ReturnType<typeof usePublication>;
   readonly wasTried: boolean;
@@ -214,7 +214,7 @@ function AskToPublish({
   const language = useLanguage();
   return (
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
-      <RequirementWords words={request.words} />
+      <RequestWords words={request.words} />
       <p>{t('askText', { price: formatCoins(request.price, language) })}</p>
       <p>{t('askPublic')}</p>
     </ConfirmDialog>

@@ -29,7 +29,7 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { MisreadRequest, RequirementWords } from '../open-requests/request-words.tsx';
+import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -38,7 +38,7 @@ import { useRequestTitle } from './request-words.ts';
 import { SimilarPrices } from './similar-prices.tsx';
 
 /** If `offerId` is set, the pane scrolls to that offer. */
-export function RequirementDetail({
+export function RequestDetail({
   requestId,
   offerId,
   onClose,
@@ -50,7 +50,7 @@ export function RequirementDetail({
   const requirement = useCall('requirement.get', { requestId });
   const t = useTexts('my-requests');
   return requirement.data === undefined ? (
-    <DetailPane title={t('requirement')} onClose={onClose}>
+    <DetailPane title={t('request')} onClose={onClose}>
       <Query result={requirement}>{() => null}</Query>
     </DetailPane>
   ) : (
@@ -99,7 +99,7 @@ function Loaded({
         {words === null ? (
           <Notice kind="warning">{t('wordsMisleading')}</Notice>
         ) : (
-          requirement.offers === 0 && <RequirementWords words={words} />
+          requirement.offers === 0 && <RequestWords words={words} />
         )}
         {!isOver && <MisreadRequest words={words} />}
         <ErrorPanel error={obstacle} compact />

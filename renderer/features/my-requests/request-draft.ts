@@ -46,7 +46,7 @@ export interface TextColumnDraft {
 export type ColumnDraft = NumberColumnDraft | TextColumnDraft;
 
 /** The state of the request form. */
-export interface RequirementDraft {
+export interface RequestDraft {
   readonly title: string;
   readonly columns: readonly ColumnDraft[];
   readonly minRows: string;
@@ -105,7 +105,7 @@ export function emptyNumberColumn(key: number): NumberColumnDraft {
   };
 }
 
-export function emptyDraft(): RequirementDraft {
+export function emptyDraft(): RequestDraft {
   return {
     title: '',
     columns: [emptyNumberColumn(0)],
@@ -132,7 +132,7 @@ export function withType(column: ColumnDraft, type: ColumnDraft['type']): Column
 }
 
 /** Returns the draft with `column` added. If a column with the same key exists, `column` replaces it. */
-export function withColumn(draft: RequirementDraft, column: ColumnDraft): RequirementDraft {
+export function withColumn(draft: RequestDraft, column: ColumnDraft): RequestDraft {
   const known = draft.columns.some(({ key }) => key === column.key);
   const columns = known ? draft.columns.map((other) => (other.key === column.key ? column : other)) : [...draft.columns, column];
   return { ...draft, columns };
@@ -149,7 +149,7 @@ function noted<Value>(read: Typed<Value>, path: string, invalid: DraftProblem, n
 }
 
 /** Parses and validates a draft. `mark` is the decimal separator of the user's language. */
-export function readDraft(draft: RequirementDraft, mark: DecimalMark): DraftReading {
+export function readDraft(draft: RequestDraft, mark: DecimalMark): DraftReading {
   const problems = new Map<string, DraftProblem>();
   const suggestions = new Map<string, readonly string[]>();
   const note: Note = (path, problem, suggested = []) => {
@@ -175,7 +175,7 @@ export function readDraft(draft: RequirementDraft, mark: DecimalMark): DraftRead
   };
 }
 
-function readWords(draft: RequirementDraft, mark: DecimalMark, note: Note): RequirementWordsView {
+function readWords(draft: RequestDraft, mark: DecimalMark, note: Note): RequirementWordsView {
   const minRows = noted(readWhole(draft.minRows, 1, ROWS_MAX), 'minRows', 'whole', note);
   const rows: Claim[] = minRows === null || minRows === 1 ? [] : [{ fact: 'values', atLeast: String(minRows) }];
   const known = new Set<string>();
@@ -240,7 +240,7 @@ function readText({ equals, share }: TextColumnDraft, path: string, mark: Decima
   ];
 }
 
-function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequirementDraft, mark: DecimalMark, note: Note): Claim[] {
+function readPeriod({ from, to, minSpanDays, longestGapMinutes }: RequestDraft, mark: DecimalMark, note: Note): Claim[] {
   const claims: Claim[] = [];
   const time = (path: 'from' | 'to', text: string, edge: 'start' | 'end') =>
     text.trim() === '' ? undefined : noted(readTime(text, edge), path, 'date', note);

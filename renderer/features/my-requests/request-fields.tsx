@@ -7,29 +7,22 @@ import { useCall } from '../../api/client.ts';
 import { useSaid, useTexts } from '../../app/texts.ts';
 import { Button, Card, IconButton, Section, Select, Stack, Switch, TextField } from '../../ui/index.ts';
 import styles from './request-builder.module.css';
-import {
-  type ColumnDraft,
-  emptyNumberColumn,
-  type NumberColumnDraft,
-  type RequirementDraft,
-  withColumn,
-  withType,
-} from './request-draft.ts';
+import { type ColumnDraft, emptyNumberColumn, type NumberColumnDraft, type RequestDraft, withColumn, withType } from './request-draft.ts';
 
 /** Returns the validation message for a field path such as `columns.0.low`, or null. */
 export type ProblemAt = (path: string) => string | null;
 
 interface PartProps {
-  readonly draft: RequirementDraft;
+  readonly draft: RequestDraft;
   readonly problemAt: ProblemAt;
-  readonly onChange: (change: Partial<RequirementDraft>) => void;
+  readonly onChange: (change: Partial<RequestDraft>) => void;
 }
 
 export function Columns({
   draft,
   problemAt,
   onChange,
-}: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequirementDraft) => void }) {
+}: Omit<PartProps, 'onChange'> & { readonly onChange: (draft: RequestDraft) => void }) {
   const t = useTexts('my-requests');
   const add = () => onChange(withColumn(draft, emptyNumberColumn(Math.max(...draft.columns.map(({ key }) => key)) + 1)));
   return (

@@ -19,14 +19,14 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useRequirementText } from '../open-requests/request-words.tsx';
+import { useRequestText } from '../open-requests/request-words.tsx';
 import { useRequestTitle } from './request-words.ts';
 
-export function RequirementList({ selected }: { readonly selected: string | null }) {
+export function RequestList({ selected }: { readonly selected: string | null }) {
   const t = useTexts('my-requests');
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
-  const words = useRequirementText();
+  const words = useRequestText();
   const { result, pager } = usePage('requirement.mine', { search: query });
   const titleOf = useRequestTitle();
   const create = (
@@ -60,7 +60,7 @@ export function RequirementList({ selected }: { readonly selected: string | null
               columns={[
                 {
                   id: 'words',
-                  header: t('requirement'),
+                  header: t('request'),
                   width: '3fr',
                   cell: ({ words: asked, state, marketClosed }) => (
                     <TitleCell title={titleOf(asked)}>{marketClosed && state !== 'closed' ? t('marketClosed') : words(asked)}</TitleCell>

@@ -1,16 +1,16 @@
 /** Formats the title and the conditions of a request from its description (`words`). */
 import type { RequirementWordsView } from '../../../core/operations/requests.ts';
 import { useTexts } from '../../app/texts.ts';
-import { useRequirementText } from '../open-requests/request-words.tsx';
+import { useRequestText } from '../open-requests/request-words.tsx';
 
 /** Returns a function that gives a request's title. A request without a title is named after its columns. */
 export function useRequestTitle(): (words: RequirementWordsView | null) => string {
   const t = useTexts('my-requests');
-  return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('requirement');
+  return (words) => words?.title || words?.slots.flatMap(({ kind, asks }) => (kind === 'time' ? [] : asks)).join(', ') || t('request');
 }
 
 /** Returns a function that formats the conditions as one sentence. The sentence omits keywords, because a proof says nothing about them. */
 export function useConditionsText(): (words: RequirementWordsView) => string {
-  const sentence = useRequirementText();
+  const sentence = useRequestText();
   return (words) => sentence({ ...words, keywords: [] });
 }

@@ -21,7 +21,7 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
-import { useRequirementText } from '../open-requests/request-words.tsx';
+import { useRequestText } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import { type Start, startFromFile, startFromRequest } from './draft-sources.ts';
 import styles from './request-builder.module.css';
@@ -82,7 +82,7 @@ export function StartFrom({
 function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => void }) {
   const t = useTexts('my-requests');
   const mark = decimalMarkOf(useLanguage());
-  const sentence = useRequirementText();
+  const sentence = useRequestText();
   const titleOf = useRequestTitle();
   const [query, setQuery] = useState('');
   const { result, pager } = usePage('market.requests', { search: query });
@@ -102,7 +102,7 @@ function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => vo
               columns={[
                 {
                   id: 'words',
-                  header: t('requirement'),
+                  header: t('request'),
                   cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell>,
                 },
                 { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ price }) => <Amount wei={price} /> },

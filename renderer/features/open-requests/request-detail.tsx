@@ -18,10 +18,10 @@ import {
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
-import { MisreadRequest, RequirementWords } from './request-words.tsx';
+import { MisreadRequest, RequestWords } from './request-words.tsx';
 
 /** If `datasetId` is set, only that dataset is matched. */
-export function RequirementDetail({
+export function RequestDetail({
   requestId,
   datasetId,
   onClose,
@@ -42,18 +42,18 @@ export function RequirementDetail({
       : undefined;
   return (
     <DetailPane title={titleOf(data?.words ?? null)} lead={lead} onClose={onClose}>
-      <Query result={requirement}>{(loaded) => <Requirement requirement={loaded} datasetId={datasetId} />}</Query>
+      <Query result={requirement}>{(loaded) => <OpenRequest requirement={loaded} datasetId={datasetId} />}</Query>
     </DetailPane>
   );
 }
 
-function Requirement({ requirement, datasetId }: { readonly requirement: RequirementView; readonly datasetId: string | null }) {
+function OpenRequest({ requirement, datasetId }: { readonly requirement: RequirementView; readonly datasetId: string | null }) {
   const t = useTexts('open-requests');
   const { words } = requirement;
   const closed = closedBecause(requirement, Math.floor(Date.now() / 1000));
   return (
     <>
-      {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequirementWords words={words} />}
+      {words === null ? <Notice kind="warning">{t('no-words-long')}</Notice> : <RequestWords words={words} />}
       {closed === null && <MisreadRequest words={words} />}
       {closed !== null && <Notice kind="info">{t(`closed.${closed}`)}</Notice>}
       {closed === null && words !== null && <Answer requirement={requirement} words={words} datasetId={datasetId} />}

@@ -23,14 +23,14 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
-import { RequirementDetail } from './request-detail.tsx';
-import { useRequirementText } from './request-words.tsx';
+import { RequestDetail } from './request-detail.tsx';
+import { useRequestText } from './request-words.tsx';
 
 const filters = ['all', 'can-meet', 'offered'] as const;
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;
 
 /** If `datasetId` is set, requests are matched against that dataset only. */
-export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
+export function RequestList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
   const t = useTexts('open-requests');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
@@ -58,7 +58,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
     <SplitView
       detailLabel={t('detail')}
       onClose={close}
-      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} datasetId={datasetId} onClose={close} />}
+      detail={selected === null ? null : <RequestDetail key={selected} requestId={selected} datasetId={datasetId} onClose={close} />}
       list={
         <ListPane header={header}>
           <Query result={result}>
@@ -111,7 +111,7 @@ function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
 
 function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
   const t = useTexts('open-requests');
-  const text = useRequirementText();
+  const text = useRequestText();
   const titleOf = useRequestTitle();
   return [
     {

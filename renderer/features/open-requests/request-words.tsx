@@ -10,7 +10,7 @@ import { Notice, Sentence, Slot } from '../../ui/index.ts';
  * Returns a function that formats a request's description (`words`) as plain text.
  * If the request has no valid description, the function returns a warning text instead.
  */
-export function useRequirementText(): (words: RequirementWordsView | null) => string {
+export function useRequestText(): (words: RequirementWordsView | null) => string {
   const t = useTexts('open-requests');
   const language = useLanguage();
   return (words) =>
@@ -23,7 +23,7 @@ export function useRequirementText(): (words: RequirementWordsView | null) => st
 }
 
 /** Shows a request's conditions as a sentence, and highlights the values that the buyer entered. */
-export function RequirementWords({ words }: { readonly words: RequirementWordsView }) {
+export function RequestWords({ words }: { readonly words: RequirementWordsView }) {
   const t = useTexts('open-requests');
   const language = useLanguage();
   return (

@@ -5,12 +5,7 @@ import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
 import { coinMovement, spending } from '../../../../renderer/features/activity/coin-movements.ts';
 import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
-import {
-  emptyDraft,
-  emptyNumberColumn,
-  type RequirementDraft,
-  readDraft,
-} from '../../../../renderer/features/my-requests/request-draft.ts';
+import { emptyDraft, emptyNumberColumn, type RequestDraft, readDraft } from '../../../../renderer/features/my-requests/request-draft.ts';
 import { askedRange } from '../../../../renderer/features/received/asked-range.ts';
 import type { Claim } from '../../../../renderer/model/requirement-sentence.ts';
 import { timeLabels } from '../../../../renderer/ui/chart-times.ts';
@@ -23,7 +18,7 @@ const asking = (asks: string, unit: string, ...claims: Claim[]): RequirementWord
 
 describe('a draft', () => {
   test('keeps every field of the request that it was copied from, even if the decimal mark is a comma', () => {
-    const draft: RequirementDraft = {
+    const draft: RequestDraft = {
       ...emptyDraft(),
       title: 'Oil',
       columns: [

@@ -8,12 +8,12 @@ import {
   emptyDraft,
   emptyNumberColumn,
   type NumberColumnDraft,
-  type RequirementDraft,
+  type RequestDraft,
   readDraft,
 } from '../../../../../renderer/features/my-requests/request-draft.ts';
 
 const pressure: NumberColumnDraft = { ...emptyNumberColumn(0), name: 'Pressure', unit: 'bar', low: '0', high: '3.5' };
-const complete: RequirementDraft = { ...emptyDraft(), columns: [pressure], price: '5' };
+const complete: RequestDraft = { ...emptyDraft(), columns: [pressure], price: '5' };
 
 test('the decimal mark depends on the language', () => {
   expect([decimalMarkOf('en'), decimalMarkOf('de')]).toEqual(['.', ',']);
@@ -56,7 +56,7 @@ describe('a draft', () => {
     expect(reading.request).toBeNull();
   });
 
-  test.each<[Partial<RequirementDraft>, string, string]>([
+  test.each<[Partial<RequestDraft>, string, string]>([
     [{ columns: [{ ...pressure, low: '4' }] }, 'columns.0.high', 'order'],
     [{ columns: [{ ...pressure, low: '9007199254740993', high: '9007199254740992' }] }, 'columns.0.high', 'order'],
     [{ columns: [pressure, { ...pressure, key: 1 }] }, 'columns.1.name', 'sameColumn'],
