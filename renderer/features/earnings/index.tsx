@@ -17,6 +17,7 @@ import {
   SplitView,
   TitleCell,
 } from '../../ui/index.ts';
+import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { PeriodDetail, type PeriodSums, usePeriodName } from './period-detail.tsx';
 
 /** Routes: `/earnings` (the newest month), `/earnings/:period` (a month or year), `/earnings/all` (only the list). */
@@ -26,7 +27,7 @@ export default function Earnings() {
   const [, chosen] = useRoute('/earnings/:period');
   const [search, setSearch] = useState('');
   const periodName = usePeriodName();
-  const earnings = useCall('offer.earnings', { side: 'owner', search }, { keepPrevious: true });
+  const earnings = useCall('offer.earnings', { side: 'owner', search: useTradeSearch(search, 'consumer') }, { keepPrevious: true });
   const periods = earnings.data ?? [];
   const selected = periods.find(({ period }) => chosen === null || period === chosen.period) ?? null;
   const close = () => navigate('/earnings/all');

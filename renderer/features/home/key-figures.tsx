@@ -28,6 +28,8 @@ export function KeyFigures({ roles }: { readonly roles: readonly RoleName[] }) {
   const bought = useTradeFigures('consumer', roles, nowSeconds);
   const count = (value: number) => (isLoading || error !== null ? null : value);
   const balance = identity && balanceOf(identity.pseudonyms);
+  // A plain transfer of coins has no event, and a new member waits for its first coins.
+  useCall('identity.get', {}, { enabled: balance === '0', everyMs: 10_000 });
   const ofRole: Record<RoleName, readonly Figure[]> = {
     owner: [
       { label: t('figure.earned'), value: sold.thisMonth, to: '/earnings' },

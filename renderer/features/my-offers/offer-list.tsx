@@ -25,6 +25,7 @@ import {
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { OfferDetail } from './offer-detail.tsx';
+import { useTradeSearch } from './trade-search.ts';
 
 const filters = ['all', 'my-turn', 'running', 'ended'] as const;
 
@@ -33,7 +34,8 @@ export function OfferList({ selected }: { readonly selected: string | null }) {
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>('all');
-  const { result, pager } = usePage('offer.list', { side: 'owner', search, state: filter === 'all' ? undefined : filter });
+  const words = useTradeSearch(search, 'consumer');
+  const { result, pager } = usePage('offer.list', { side: 'owner', search: words, state: filter === 'all' ? undefined : filter });
   return (
     <SplitView
       detailLabel={t('detail')}

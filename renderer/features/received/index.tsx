@@ -19,6 +19,7 @@ import {
   TitleCell,
   usePage,
 } from '../../ui/index.ts';
+import { useTradeSearch } from '../my-offers/trade-search.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { PaymentBadge } from './payment-badge.tsx';
 import { ReceivedDetail } from './received-detail.tsx';
@@ -47,7 +48,7 @@ function ReceivedList({ selected }: { readonly selected: string | null }) {
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const titleOf = useRequestTitle();
-  const { result, pager } = usePage('received.list', { search: query });
+  const { result, pager } = usePage('received.list', { search: useTradeSearch(query, 'owner') });
   return (
     <ListPane header={<ListHeader title={t('title')} search={{ label: t('search'), value: query, onChange: setQuery }} />}>
       <Query result={result}>
