@@ -1,51 +1,34 @@
 /** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
 
-import type { Hex } from '../base/bytes.ts';
-import type { Participant } from '../services/member/home/participant.ts';
-import { judgesOf } from '../sharing/authorities/judges.ts';
-import { isEarlierMarket } from '../sharing/authorities/split.ts';
-import { contributorsOf } from '../sharing/ceremony.ts';
-import type { Network } from '../sharing/network-file.ts';
-import { offerIdArgument } from './arguments.ts';
+import type { TradeTrustView } from '../operations/offers.ts';
+import type { Call } from '../services/member/program.ts';
 import { tell } from './output.ts';
 
 /**
- * Returns part of a sentence that says who checks a sale on `market` if the buyer does not confirm it.
+ * Returns part of a sentence that says who checks a sale if the buyer does not confirm it.
  * Returns null if the network has a single operator.
  */
-export function judgesClause(network: Network, market?: Hex): string | null {
-  const { names, needed, days } = judgesOf(network);
+export function judgesClause({ judges: { names, needed, days }, earlierJudge }: TradeTrustView, isEarlierMarket = false): string | null {
   if (names.length === 1) return null;
-  if (market === undefined || !isEarlierMarket(network, market))
-    return `${needed} of these companies check the data ${days} days after the sale: ${names.join(', ')}`;
-  const pkg = network.authorities?.members.find(({ account }) => account === network.earlier?.enrolmentAddress);
-  return pkg ? `${pkg.name} checks the data one day after the sale` : 'the sale times out, because its judge has left the network';
+  if (!isEarlierMarket) return `${needed} of these companies check the data ${days} days after the sale: ${names.join(', ')}`;
+  return earlierJudge === null ? 'the sale times out, because its judge has left the network' : `${earlierJudge} checks the data one day after the sale`;
 }
 
 /** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text names that operator as the judge. */
-export function checkClause(network: Network, market?: Hex): string {
-  return judgesClause(network, market) ?? 'the operator of this network checks the data and decides';
-}
-
-/**
- * Returns the address of an offer's market, which determines who judges the sale.
- * Markets have different judges only if the PKG's master secret was split among several authorities.
- * If there was no split, the function returns undefined and does not query the chain.
- */
-export async function judgedMarket({ network, trade }: Pick<Participant, 'network' | 'trade'>, offerId: string): Promise<Hex | undefined> {
-  return network.earlier && (await trade.offer(offerIdArgument(offerId)))?.market;
+export function checkClause(trust: TradeTrustView, isEarlierMarket = false): string {
+  return judgesClause(trust, isEarlierMarket) ?? 'the operator of this network checks the data and decides';
 }
 
 /**
  * Returns lines that describe the judges and the proving keys.
  * The list is empty if the network has only one authority and has held no ceremony.
  */
-export function trustLines(network: Network): string[] {
-  const { names, needed } = judgesOf(network);
-  const contributors = contributorsOf(network.markets.at(-1)?.ceremony);
+export function trustLines(trust: TradeTrustView): string[] {
+  const { names, needed } = trust.judges;
+  const { contributors } = trust;
   if (names.length === 1 && contributors.length === 0) return [];
   const judges = [
-    `If a buyer does not confirm, ${checkClause(network)}.`,
+    `If a buyer does not confirm, ${checkClause(trust)}.`,
     names.length === 1
       ? 'The operator can read all traded data.'
       : `If any ${needed} of these companies worked together, they could read all traded data.`,
@@ -60,7 +43,7 @@ export function trustLines(network: Network): string[] {
 }
 
 /** Prints {@link trustLines} unless the home already has an offer or a purchase. */
-export async function tellBeforeFirstTrade({ network, documents }: Pick<Participant, 'network' | 'documents'>): Promise<void> {
-  for (const prefix of ['sale-', 'bought-']) if ((await documents.list(prefix)).length > 0) return;
-  for (const line of trustLines(network)) tell(line);
+export async function tellBeforeFirstTrade(call: Call): Promise<void> {
+  const trust = await call('offer.trust', {});
+  if (!trust.hasTraded) tell(...trustLines(trust));
 }

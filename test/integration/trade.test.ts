@@ -7,12 +7,13 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { keccak256, toUtf8Bytes, Wallet } from 'ethers';
+import { statedIn } from '../../core/sharing/trade/terms-of-use.ts';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { isKnownCode } from '../../core/adapters/chain/code-check.ts';
-import { ChainProvider, providerOf } from '../../core/adapters/chain/ethers-provider.ts';
-import { createEthersTrade } from '../../core/adapters/chain/ethers-trade.ts';
+import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
-import { paymentReader } from '../../core/adapters/chain/trade-payments.ts';
+import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
+import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
@@ -31,7 +32,7 @@ import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
-import { advanceBuying, askFor, offersFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
+import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { originOf } from '../../core/services/member/trade/origin.ts';
 import { advanceSale, draftSale, takeBack } from '../../core/services/member/trade/selling.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
@@ -256,8 +257,7 @@ describe('a sale', () => {
       await expect.poll(states, { timeout: 300_000 }).toEqual(['paid', 'at-fault']);
     });
     expect(gained).toEqual({ owner: PRICE + DEPOSIT, buyer: PRICE + DEPOSIT });
-    const provider = providerOf(owner.network);
-    const payments = await paymentReader(provider, owner.network)().finally(() => provider.destroy());
+    const payments = (await owner.index.payments({})).items.reverse();
     const [seller, payer] = [owner, buyer].map((person) => person.keysOf(0).account.address);
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'price', from: payer, to: seller, wei: PRICE }));
     expect(payments.slice(-2)).toContainEqual(expect.objectContaining({ kind: 'deposit', from: seller, to: payer, wei: DEPOSIT }));
@@ -343,7 +343,8 @@ describe('a sale', () => {
   test('takes effect only when its block is final, and the judge downloads the data once and warns if its own balance is low', async () => {
     const offerId = await offered(await asked());
     await advanceBuying(buyer, offerId, { buy: true, confirm: false });
-    const careful = createEthersTrade(provider, net.network.contracts, 1);
+    const network = { ...net.network, chain: { ...net.network.chain, confirmations: 1 } };
+    const careful = indexedMarkets(new ChainIndex(provider, { network }, null));
     expect([(await careful.offer(offerId))?.state, await careful.soldOffers()]).toEqual(['open', []]);
     await net.wait(1);
     expect(await careful.soldOffers()).toMatchObject([{ offerId, state: 'sold' }]);
@@ -476,7 +477,7 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   const requestId = await asked({ everyReading: false, requirement });
   const { offerId } = await draftSale(owner, requestId, hall, { columns: [0] });
   await advanceSale(owner, offerId);
-  expect((await offersFor(buyer, requestId))[0]?.rounding).toEqual({ count: 1, time: null, columns: '-4' });
+  expect(statedIn((await buyer.trade.offerWords(BigInt(offerId))).words).rounding).toEqual({ count: 1, time: null, columns: '-4' });
 
   await takeBack(owner, offerId);
   const tables = await owner.tables;
@@ -491,8 +492,13 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
     /at most 40 °C \(104 °F\).*states that no column is rounded.*bought.*did not state this rounding: .*"Meter \(kWh\)"/s,
   );
   await run('purchase', 'export', offerId, at('asked.csv'), '--as-requested');
+  expect(await run('purchase', 'origin', offerId)).toMatch(/Request: Hall Owner: nobody.*4 rows.*WARNING {2}The offer did not state/s);
+  expect(await run('purchase', 'received')).toContain(`${offerId}  hall.csv, 4 rows`);
+  expect(await run('purchase', 'confirm', offerId)).toContain('The trade is over: paid.');
+  expect(JSON.parse(await run('purchase', 'check', offerId, '--json'))).toMatchObject({ holds: true });
+  const [{ period }] = JSON.parse(await run('purchase', 'spending', '--json'));
+  expect(JSON.parse(await run('purchase', 'spending', period, '--json')).at(-1)).toMatchObject({ offerId, requestId });
   buyer = await net.reopen('buyer');
-  await advanceBuying(buyer, BigInt(offerId), all);
   expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
   const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
   for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'from °F to °C']) expect(note).toContain(part);

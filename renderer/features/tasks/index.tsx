@@ -21,9 +21,9 @@ export function useTaskTitle(): (kind: string) => string {
 function useSubject({ subject, about }: TaskView): string {
   const isId = /^(0x[0-9a-f]{16,}|[0-9]{16,})$/.test(subject);
   const dataset = useCall('dataset.get', { datasetId: subject }, { enabled: about?.kind === 'dataset' && about.id === subject });
-  const offers = useCall('offer.list', {}, { enabled: isId });
+  const offers = useCall('offer.list', { offerId: subject }, { enabled: isId && !subject.startsWith('0x') });
   if (!isId) return subject;
-  const name = dataset.data?.name ?? offers.data?.find(({ offerId }) => offerId === subject)?.datasetName;
+  const name = dataset.data?.name ?? offers.data?.items[0]?.datasetName;
   return name ?? '';
 }
 

@@ -5,6 +5,8 @@
 
 import { isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import { pageOf } from '../../../operations/page.ts';
+import { requestTexts } from '../../../operations/requests.ts';
 import type { MarketOfferView } from '../../../operations/version-1.ts';
 import { noContract } from '../../../sharing/chain.ts';
 import { offersFor, purchases, requirements, saveReceivedFile } from '../../../version-1/buying.ts';
@@ -14,9 +16,11 @@ import { offers } from '../../../version-1/offers.ts';
 import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import { requirementSentence } from '../../../version-1/requirement-words.ts';
 import { requirementDocumentName } from '../../../version-1/requirement-workflow.ts';
-import { withNote } from '../answers/offer-answers.ts';
+import { listOffers } from '../answers/offer-list.ts';
+import { listEarnings, listPayments } from '../answers/payments.ts';
+import { listReceived, withNote } from '../answers/received.ts';
 import { unknownRequirement } from '../answers/request-answers.ts';
-import { requestDiscard } from '../answers/requests.ts';
+import { isAskedFor, requestDiscard } from '../answers/requests.ts';
 import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
 import { ownRequirements, publishFirstDraft, requirementGet, requirementReclaim } from './requests.ts';
@@ -33,7 +37,7 @@ import {
   requirementOffers,
 } from './trades.ts';
 
-type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.'>;
+type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin'>;
 type Newer = Omit<TradeAnswers, 'requirement.reclaim'>;
 
 export function withVersion1(member: Member, newer: Newer): TradeAnswers & Answers<'version1.'> {
@@ -44,16 +48,23 @@ export function withVersion1(member: Member, newer: Newer): TradeAnswers & Answe
 /** The lists of version 2, followed by the entries of version 1. */
 function longerLists(member: Member, newer: Newer): Partial<Newer> {
   return {
-    'requirement.mine': async (asked, context) => [
-      ...(await newer['requirement.mine'](asked, context)),
-      ...(await ownRequirements(member)),
-    ],
-    'offer.list': async (asked, context) => [...(await newer['offer.list'](asked, context)), ...(await offerList(member))],
-    'offer.payments': async (asked, context) =>
-      [...(await newer['offer.payments'](asked, context)), ...(await paymentList(member))].sort(
-        (left, right) => right.atSeconds - left.atSeconds,
-      ),
-    'received.list': async (asked, context) => [...(await newer['received.list'](asked, context)), ...(await receivedList(member))],
+    'requirement.mine': async (asked, context) => {
+      const page = await newer['requirement.mine'](asked, context);
+      if (asked.stored) return page;
+      const all = await ownRequirements(member);
+      const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
+      const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
+      return {
+        items: [...page.items, ...pageOf(found, rest).items],
+        total: page.total + found.length,
+        all: page.all + all.length,
+        open: page.open + all.filter(({ state }) => state === 'open').length,
+      };
+    },
+    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await offerList(member)),
+    'offer.payments': async (asked) => listPayments(member, asked, await paymentList(member)),
+    'offer.earnings': async (asked) => listEarnings(member, asked, await paymentList(member)),
+    'received.list': async (asked) => listReceived(member, asked, await receivedList(member)),
   };
 }
 
