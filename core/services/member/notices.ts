@@ -12,7 +12,7 @@ import { bestMatch } from './answers/open-requests.ts';
 import { knownRequest, timeNow } from './answers/requests.ts';
 import { isOwn, type Member, type Notice } from './member.ts';
 import { removeCopies } from './trade/request-copies.ts';
-import { offerList } from './version-1/trades.ts';
+import { offerList } from '../../version-1/trade-views.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {

@@ -14,7 +14,7 @@ import { datasets } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
 import { isOwn, whileOnline } from '../member.ts';
 import { tradesByVersion2 } from '../trade/tools.ts';
-import { offerList } from '../version-1/trades.ts';
+import { offerList } from '../../../version-1/trade-views.ts';
 import { activityCsv } from './activity-csv.ts';
 import { clipped } from './column-view.ts';
 import { roleNames } from './identity.ts';

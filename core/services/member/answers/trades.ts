@@ -1,7 +1,7 @@
 /** Joins the answers on requests and offers. */
 
 import type { Answers, Member } from '../member.ts';
-import { withVersion1 } from '../version-1/overlay.ts';
+import { withVersion1 } from './version-1-overlay.ts';
 import { offerAnswers } from './offers.ts';
 import { purchaseAnswers } from './purchases.ts';
 import { receivedAnswers } from './received.ts';

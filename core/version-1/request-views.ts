@@ -1,18 +1,18 @@
 /** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
 
-import type { Hex } from '../../../base/bytes.ts';
-import type { RequirementView } from '../../../operations/requests.ts';
-import { requirements } from '../../../version-1/buying.ts';
-import type { MarketRequirement } from '../../../version-1/market.ts';
-import { requirementOfDocument } from '../../../version-1/requirement-words.ts';
-import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from '../../../version-1/requirement-workflow.ts';
-import { requirementSeen } from '../../../version-1/requirements-seen.ts';
-import { reclaimEscrow } from '../../../version-1/trade-steps.ts';
-import type { CallContext } from '../../hosting/link.ts';
-import { unknownRequirement } from '../answers/request-answers.ts';
-import { requestContinue, requestDiscard } from '../answers/requests.ts';
-import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
-import { askFor } from '../trade/buying.ts';
+import type { Hex } from '../base/bytes.ts';
+import type { RequirementView } from '../operations/requests.ts';
+import { requirements } from './buying.ts';
+import type { MarketRequirement } from './market.ts';
+import { requirementOfDocument } from './requirement-words.ts';
+import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
+import { requirementSeen } from './requirements-seen.ts';
+import { reclaimEscrow } from './trade-steps.ts';
+import type { CallContext } from '../services/hosting/link.ts';
+import { unknownRequirement } from '../services/member/answers/request-answers.ts';
+import { requestContinue, requestDiscard } from '../services/member/answers/requests.ts';
+import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../services/member/member.ts';
+import { askFor } from '../services/member/trade/buying.ts';
 
 const name = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
 

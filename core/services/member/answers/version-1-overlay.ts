@@ -16,14 +16,14 @@ import { offers } from '../../../version-1/offers.ts';
 import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import { requirementSentence } from '../../../version-1/requirement-words.ts';
 import { requirementDocumentName } from '../../../version-1/requirement-workflow.ts';
-import { listOffers } from '../answers/offer-list.ts';
-import { listEarnings, listPayments } from '../answers/payments.ts';
-import { listReceived, withNote } from '../answers/received.ts';
-import { unknownRequirement } from '../answers/request-answers.ts';
-import { isAskedFor, requestDiscard } from '../answers/requests.ts';
+import { listOffers } from './offer-list.ts';
+import { listEarnings, listPayments } from './payments.ts';
+import { listReceived, withNote } from './received.ts';
+import { unknownRequirement } from './request-answers.ts';
+import { isAskedFor, requestDiscard } from './requests.ts';
 import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
 import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
-import { ownRequirements, publishFirstDraft, requirementGet, requirementReclaim } from './requests.ts';
+import { ownRequirements, publishFirstDraft, requirementGet, requirementReclaim } from '../../../version-1/request-views.ts';
 import {
   offerContinue,
   offerGet,
@@ -35,7 +35,7 @@ import {
   receivedList,
   receivedSave,
   requirementOffers,
-} from './trades.ts';
+} from '../../../version-1/trade-views.ts';
 
 type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin'>;
 type Newer = Omit<TradeAnswers, 'requirement.reclaim'>;
