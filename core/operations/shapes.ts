@@ -13,6 +13,10 @@ export const wei = z.string().regex(/^(0|[1-9][0-9]{0,77})$/);
 /** The latest time that a JavaScript `Date` can hold. */
 export const secondsMax = 8_640_000_000_000;
 export const seconds = z.int().min(0).max(secondsMax);
+/** Limits a time from the chain to the range that a `Date` can hold. Other members can publish any number as a time. */
+export function secondsView(seconds: bigint): number {
+  return Number(seconds < secondsMax ? seconds : secondsMax);
+}
 export const localId = z.string().regex(/^[a-z0-9]{8,32}$/);
 /** Returns a schema for displayed text. The text may be untrusted, so `visibleText` sanitises it. */
 export const line = (lengthMax: number) => z.string().max(lengthMax).overwrite(visibleText);

@@ -5,8 +5,8 @@
 
 import { z } from 'zod';
 import { offerStates } from '../sharing/chain-reader.ts';
-import { action, query } from './operation.ts';
-import { address, id32, nothing, offerIdText, offerRef, path, requirementRef, roleName, seconds } from './shapes.ts';
+import { query } from './operation.ts';
+import { address, id32, nothing, offerIdText, offerRef, requirementRef, roleName, seconds } from './shapes.ts';
 
 /** An offer as the market of version 1 holds it. */
 const marketOfferView = z.strictObject({
@@ -64,5 +64,4 @@ export const version1Operations = {
       })
       .nullable(),
   ),
-  'version1.save': action(offerRef.extend({ path }), z.strictObject({ name: z.string(), bytes: z.int(), sha256: id32 })),
 } as const;

@@ -6,13 +6,13 @@ import type { Hex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { supervision, transferOf, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import { type FirstHome, withFirstProxies } from './home.ts';
+import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
 import type { MarketOffer } from './market.ts';
 import { type PurchaseWork, purchaseDocument, purchaseMachine, purchaseWorkSchema } from './purchase-workflow.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
 
 /** Returns the requirements that this home has drafted or published. */
-export function requirements(home: FirstHome): Promise<RequirementWork[]> {
+export function requirements(home: OpenHome): Promise<RequirementWork[]> {
   return home.records(requirementDocumentName('0x'), requirementWorkSchema);
 }
 
@@ -64,7 +64,7 @@ export async function advancePurchase(
 ): Promise<PurchaseWork> {
   const { documents, engine, parameters, chain, market, outbox, pkg, keysOf } = home;
   const { network, proxies } = withFirstProxies(home);
-  const firstFiles = await home.firstFiles;
+  const firstFiles = await home.files();
   const files = {
     ciphertextPath: (datasetId: Hex) => datasetPaths.ciphertext(home.home, datasetId),
     unpack: firstFiles.unpack.bind(firstFiles),
@@ -85,7 +85,7 @@ export async function saveReceivedFile(
   path: string,
   watch: Watch = {},
 ): Promise<{ readonly sha256: Hex; readonly bytes: number; readonly name: string }> {
-  return (await home.firstFiles).saveReceived(offerId, path, transferOf(home, watch));
+  return (await home.files()).saveReceived(offerId, path, transferOf(home, watch));
 }
 
 function unknownHere(code: string, kind: Sentence, id: string): AppError {

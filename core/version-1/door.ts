@@ -2,12 +2,21 @@
  * The only module of version 1 that other folders may import (docs/version-1.md).
  * Each function loads its code on the first call, so a network that never had version 1 does not pay for it.
  */
+import { noContract } from '../sharing/chain.ts';
+import type { OpenHome } from './home.ts';
+import type { Version1 } from './version-1.ts';
 import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import type { FirstWorkshop } from './dataset-work.ts';
 
-export type { FirstWorkshop };
+export type { FirstWorkshop, Version1 };
+
+/** Opens the version 1 part of a home. Returns undefined if the network never had version 1. */
+export async function openVersion1(home: OpenHome, openFiles: () => Promise<FirstWorkshop>): Promise<Version1 | undefined> {
+  if (home.network.contracts.sharingMarket === noContract) return undefined;
+  return (await import('./version-1.ts')).version1Of(home, openFiles);
+}
 
 /** Opens the datasets of version 1 in the home folder `home`. */
 export async function openFirstFiles(home: string, hash: FieldHash): Promise<FirstWorkshop> {

@@ -1,7 +1,11 @@
-/** The services and data of an open home that are needed for trades of version 1. `Participant` implements this interface. */
+/** The services and data of an open home that are needed for trades of version 1. */
+import type { BlockClock } from '../adapters/chain/block-clock.ts';
+import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
+import type { DatasetDocument } from './dataset-folder.ts';
+import { createEthersMarket } from './ethers-market.ts';
 import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
-import type { Random } from '../base/ports.ts';
+import type { Clock, Random } from '../base/ports.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
 import type { PairingEngine } from '../crypto/pairing-engine.ts';
 import type { PublicParameters } from '../crypto/scheme-algebra.ts';
@@ -11,10 +15,11 @@ import type { Network } from '../sharing/network-file.ts';
 import { firstProxies } from '../sharing/network-proxies.ts';
 import type { Outbox } from '../sharing/outbox.ts';
 import type { PkgPort, Proxies, TransferOptions } from '../sharing/service-ports.ts';
-import type { FirstWorkshop } from './dataset-work.ts';
+import type { DatasetPlace, FirstWorkshop } from './dataset-work.ts';
 import type { MarketReader } from './market.ts';
 
-export interface FirstHome {
+/** What version 1 takes from an open home. `Participant` implements this interface. */
+export interface OpenHome {
   /** Folder of the home. */
   readonly home: string;
   readonly documents: Documents;
@@ -22,7 +27,9 @@ export interface FirstHome {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly chain: ChainReader;
-  readonly market: MarketReader;
+  readonly index: ChainIndex;
+  readonly blockClock: BlockClock;
+  readonly clock: Clock;
   readonly outbox: Outbox;
   readonly pkg: PkgPort;
   readonly proxies: (keys: PseudonymKeys, listed: Network['proxies']) => ReturnType<Proxies>;
@@ -30,8 +37,38 @@ export interface FirstHome {
   readonly random: Random;
   readonly transfer: TransferOptions;
   readonly pseudonyms: readonly { readonly index: number; readonly address: Hex }[];
-  readonly firstFiles: Promise<FirstWorkshop>;
   records<Record>(prefix: string, schema: z.ZodType<Record>): Promise<Record[]>;
+}
+
+export interface FirstHome extends OpenHome {
+  readonly market: MarketReader;
+  readonly files: () => Promise<FirstWorkshop>;
+  /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
+  readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
+}
+
+/** Adds the market and the files of version 1 to an open home. */
+export function firstHome(open: OpenHome, openFiles: () => Promise<FirstWorkshop>): FirstHome {
+  const { home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer } = open;
+  const descriptions = new Map<string, DatasetDocument>();
+  return {
+    ...{ home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer },
+    get pseudonyms() {
+      return open.pseudonyms;
+    },
+    records: (prefix, schema) => open.records(prefix, schema),
+    market: createEthersMarket(index),
+    files: openFiles,
+    async description(place) {
+      const known = descriptions.get(JSON.stringify(place)) ?? (await (await openFiles()).description(place));
+      if (known !== undefined) descriptions.set(JSON.stringify(place), known);
+      return known;
+    },
+  };
+}
+
+export function isOwn({ pseudonyms }: OpenHome, address: Hex): boolean {
+  return pseudonyms.some((pseudonym) => pseudonym.address === address);
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Normalizes column names and units for the commitment of version 1. */
-import type { PromisedColumn } from './schema.ts';
 
 /** The maximum length, in characters. */
 export const NAME_LENGTH_MAX = 64;
@@ -25,6 +24,6 @@ export function isLabel(text: string): boolean {
 }
 
 /** Returns a key for detecting duplicate columns. In one dataset or requirement, no two committed columns may have the same key. */
-export function columnIdentity({ name, unit, type, scale, width }: Omit<PromisedColumn, 'source'>): string {
+export function columnIdentity({ name, unit, type, scale, width }: Readonly<Record<'name' | 'unit' | 'type', string> & Record<'scale' | 'width', number>>): string {
   return JSON.stringify([normalizeLabel(name), normalizeLabel(unit), type, scale, width]);
 }

@@ -8,11 +8,11 @@ import { say } from '../base/sentence.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../sharing/dataset-record.ts';
 import { supervision, type Watch } from '../sharing/watch.ts';
 import { advance } from '../sharing/workflow.ts';
-import { type FirstHome, withFirstProxies } from './home.ts';
+import { type FirstHome, type OpenHome, withFirstProxies } from './home.ts';
 import { type OfferWork, offerDocument, offerMachine, offerWorkSchema } from './offer-workflow.ts';
 
 /** Returns the home's offers. */
-export function offers(home: FirstHome): Promise<OfferWork[]> {
+export function offers(home: OpenHome): Promise<OfferWork[]> {
   return home.records(offerDocument(''), offerWorkSchema);
 }
 

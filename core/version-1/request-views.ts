@@ -1,55 +1,56 @@
 /** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
 
+import { AppError } from '../base/app-error.ts';
+import { type FirstHome, isOwn } from './home.ts';
+import { secondsView } from '../operations/shapes.ts';
+import { whileOnline } from '../sharing/while-online.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { RequirementView } from '../operations/requests.ts';
 import { requirements } from './buying.ts';
 import type { MarketRequirement } from './market.ts';
 import { requirementOfDocument } from './requirement-words.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
-import { requirementSeen } from './requirements-seen.ts';
-import { reclaimEscrow } from './trade-steps.ts';
-import type { CallContext } from '../services/hosting/link.ts';
-import { unknownRequirement } from '../services/member/answers/request-answers.ts';
-import { requestContinue, requestDiscard } from '../services/member/answers/requests.ts';
-import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../services/member/member.ts';
-import { askFor } from '../services/member/trade/buying.ts';
-
-const name = (requestId: Hex) => ({ kind: 'requirement', id: requestId }) as const;
+import { knownRequirement } from './requirements-seen.ts';
 
 /** Lists the profile's requirements and drafts, latest deadline first. */
-export async function ownRequirements(member: Member): Promise<RequirementView[]> {
-  const works = (await requirements(member.participant)).sort((left, right) => right.terms.deadline - left.terms.deadline);
-  return Promise.all(works.map((work) => viewOfOwn(member, work)));
+export async function ownRequirements(home: FirstHome): Promise<RequirementView[]> {
+  const works = (await requirements(home)).toSorted((left, right) => right.terms.deadline - left.terms.deadline);
+  return Promise.all(works.map((work) => viewOfOwn(home, work)));
 }
 
-/** Returns a requirement, no matter which member published it. @throws AppError `REQUIREMENT_UNKNOWN` */
-export async function requirementGet(member: Member, requestId: Hex): Promise<RequirementView> {
-  const work = await ownWork(member, requestId);
-  if (work !== undefined) return viewOfOwn(member, work);
-  const { chain, participant } = member;
-  const requirement =
-    (await whileOnline(() => chain.requirement(requestId), undefined)) ?? (await requirementSeen(participant.documents, requestId));
-  if (requirement === undefined) throw unknownRequirement(requestId);
-  return viewOfPublished(member, requirement);
+/** Returns a requirement of any member, or undefined if version 1 does not know it. */
+export async function requirementGet(home: FirstHome, requestId: Hex): Promise<RequirementView | undefined> {
+  const work = await ownWork(home, requestId);
+  if (work !== undefined) return viewOfOwn(home, work);
+  const requirement = await knownRequirement(home, requestId);
+  return requirement && viewOfPublished(home, requirement);
 }
 
-/** Gives the buyer back the unused money that was locked for a requirement. Money that is reserved for an offer stays locked. */
-export async function requirementReclaim(member: Member, requestId: Hex): Promise<{ blockNumber: number }> {
-  const { blockNumber } = await reclaimEscrow(member.participant, requestId);
-  return { blockNumber };
+/** Deletes a draft. @throws AppError `REQUIREMENT_NOT_A_DRAFT` */
+export async function discardDraft(home: FirstHome, requestId: Hex): Promise<void> {
+  if ((await home.outbox.has(`publish-${requestId.slice(2)}`)) || (await ownWork(home, requestId))?.state === 'published')
+    throw new AppError(
+      'REQUIREMENT_NOT_A_DRAFT',
+      {
+        what: 'The request is published, or is being published.',
+        consequence: 'Nothing was removed.',
+        remedy: 'The request closes at its deadline. You pay nothing unless you buy.',
+      },
+      { data: { requestId } },
+    );
+  await home.documents.remove(requirementDocumentName(requestId));
 }
 
-export function ownWork({ participant }: Member, requestId: Hex): Promise<RequirementWork | undefined> {
-  return participant.documents.load(requirementDocumentName(requestId), requirementWorkSchema);
+function ownWork({ documents }: FirstHome, requestId: Hex): Promise<RequirementWork | undefined> {
+  return documents.load(requirementDocumentName(requestId), requirementWorkSchema);
 }
 
-async function viewOfOwn(member: Member, work: RequirementWork): Promise<RequirementView> {
+async function viewOfOwn(home: FirstHome, work: RequirementWork): Promise<RequirementView> {
   const { requestId } = work;
   const { price, bond, deadline } = work.terms;
-  const obstacle = obstacleOf(member, name(requestId));
   if (work.state === 'published') {
-    const held = await whileOnline(() => member.chain.requirement(requestId), null);
-    if (held !== null) return { ...(await viewOfPublished(member, held)), publishedInBlock: work.publishedInBlock, obstacle };
+    const held = await whileOnline(() => home.market.requirement(requestId), null);
+    if (held !== null) return { ...(await viewOfPublished(home, held)), publishedInBlock: work.publishedInBlock };
   }
   return {
     requestId,
@@ -63,18 +64,17 @@ async function viewOfOwn(member: Member, work: RequirementWork): Promise<Require
     requirementHash: work.state === 'drafted' ? null : (work.statement?.publicSignals[1] ?? null),
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
     offers: 0,
-    obstacle,
+    obstacle: null,
   };
 }
 
-async function viewOfPublished(member: Member, requirement: MarketRequirement): Promise<RequirementView> {
+async function viewOfPublished(home: FirstHome, requirement: MarketRequirement): Promise<RequirementView> {
   const { requestId, state, publisher, document, terms, escrow, requirementHash } = requirement;
-  const { chain } = member;
-  const timeline = await whileOnline(() => chain.timelineOfRequirement(requestId), []);
+  const [published] = await whileOnline(() => home.index.read((tables) => tables.named('RequirementPublished', requestId)), []);
   return {
     requestId,
     state,
-    mine: isOwn(member, publisher),
+    mine: isOwn(home, publisher),
     closable: false,
     publisher,
     words: document && requirementOfDocument(document),
@@ -86,24 +86,8 @@ async function viewOfPublished(member: Member, requirement: MarketRequirement): 
     },
     escrow: String(escrow),
     requirementHash: String(requirementHash),
-    publishedInBlock: timeline.find(({ event }) => event === 'RequirementPublished')?.blockNumber ?? null,
-    offers: (await whileOnline(() => chain.offersOf(requestId), [])).length,
+    publishedInBlock: published?.blockNumber ?? null,
+    offers: (await whileOnline(() => home.market.offerIds({ requestId }), [])).length,
     obstacle: null,
   };
-}
-
-/** Converts a version 1 draft to an equivalent version 2 request, and publishes that request. */
-export async function publishFirstDraft(member: Member, requestId: Hex, context: CallContext): Promise<RequirementView> {
-  const draft = await ownWork(member, requestId);
-  const requirement = draft === undefined || draft.state === 'published' ? null : requirementOfDocument(draft.document);
-  if (draft === undefined || requirement === null) return requirementGet(member, requestId);
-  const { price, deadline } = draft.terms;
-  const made = await askFor(
-    member.participant,
-    requirement,
-    { price, deadline, exclusiveUntil: 0, everyReading: true },
-    draft.pseudonymIndex,
-  );
-  await requestDiscard(member, requestId, requirementDocumentName(requestId));
-  return requestContinue(member, made.requestId, context);
 }

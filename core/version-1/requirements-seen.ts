@@ -2,6 +2,9 @@
  * Caches requirements from the chain for offline use.
  * The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
  */
+import type { FirstHome } from './home.ts';
+import { whileOnline } from '../sharing/while-online.ts';
+import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { z } from 'zod';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
@@ -66,9 +69,17 @@ export async function rememberRequirement(documents: Documents, requirement: Mar
 }
 
 /** Returns the cached requirement. */
-export async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
+async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
   const seen = await documents.load(nameOf(requestId), seenSchema);
   if (seen === undefined) return undefined;
   const { version: _, ...requirement } = seen;
+  return requirement;
+}
+
+/** Reads a requirement from the chain, and keeps a copy. Returns that copy if the chain is unreachable. */
+export async function knownRequirement({ market, documents }: FirstHome, requestId: Hex): Promise<MarketRequirement | undefined> {
+  const requirement = await whileOnline(() => market.requirement(requestId), null);
+  if (requirement === null) return requirementSeen(documents, requestId);
+  await rememberRequirement(documents, requirement, await loadPoseidon());
   return requirement;
 }

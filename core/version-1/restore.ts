@@ -1,5 +1,6 @@
 /** Restores the trades of version 1 in a home that was recreated from its recovery phrase. */
 
+import type { FirstWorkshop } from './dataset-work.ts';
 import type { Publication } from '../adapters/chain/chain-history.ts';
 import { say } from '../base/sentence.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
@@ -11,7 +12,24 @@ import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow
 import { purchaseDocument, purchaseWorkSchema } from './purchase-workflow.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
 
-export async function restoreFirstRequirement({ documents, market }: FirstHome, { keys, item }: Keyed<Publication>): Restored {
+export interface Restorer {
+  requirement(keyed: Keyed<Publication>): Restored;
+  offer(keyed: Keyed<bigint>, miss: Miss): Restored;
+  purchase(keyed: Keyed<bigint>, miss: Miss, signal: AbortSignal | undefined): Restored;
+  /** Describes and unpacks the datasets. */
+  files(): Promise<Pick<FirstWorkshop, 'description' | 'unpack'>>;
+}
+
+export function restorer(home: FirstHome): Restorer {
+  return {
+    requirement: (keyed) => restoreFirstRequirement(home, keyed),
+    offer: (keyed, miss) => restoreFirstOffer(home, keyed, miss),
+    purchase: (keyed, miss, signal) => restoreFirstPurchase(home, keyed, miss, signal),
+    files: home.files,
+  };
+}
+
+async function restoreFirstRequirement({ documents, market }: FirstHome, { keys, item }: Keyed<Publication>): Restored {
   const { requestId, escrow, blockNumber } = item;
   const name = requirementDocumentName(requestId);
   const known = await documents.load(name, requirementWorkSchema);
@@ -43,7 +61,7 @@ export async function restoreFirstRequirement({ documents, market }: FirstHome, 
   return { state: work.state, known: false };
 }
 
-export async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, miss: Miss): Restored {
+async function restoreFirstOffer(home: FirstHome, keyed: Keyed<bigint>, miss: Miss): Restored {
   const { documents } = home;
   const offerId = String(keyed.item);
   const known = await documents.load(offerDocument(offerId), offerWorkSchema);
@@ -78,7 +96,7 @@ async function offerOnChain({ market }: FirstHome, { keys, item }: Keyed<bigint>
   return { ...facts, ...ownersState(offer) };
 }
 
-export async function restoreFirstPurchase(
+async function restoreFirstPurchase(
   home: FirstHome,
   { keys, item: offerId }: Keyed<bigint>,
   miss: Miss,

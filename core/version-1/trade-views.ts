@@ -1,6 +1,9 @@
-/** Answers the operations on trades of version 1, as owner or buyer. */
+/** Builds the views of trades of version 1, and of their received data. */
 
-import { replacing } from '../adapters/system/atomic-file.ts';
+import type { TransferOptions } from '../sharing/service-ports.ts';
+import { type FirstHome, isOwn } from './home.ts';
+import { secondsView } from '../operations/shapes.ts';
+import { whileOnline } from '../sharing/while-online.ts';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
@@ -10,108 +13,52 @@ import { headerHash } from '../crypto/scheme-hashes.ts';
 import type { OfferView, PaymentView } from '../operations/offers.ts';
 import type { ReceivedView } from '../operations/purchases.ts';
 import type { ResponseOf } from '../operations/table.ts';
-import type { TradeStep } from '../operations/trade-steps.ts';
 import { outcomeOf as chainOutcomeOf } from '../sharing/chain-reader.ts';
-import type { DatasetWork } from '../sharing/dataset-record.ts';
-import { beginPurchase, purchases, saveReceivedFile } from './buying.ts';
-import { columnView } from './column-view.ts';
+import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import { purchases, requirements } from './buying.ts';
+import { fileView } from './column-view.ts';
 import type { MarketOffer, MarketRequirement } from './market.ts';
 import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow.ts';
 import { offers } from './offers.ts';
 import { type PurchaseWork, purchaseDocument, purchaseWorkSchema } from './purchase-workflow.ts';
 import { requirementOfDocument } from './requirement-words.ts';
-import { requirementSeen } from './requirements-seen.ts';
-import { possibleSteps, trade } from './trade-steps.ts';
-import type { CallContext } from '../services/hosting/link.ts';
-import { unknownOffer } from '../services/member/answers/offer-views.ts';
-import { timeNow } from '../services/member/answers/requests.ts';
-import { datasets } from '../services/member/datasets/datasets.ts';
-import { isOwn, type Member, obstacleOf, progressOf, secondsView, watchOf, whileOnline } from '../services/member/member.ts';
-
-export async function offerContinue(member: Member, offerId: string, context: CallContext): Promise<OfferView> {
-  await member.agenda.attend({ kind: 'offer', id: offerId }, watchOf(context));
-  return offerGet(member, offerId);
-}
+import { knownRequirement } from './requirements-seen.ts';
+import { possibleSteps } from './trade-steps.ts';
 
 /** Lists the profile's trades. Trades that wait for the user come first. */
-export async function offerList(member: Member): Promise<OfferView[]> {
-  const { participant, chain } = member;
-  const ids = new Set([...(await offers(participant)), ...(await purchases(participant))].map(({ offerId }) => offerId));
+export async function offerList(home: FirstHome): Promise<OfferView[]> {
+  const ids = new Set([...(await offers(home)), ...(await purchases(home))].map(({ offerId }) => offerId));
   await whileOnline(async () => {
-    for (const requestId of await ownRequestIds(member)) for (const offerId of await chain.offersOf(requestId)) ids.add(String(offerId));
+    for (const { requestId } of await requirements(home)) for (const offerId of await home.market.offerIds({ requestId })) ids.add(String(offerId));
   }, undefined);
-  return (await viewsOf(member, ids)).sort((left, right) => rank(left) - rank(right));
+  return (await viewsOf(home, ids)).sort((left, right) => rank(left) - rank(right));
 }
 
 function rank({ waitsFor }: OfferView): number {
   return waitsFor === 'me' ? 0 : waitsFor === 'nobody' ? 2 : 1;
 }
 
-async function ownRequestIds({ participant, chain }: Member): Promise<Hex[]> {
-  const published: Hex[] = [];
-  const prefix = 'requirement-';
-  for (const name of await participant.documents.list(prefix)) {
-    const requestId: Hex = `0x${name.slice(prefix.length)}`;
-    if ((await chain.requirement(requestId)) !== null) published.push(requestId);
-  }
-  return published;
-}
-
 /** Lists the offers for a requirement. */
-export async function requirementOffers(member: Member, requestId: Hex): Promise<OfferView[]> {
-  const ids = await member.chain.offersOf(requestId);
-  return viewsOf(member, ids.map(String));
-}
-
-/** @throws AppError `OFFER_UNKNOWN` */
-export async function offerGet(member: Member, offerId: string): Promise<OfferView> {
-  const [view] = await viewsOf(member, [offerId]);
-  if (view !== undefined) return view;
-  throw unknownOffer(offerId);
-}
-
-/** Runs a step outside the normal course of a trade, such as a refund or a revocation. */
-export async function offerStep(member: Member, offerId: string, step: TradeStep): Promise<{ blockNumber: number }> {
-  const { blockNumber } = await trade(member.participant, step, offerId);
-  return { blockNumber };
-}
-
-/**
- * Continues a purchase. Accepting the offer and confirming the data each need the user's approval, which is passed in `decided`.
- * The purchase stops before a step that the user has not approved.
- */
-export async function purchaseGoOn(
-  member: Member,
-  offerId: string,
-  decided: { readonly accept?: boolean; readonly confirm?: boolean },
-  context: CallContext,
-): Promise<OfferView> {
-  await beginPurchase(member.participant, BigInt(offerId));
-  await member.agenda.attend({ kind: 'purchase', id: offerId }, watchOf(context), decided);
-  member.changed('received');
-  return offerGet(member, offerId);
+export async function requirementOffers(home: FirstHome, requestId: Hex): Promise<OfferView[]> {
+  const ids = await home.market.offerIds({ requestId });
+  return viewsOf(home, ids.map(String));
 }
 
 /** Lists received data, newest first. */
-export async function receivedList(member: Member): Promise<ReceivedView[]> {
+export async function receivedList(home: FirstHome): Promise<ReceivedView[]> {
   const found: ReceivedView[] = [];
-  for (const work of await purchases(member.participant)) {
-    const document = hasData(work) ? await member.description({ kind: 'received', offerId: work.offerId }) : undefined;
+  for (const work of await purchases(home)) {
+    const document = hasData(work) ? await home.description({ kind: 'received', offerId: work.offerId }) : undefined;
     if (document === undefined) continue;
     const { offerId, requestId, datasetId, state } = work;
-    const { file, rows, schema } = document;
     found.push({
       offerId,
       requestId,
       datasetId,
-      fileName: file.name,
-      fileBytes: file.size,
-      fileSha256: file.sha256,
-      rows,
-      columns: schema.columns.map(columnView),
-      owner: await ownerOf(member, offerId, work),
+      ...fileView(document),
+      owner: await ownerOf(home, offerId, work),
       state,
-      words: (await offerGet(member, offerId)).words,
+      words: (await tradeView(home, offerId))?.words ?? null,
     });
   }
   return found.reverse();
@@ -121,21 +68,20 @@ export async function receivedList(member: Member): Promise<ReceivedView[]> {
  * Returns the owner of received data. Takes the owner from the purchase's saved encryption context.
  * If no context is saved, asks the chain.
  */
-async function ownerOf({ participant }: Member, offerId: string, work: PurchaseWork): Promise<Hex> {
+async function ownerOf({ market }: FirstHome, offerId: string, work: PurchaseWork): Promise<Hex> {
   if ('context' in work) return decodeSourceContext(fromHex(work.context)).owner;
-  const offer = await participant.market.marketOffer(BigInt(offerId));
+  const offer = await market.marketOffer(BigInt(offerId));
   return offer?.owner ?? `0x${'00'.repeat(20)}`;
 }
 
 /** Recomputes the hashes of received data, and compares each hash with the value on the chain. */
 export async function receivedCheck(
-  member: Member,
+  home: FirstHome,
   offerId: string,
-  { signal, onProgress }: CallContext,
+  transfer: TransferOptions,
 ): Promise<ResponseOf<'received.check'>> {
-  const { participant } = member;
-  const { engine, chain, market } = participant;
-  const work = await participant.documents.load(purchaseDocument(offerId), purchaseWorkSchema);
+  const { engine, chain, market, documents } = home;
+  const work = await documents.load(purchaseDocument(offerId), purchaseWorkSchema);
   const record = work && (await chain.dataRecord(work.datasetId));
   if (work === undefined || !('context' in work) || record === null || record === undefined)
     throw new AppError('PURCHASE_NOT_RECEIVED', {
@@ -145,7 +91,7 @@ export async function receivedCheck(
     });
   const context = decodeSourceContext(fromHex(work.context));
   const facts = { offerId, datasetId: work.datasetId, owner: record.owner };
-  const recomputed = await (await participant.firstFiles).recompute(facts, { signal, onProgress: progressOf('check', onProgress) });
+  const recomputed = await (await home.files()).recompute(facts, transfer);
   const offer = await market.marketOffer(BigInt(offerId));
   const lines: [what: string, local: string, chain: string][] = [
     ['dataset-root', String(recomputed.datasetRoot), String(record.datasetRoot)],
@@ -161,31 +107,18 @@ export async function receivedCheck(
   return { checks: lines.map(([what, local, onChain]) => ({ what, local, chain: onChain, holds: local === onChain })) };
 }
 
-/** Copies a received file to `path`. An existing file at that path is replaced only when the copy is complete. */
-export async function receivedSave(
-  member: Member,
-  offerId: string,
-  path: string,
-  { signal, onProgress }: CallContext,
-): Promise<{ path: string }> {
-  await replacing(path, (copy) =>
-    saveReceivedFile(member.participant, offerId, copy, { signal, onTransfer: progressOf('copy', onProgress) }),
-  );
-  return { path };
-}
-
 /** Lists the paid trades. Asks the chain again about a trade whose view was built offline. @throws AppError `CHAIN_UNREACHABLE` */
-export async function paymentList(member: Member): Promise<PaymentView[]> {
-  const { participant, chain } = member;
+export async function paymentList(home: FirstHome): Promise<PaymentView[]> {
+  const { market, blockClock } = home;
   const payments: PaymentView[] = [];
-  for (const offer of (await offerList(member)).filter(({ chainState }) => chainState === 'paid' || chainState === 'none')) {
-    const held = await chain.offer(offer.offerId);
+  for (const offer of (await offerList(home)).filter(({ chainState }) => chainState === 'paid' || chainState === 'none')) {
+    const held = await market.marketOffer(BigInt(offer.offerId));
     if (held?.state !== 'paid') continue;
     // The payment is the last event whose name starts with `Offer`. Events with other names can follow, because the buyer's access can be
     // revoked later.
-    const paid = (await chain.timelineOfOffer(held)).findLast(({ event }) => event.startsWith('Offer'));
+    const paid = (await market.timeline(held)).findLast(({ event }) => event.startsWith('Offer'));
     assert(paid !== undefined, 'a paid offer must have events');
-    payments.push({ offer, atSeconds: await participant.blockClock.secondsOf(paid.blockNumber) });
+    payments.push({ offer, atSeconds: await blockClock.secondsOf(paid.blockNumber) });
   }
   return payments;
 }
@@ -195,28 +128,26 @@ function hasData(work: PurchaseWork | undefined): boolean {
 }
 
 /** Returns the views of the given trades. Skips trades in which this profile is neither the owner nor the buyer. */
-async function viewsOf(member: Member, offerIds: Iterable<string>): Promise<OfferView[]> {
-  const own = new Map((await datasets(member.participant)).map((work) => [work.datasetId, work]));
-  const views = await Promise.all([...offerIds].map((offerId) => viewOf(member, offerId, own)));
+async function viewsOf(home: FirstHome, offerIds: Iterable<string>): Promise<OfferView[]> {
+  const views = await Promise.all([...offerIds].map((offerId) => tradeView(home, offerId)));
   return views.filter((view) => view !== undefined);
 }
 
 /** Returns the view of one trade. Returns undefined if the trade is unknown, or if this profile is neither its owner nor its buyer. */
-async function viewOf(member: Member, offerId: string, own: ReadonlyMap<Hex, DatasetWork>): Promise<OfferView | undefined> {
-  const { participant, chain } = member;
-  const { documents } = participant;
+export async function tradeView(home: FirstHome, offerId: string): Promise<OfferView | undefined> {
+  const { documents, market, chain, clock } = home;
   const work = await documents.load(offerDocument(offerId), offerWorkSchema);
   const purchase = await documents.load(purchaseDocument(offerId), purchaseWorkSchema);
-  const offer = await whileOnline(() => chain.offer(offerId), null);
-  const side = work !== undefined || (offer !== null && purchase === undefined && isOwn(member, offer.owner)) ? 'owner' : 'consumer';
+  const offer = await whileOnline(() => market.marketOffer(BigInt(offerId)), null);
+  const side = work !== undefined || (offer !== null && purchase === undefined && isOwn(home, offer.owner)) ? 'owner' : 'consumer';
   const known = work ?? purchase ?? offer ?? undefined;
-  if (known === undefined || (work === undefined && purchase === undefined && !isSide(member, offer))) return undefined;
+  if (known === undefined || (work === undefined && purchase === undefined && !isSide(home, offer))) return undefined;
   const { requestId, datasetId } = known;
-  const requirement =
-    (await whileOnline(() => chain.requirement(requestId), null)) ?? (await requirementSeen(documents, requestId)) ?? null;
-  const grant = offer === null ? null : await whileOnline(() => chain.grant(offerId), null);
-  const dataset = own.get(datasetId);
-  const name = { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId } as const;
+  const requirement = (await knownRequirement(home, requestId)) ?? null;
+  const grant = offer === null ? null : await whileOnline(() => chain.grant(BigInt(offerId)), null);
+  const dataset = await documents.load(datasetDocument(datasetId), datasetWorkSchema);
+  // An idle chain makes no blocks, so its time can be old.
+  const now = BigInt(Math.max(Number(await whileOnline(() => market.timeSeconds(), 0n)), Math.floor(clock.nowMs() / 1000)));
   return {
     offerId,
     side,
@@ -233,16 +164,16 @@ async function viewOf(member: Member, offerId: string, own: ReadonlyMap<Hex, Dat
     words: requirement?.document ? requirementOfDocument(requirement.document) : null,
     answer: null,
     outcome: outcomeOf(offer, work, purchase),
-    possibleSteps: offer === null ? [] : possibleSteps(side, offer, grant, await timeNow(member)),
-    obstacle: obstacleOf(member, name),
+    possibleSteps: offer === null ? [] : possibleSteps(side, offer, grant, now),
+    obstacle: null,
     received: hasData(purchase),
   };
 }
 
 const nobody: Hex = `0x${'00'.repeat(20)}`;
 
-function isSide(member: Member, offer: MarketOffer | null): boolean {
-  return offer !== null && (isOwn(member, offer.owner) || isOwn(member, offer.consumer));
+function isSide(home: FirstHome, offer: MarketOffer | null): boolean {
+  return offer !== null && (isOwn(home, offer.owner) || isOwn(home, offer.consumer));
 }
 
 function amountsOf(

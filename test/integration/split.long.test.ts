@@ -33,7 +33,7 @@ import { type NetworkOperator, openNetworkOperator, openOwnAuthority } from '../
 import { contractDomain, enrolmentTypes } from '../../core/sharing/enrolment.ts';
 import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.ts';
 import { advanceOffer } from '../../core/version-1/offers.ts';
-import { type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
+import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -110,10 +110,10 @@ async function expectDelivery({ offerId }: { offerId: bigint }): Promise<void> {
 }
 
 async function expectFirstSale(offerId: string): Promise<void> {
-  await advancePurchase(buyer, BigInt(offerId), { accept: true, confirm: false });
-  await advanceOffer(owner, offerId);
-  expect(await advancePurchase(buyer, BigInt(offerId), { accept: true, confirm: true })).toMatchObject(paid);
-  await saveReceivedFile(buyer, offerId, at(`${offerId}.csv`));
+  await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: false });
+  await advanceOffer(asFirst(owner), offerId);
+  expect(await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: true })).toMatchObject(paid);
+  await saveReceivedFile(asFirst(buyer), offerId, at(`${offerId}.csv`));
   expect(textOf(`${offerId}.csv`)).toBe(textOf('readings.csv'));
 }
 

@@ -15,7 +15,7 @@ import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.t
 import { advanceOffer } from '../../core/version-1/offers.ts';
 import { reclaimEscrow } from '../../core/version-1/trade-steps.ts';
 import { vouchsafe } from '../kit/command-line.ts';
-import { type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
+import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -40,7 +40,7 @@ async function renewed(name: string, participant: Participant): Promise<Particip
 
 test('before the upgrade, received data is readable but no new trade can start', async () => {
   const copy = join(net.folder, 'first-copy.csv');
-  await saveReceivedFile(buyer, net.contents.offers.paid, copy);
+  await saveReceivedFile(asFirst(buyer), net.contents.offers.paid, copy);
   expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'readings.csv'), 'utf8'));
   expect(() => requireUpgraded(owner)).toThrow('no market for new requests');
 });
@@ -49,9 +49,9 @@ test('after the upgrade, the unfinished trades can be completed, and the old mar
   await net.upgrade();
   const { none, proving, verified, accepted, granted } = net.contents.offers;
   const end = async (offerId: string): Promise<void> => {
-    await advancePurchase(buyer, BigInt(offerId), { accept: true, confirm: false });
-    await advanceOffer(owner, offerId);
-    expect(await advancePurchase(buyer, BigInt(offerId), { accept: true, confirm: true })).toMatchObject({
+    await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: false });
+    await advanceOffer(asFirst(owner), offerId);
+    expect(await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: true })).toMatchObject({
       state: 'ended',
       outcome: 'paid',
     });
@@ -64,7 +64,7 @@ test('after the upgrade, the unfinished trades can be completed, and the old mar
   for (const offerId of [accepted, granted]) await end(offerId);
   // The program cannot make version 1 proofs, so it takes these two unproved offers back.
   // Only the offer `proving` has paid a deposit (`BOND`), and the market returns that deposit.
-  for (const offerId of [none, proving]) expect(await advanceOffer(owner, offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
+  for (const offerId of [none, proving]) expect(await advanceOffer(asFirst(owner), offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
   // The balance consists of the price and deposit of four sales (three above and one earlier), plus the deposit of the offer `proving`.
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
@@ -95,7 +95,7 @@ test('the buyer reclaims the money locked for a requirement without offers', asy
   await net.wait(8 * DAY);
   const { address } = buyer.keysOf(0).account;
   const before = await buyer.credit(address);
-  await reclaimEscrow(buyer, net.contents.unused);
+  await reclaimEscrow(asFirst(buyer), net.contents.unused);
   expect((await buyer.credit(address)) - before).toBe(2n * PRICE);
 });
 

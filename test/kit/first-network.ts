@@ -3,6 +3,9 @@
  * and a buyer. The chain has one trade for each state of an offer. The chain's clock resumes from the time of archiving.
  * The current program cannot recreate the archive, because the program cannot make version 1 proofs.
  */
+import { firstHome } from '../../core/version-1/home.ts';
+import { openFirstFiles } from '../../core/version-1/door.ts';
+import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -34,6 +37,9 @@ interface Contents {
   /** The chain's time when it was archived, in Unix seconds. */
   readonly endedAt: number;
 }
+
+/** Returns what the inner functions of version 1 take. */
+export const asFirst = (member: Participant) => firstHome(member, async () => openFirstFiles(member.home, await loadPoseidon()));
 
 export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
 

@@ -3,6 +3,7 @@
  * A command about one trade returns false, and does nothing, if that trade is not of version 1.
  * A list command takes the list of version 2 as `listNewer`, and prints its own entries after that list.
  */
+import { tellProgress } from '../progress.ts';
 import { resolve } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { RequestOf } from '../../operations/table.ts';
@@ -11,18 +12,13 @@ import type { Call } from '../../services/member/program.ts';
 import { askingOthers } from '../answers.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
 import { errorView } from '../json-views.ts';
-import { addEntries, addResult, print, tell } from '../output.ts';
+import { addEntries, addResult, print } from '../output.ts';
 import { printTimeline } from '../timeline-words.ts';
 import { reportFaultyProxy, unanswered } from '../trade-words.ts';
 import { command } from '../turns.ts';
 import { offerJson, purchaseJson, turnOf } from './words.ts';
 
-const watch = {
-  onProgress(progress: unknown): void {
-    const { step, fraction } = progress as { step: string; fraction: number | null };
-    if (fraction === null) tell(step);
-  },
-};
+const watch = { onProgress: tellProgress };
 
 /** Runs `offer continue`. */
 export function continueOffer(call: Call, offer: string, home: string): Promise<boolean> {
@@ -58,9 +54,9 @@ export function continuePurchase(
 /** Runs `purchase save`. */
 export function savePurchase(call: Call, offer: string, file: string): Promise<boolean> {
   return ifOwned(call, offerNamed(offer), async ({ offerId }) => {
-    const { sha256, bytes, name } = await call('version1.save', { offerId, path: resolve(file) });
-    addResult({ file, name, bytes, sha256: sha256.slice(2) });
-    print(`${name}: ${bytes} bytes, SHA-256 ${sha256.slice(2)}, saved as ${file}`);
+    const { sha256, bytes, name } = await call('received.save', { offerId, path: resolve(file), keepsExisting: true });
+    addResult({ file, name, bytes, sha256: sha256?.slice(2) });
+    print(`${name}: ${bytes} bytes, SHA-256 ${sha256?.slice(2)}, saved as ${file}`);
   });
 }
 
@@ -78,17 +74,19 @@ export function showActivity(call: Call, offer: string, home: string): Promise<b
 
 /** Runs `requirement continue`. */
 export async function continueRequest(call: Call, request: string): Promise<boolean> {
-  const own = (await call('version1.requirements', {})).find(({ requestId }) => requestId === request.toLowerCase());
-  if (own === undefined || (await call('version1.owns', {}))) return false;
-  if (own.state !== 'published')
-    throw new AppError('REQUIREMENT_OUTDATED', {
-      what: 'This request was drafted before the network was upgraded, so it cannot be finished.',
-      consequence: 'Nothing was sent.',
-      remedy: 'Publish a new request with `vouchsafe requirement publish`.',
-    });
-  addResult({ requestId: own.requestId, state: own.state, block: own.block });
-  print(`Published in block ${own.block}, before the network was upgraded. To get new offers, publish a new request.`);
-  return true;
+  // Before the upgrade, version 2 reports that no request can be published.
+  if (await call('version1.owns', {})) return false;
+  return ifOwned(call, requestNamed(request), async ({ requestId }) => {
+    const own = (await call('version1.requirements', {})).find((each) => each.requestId === requestId);
+    if (own?.state !== 'published')
+      throw new AppError('REQUIREMENT_OUTDATED', {
+        what: 'This request was drafted before the network was upgraded, so it cannot be finished.',
+        consequence: 'Nothing was sent.',
+        remedy: 'Publish a new request with `vouchsafe requirement publish`.',
+      });
+    addResult({ requestId, state: own.state, block: own.block });
+    print(`Published in block ${own.block}, before the network was upgraded. To get new offers, publish a new request.`);
+  });
 }
 
 /** Runs `requirement offers`. */

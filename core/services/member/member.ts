@@ -1,13 +1,10 @@
 /** The state that all parts of a member's program share, and the types of the functions that answer its operations. */
 
-import { isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import type { Said } from '../../base/sentence.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
-import { type AboutView, type ErrorView, type Language, secondsMax, type TaskView, type Topic } from '../../operations/shapes.ts';
+import { type AboutView, type ErrorView, type Language, type TaskView, type Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
-import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
-import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { type CallContext, viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
@@ -15,6 +12,9 @@ import type { ChainMemory } from './chain-memory.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
 import type { Matcher } from './trade/matcher.ts';
+
+export { secondsView } from '../../operations/shapes.ts';
+export { whileOnline } from '../../sharing/while-online.ts';
 
 /** Something that the user should know at once. The app shows it as a system notification. */
 export interface Notice {
@@ -64,8 +64,6 @@ export interface Member {
   readonly agenda: Agenda;
   readonly matcher: Matcher;
   readonly chain: ChainMemory;
-  /** Returns a dataset's `dataset.json`, which never changes. Returns undefined if the dataset's files are missing. */
-  readonly description: (place: DatasetPlace) => Promise<DatasetDocument | undefined>;
   /** The latest warning about each company's authority. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */
@@ -83,21 +81,6 @@ export function isOwn({ participant }: Member, address: Hex): boolean {
 export function obstacleOf({ agenda }: Member, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
-}
-
-/** Limits a time from the chain to the range that a `Date` can hold. Other members can publish any number as a time. */
-export function secondsView(seconds: bigint): number {
-  return Number(seconds < secondsMax ? seconds : secondsMax);
-}
-
-/** Returns the result of `ask`. If the chain is unreachable, returns the value `otherwise` instead. */
-export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, otherwise: Other): Promise<Answer | Other> {
-  try {
-    return await ask();
-  } catch (error) {
-    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    return otherwise;
-  }
 }
 
 /** Returns the context itself. Pass the context instead. */

@@ -12,7 +12,6 @@ import { bestMatch } from './answers/open-requests.ts';
 import { knownRequest, timeNow } from './answers/requests.ts';
 import { isOwn, type Member, type Notice } from './member.ts';
 import { removeCopies } from './trade/request-copies.ts';
-import { offerList } from '../../version-1/trade-views.ts';
 
 /** The texts of the notifications. Each key is the user's role in the trade (owner or consumer), followed by the trade's state. */
 const words: Readonly<Record<string, readonly [title: Sentence, body: Sentence]>> = {
@@ -65,7 +64,7 @@ export class Notices {
   }
 
   async #begin(member: Member): Promise<void> {
-    for (const { side, offerId, chainState } of await offerList(member)) this.#states.set(`${side} ${offerId}`, chainState);
+    for (const { side, offerId, chainState } of ((await (await member.participant.version1)?.views.trades()) ?? [])) this.#states.set(`${side} ${offerId}`, chainState);
     await removeCopies(member.participant, member.closing);
   }
 
@@ -73,7 +72,7 @@ export class Notices {
     const { trade, pseudonyms, applied } = member.participant;
     const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
     if (own.some(({ contract }) => contract === 'sharingMarket'))
-      for (const { side, offerId, chainState } of await offerList(member)) this.#noteState(side, offerId, chainState);
+      for (const { side, offerId, chainState } of ((await (await member.participant.version1)?.views.trades()) ?? [])) this.#noteState(side, offerId, chainState);
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await trade.offer(BigInt(offerId));
       if (offer !== null && isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state);

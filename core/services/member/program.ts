@@ -2,11 +2,14 @@
  * A member's program: it opens a home, answers the table of operations (core/operations), and keeps the agenda going.
  * The app, the command line and the tests all use this program.
  */
+import { requestAnswers } from './answers/request-answers.ts';
+import { offerAnswers } from './answers/offers.ts';
+import { purchaseAnswers } from './answers/purchases.ts';
+import { receivedAnswers } from './answers/received.ts';
+import { withVersion1 } from './answers/version-1-overlay.ts';
 import { isAppError } from '../../base/app-error.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
-import type { DatasetDocument } from '../../version-1/dataset-folder.ts';
-import type { DatasetPlace } from '../../version-1/dataset-work.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
 import { type CallContext, faultText } from '../hosting/link.ts';
@@ -19,12 +22,11 @@ import { datasetAnswers } from './answers/datasets.ts';
 import { historyAnswers } from './answers/history.ts';
 import { identityAnswers } from './answers/identity.ts';
 import { networkAnswers } from './answers/network.ts';
-import { tradeAnswers } from './answers/trades.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
 import { ChainWatch } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
-import type { Answers, Call, Member, MemberHost } from './member.ts';
+import type { Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
 import { Matcher } from './trade/matcher.ts';
 
@@ -49,7 +51,6 @@ export async function openProgram(
 ): Promise<MemberProgram> {
   const { log } = host;
   const chain = new ChainMemory(participant);
-  const descriptions = new Map<string, DatasetDocument>();
   const changed = (...topics: Topic[]) => {
     chain.forget();
     host.tell('changed', { topics });
@@ -78,17 +79,12 @@ export async function openProgram(
     agenda,
     matcher: new Matcher(participant),
     ...{ host, chain, changed, warnings, closing: closing.signal },
-    description: async (which: DatasetPlace) => {
-      const known = descriptions.get(JSON.stringify(which)) ?? (await (await participant.firstFiles).description(which));
-      if (known !== undefined) descriptions.set(JSON.stringify(which), known);
-      return known;
-    },
   };
   const watched = await openWatched(member, fault);
   const chainWatch = new ChainWatch(member, fault);
   return {
     member,
-    call: callOf(member, watched, chainWatch),
+    call: await callOf(member, watched, chainWatch),
     async begin() {
       // Opening the tables cleans up the dataset folders after a crash. That must finish before any job uses those folders.
       await participant.tables;
@@ -123,16 +119,19 @@ export async function prepareForCommand({ participant, host }: Member): Promise<
 /** After one of these operations, the windows reload their data, even if the operation failed. */
 const sending: readonly OperationName[] = ['requirement.close', 'requirement.reclaim', 'offer.step', 'identity.withdraw', 'identity.enrol'];
 
-function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): Call {
-  const answers: Answers = {
+async function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWatch): Promise<Call> {
+  const answers = await withVersion1(member, {
     ...datasetAnswers(member, watched),
     ...watched.answers,
-    ...tradeAnswers(member),
+    ...requestAnswers(member),
+    ...offerAnswers(member),
+    ...purchaseAnswers(member),
+    ...receivedAnswers(member),
     ...catalogueAnswers(member),
     ...historyAnswers(member),
     ...identityAnswers(member),
     ...networkAnswers(member),
-  };
+  });
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);

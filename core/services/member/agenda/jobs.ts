@@ -1,19 +1,14 @@
 /** The steps of each kind of job. */
 import type { Hex } from '../../../base/bytes.ts';
-import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
-import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument } from '../../../sharing/trade/request-workflow.ts';
-import { advancePurchase } from '../../../version-1/buying.ts';
-import { advanceOffer } from '../../../version-1/offers.ts';
-import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import { advanceTable, proveReadings, tableOfDataset } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { type Caller, type CallerWatch, watchFor } from '../progress.ts';
 import { advanceBuying, publishRequest } from '../trade/buying.ts';
 import { advanceSale } from '../trade/selling.ts';
-import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
+import { requireUpgraded } from '../trade/tools.ts';
 import type { Outcome } from './schedule.ts';
-import type { Job, JobName } from './stored-jobs.ts';
+import type { Job } from './stored-jobs.ts';
 
 const done: Outcome = { kind: 'done' };
 
@@ -29,7 +24,9 @@ export async function goOn(participant: Participant, job: Job, caller: Caller): 
     await publishRequest(participant, id as Hex, watch);
     return done;
   }
-  if (!(await isOfVersion2(participant, job))) return goOnFirst(participant, job, watch);
+  const first = await participant.version1;
+  if (first !== undefined && (await first.owns({ offerId: id })))
+ return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)
@@ -58,16 +55,4 @@ async function deadlineOf({ trade, clock }: Participant, offerId: string): Promi
   const offer = await trade.offer(BigInt(offerId));
   const isRunning = offer?.state === 'open' || offer?.state === 'sold';
   return isRunning && offer.dueAt >= clock.nowMs() / 1000 ? Number(offer.dueAt) : null;
-}
-
-async function goOnFirst(participant: Participant, { kind, id, decided }: Job, watch: CallerWatch): Promise<Outcome> {
-  const { state } =
-    kind === 'offer' ? await advanceOffer(participant, id, watch) : await advancePurchase(participant, BigInt(id), decided, watch);
-  const waitsForUser = (state === 'keyed' && !decided.accept) || (state === 'received' && !decided.confirm);
-  return state === 'ended' || state === 'closed' || waitsForUser ? done : { kind: 'waits', dueAt: null };
-}
-
-async function isOfVersion2(participant: Participant, { kind, id }: JobName): Promise<boolean> {
-  if ((await participant.documents.list(kind === 'offer' ? saleDocument(id) : boughtDocument(id))).length > 0) return true;
-  return kind === 'purchase' && tradesByVersion2(participant) && (await participant.documents.list(purchaseDocument(id))).length === 0;
 }

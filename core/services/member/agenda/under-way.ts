@@ -3,8 +3,6 @@ import { z } from 'zod';
 import { isAppError } from '../../../base/app-error.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
-import { offerDocument } from '../../../version-1/offer-workflow.ts';
-import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import type { JobName } from './stored-jobs.ts';
 
@@ -27,17 +25,12 @@ const records: readonly Records[] = [
     locked: ['bought', 'opened', 'received', 'refused'],
     unsure: { state: 'fetched', onChain: ['sold', ...ends] },
   },
-  {
-    kind: 'offer',
-    documentOf: offerDocument,
-    locked: ['submitted', 'verified', 'accepted', 'grant-made', 'grant-recorded', 'granted', 'granted-without-shares'],
-  },
-  { kind: 'purchase', documentOf: purchaseDocument, locked: ['accepted', 'opened'] },
 ];
 
 /** Lists the jobs of all trades that are under way. With `only`, looks at that job alone. */
 export async function underWay(participant: Participant, only?: JobName): Promise<JobName[]> {
-  const found: JobName[] = [];
+  const older = (await (await participant.version1)?.underWay()) ?? [];
+  const found: JobName[] = older.filter(({ kind, id }) => only === undefined || (only.kind === kind && only.id === id));
   for (const { kind, documentOf, locked, unsure } of records.filter(({ kind }) => only === undefined || only.kind === kind))
     for (const { offerId, state } of await participant.records(documentOf(only?.id ?? ''), tradeSchema)) {
       if (only !== undefined && only.id !== offerId) continue;

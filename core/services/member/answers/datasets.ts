@@ -8,9 +8,6 @@ import { type DatasetView, goesOnByItself } from '../../../operations/datasets.t
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
-import { columnView } from '../../../version-1/column-view.ts';
-import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
-import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
 import { confirmUnits, datasetNamed, datasets, isRemovable, newestDatasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
@@ -81,7 +78,7 @@ async function datasetList(member: Member, { search, ...page }: RequestOf<'datas
     return matches(search, name, file?.name, ...columns.map(({ title }) => title));
   });
   const { items, total } = pageOf(found, page);
-  const offered = Map.groupBy(await offersOf(member), ({ datasetId }) => datasetId);
+  const offered = Map.groupBy(await sales(member.participant), ({ datasetId }) => datasetId);
   return { items: await mapInTurns(items, READS_AT_ONCE, (work) => viewOf(member, work, offered.get(work.datasetId)?.length ?? 0)), total };
 }
 
@@ -101,7 +98,7 @@ async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summa
 /** @throws AppError `DATASET_UNKNOWN` */
 async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(member.participant, datasetId);
-  return viewOf(member, work, (await offersOf(member)).filter((offer) => offer.datasetId === datasetId).length);
+  return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
@@ -124,21 +121,18 @@ async function datasetPublish(member: Member, datasetId: Hex, context: CallConte
   return { ...(await datasetGet(member, work.datasetId)), ...(context.isCommand ? { engine: await participant.prover.engine() } : {}) };
 }
 
-/** Lists the profile's offers of versions 1 and 2. */
-async function offersOf({ participant }: Member): Promise<readonly { readonly datasetId: Hex }[]> {
-  return [...(await offers(participant)), ...(await sales(participant))];
-}
-
 async function viewOf(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {
   const { datasetId } = work;
   const entry = member.agenda.view(name(datasetId));
-  const file = work.version === 2 ? await fileOfTable(member, datasetId) : fileOf(await member.description({ kind: 'own', datasetId }));
+  const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
+  const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
   return {
     datasetId,
     name: work.name,
-    ...(file ?? noFile),
+    ...noFile,
+...file,
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
@@ -151,7 +145,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     headerHash: encrypted?.headerHash ?? null,
     ciphertextHash: encrypted?.ciphertextHash ?? null,
     recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
-    offers: offered,
+    offers: older?.offers ?? offered,
   };
 }
 
@@ -167,19 +161,6 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
   const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
   const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
   return { fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
-}
-
-function fileOf(document: DatasetDocument | undefined): FileFacts | undefined {
-  if (document === undefined) return undefined;
-  const { file, rows, schema } = document;
-  return {
-    fileName: file.name,
-    fileBytes: file.size,
-    fileSha256: file.sha256,
-    rows,
-    columns: schema.columns.map(columnView),
-    misreadUnits: [],
-  };
 }
 
 const filesMissing: DatasetView['obstacle'] = {

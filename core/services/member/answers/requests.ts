@@ -12,7 +12,9 @@ import { isPast } from '../../../sharing/terms.ts';
 import { depositOf, type TradeRequest } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../hosting/link.ts';
-import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
+import { secondsView } from '../member.ts';
+import { whileOnline } from '../member.ts';
+import { isOwn,type Member,obstacleOf } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
@@ -164,12 +166,12 @@ export async function requireOwn(member: Member, requestId: Hex): Promise<Reques
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_NOT_A_DRAFT` */
-export async function requestDiscard(member: Member, requestId: Hex, document = requestDocument(requestId)): Promise<void> {
+export async function requestDiscard(member: Member, requestId: Hex): Promise<void> {
   // A refusal must not stop the publication. The second check finds a request that was sent while its job was stopping.
   await requireDraft(member, requestId);
   await member.agenda.remove(entryOf(requestId));
   await requireDraft(member, requestId);
-  await member.participant.removeDocument(document);
+  await member.participant.removeDocument(requestDocument(requestId));
   member.changed('requirements');
 }
 

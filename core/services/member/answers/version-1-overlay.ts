@@ -1,188 +1,149 @@
-/**
- * Lays version 1 over the answers of version 2. It answers for its own requests and offers, and adds its entries to the lists.
- * A trade that began before the network's upgrade stays on version 1.
- */
+/** Lays version 1 over the answers of version 2. It answers for its own requests and offers, and adds its entries to the lists. */
 
 import { isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
 import type { Hex } from '../../../base/bytes.ts';
+import type { OfferView } from '../../../operations/offers.ts';
 import { pageOf } from '../../../operations/page.ts';
-import { requestTexts } from '../../../operations/requests.ts';
-import type { MarketOfferView } from '../../../operations/version-1.ts';
-import { noContract } from '../../../sharing/chain.ts';
-import { offersFor, purchases, requirements, saveReceivedFile } from '../../../version-1/buying.ts';
-import type { MarketOffer } from '../../../version-1/market.ts';
-import { offerDocument } from '../../../version-1/offer-workflow.ts';
-import { offers } from '../../../version-1/offers.ts';
-import { purchaseDocument } from '../../../version-1/purchase-workflow.ts';
-import { requirementSentence } from '../../../version-1/requirement-words.ts';
-import { requirementDocumentName } from '../../../version-1/requirement-workflow.ts';
+import { type RequirementView, requestTexts } from '../../../operations/requests.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { version1Operations } from '../../../operations/version-1.ts';
+import type { Version1 } from '../../../version-1/door.ts';
+import type { CallContext } from '../../hosting/link.ts';
+import { type Answers, type Member, obstacleOf } from '../member.ts';
+import { watchFor } from '../progress.ts';
+import { askFor } from '../trade/buying.ts';
+import { requireUpgraded } from '../trade/tools.ts';
 import { listOffers } from './offer-list.ts';
+import { unknownOffer } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
 import { listReceived, withNote } from './received.ts';
 import { unknownRequirement } from './request-answers.ts';
-import { isAskedFor, requestDiscard } from './requests.ts';
-import { type Answers, isOwn, type Member, secondsView } from '../member.ts';
-import { requireUpgraded, tradesByVersion2 } from '../trade/tools.ts';
-import { ownRequirements, publishFirstDraft, requirementGet, requirementReclaim } from '../../../version-1/request-views.ts';
-import {
-  offerContinue,
-  offerGet,
-  offerList,
-  offerStep,
-  paymentList,
-  purchaseGoOn,
-  receivedCheck,
-  receivedList,
-  receivedSave,
-  requirementOffers,
-} from '../../../version-1/trade-views.ts';
+import { isAskedFor } from './requests.ts';
 
-type TradeAnswers = Answers<'requirement.' | 'offer.' | 'purchase.' | 'received.' | 'market.stated' | 'market.origin'>;
-type Newer = Omit<TradeAnswers, 'requirement.reclaim'>;
+type Newer = Omit<Answers, keyof typeof version1Operations | 'requirement.reclaim'>;
+type Answer = (request: never, context: CallContext) => unknown;
 
-export function withVersion1(member: Member, newer: Newer): TradeAnswers & Answers<'version1.'> {
-  const hadVersion1 = member.participant.network.contracts.sharingMarket !== noContract;
-  return { ...newer, ...(hadVersion1 && { ...ownTrades(member, newer), ...longerLists(member, newer) }), ...ownAnswers(member) };
+/** The answers of a network that never had version 1. No command calls the other operations of version 1 there. */
+const withoutVersion1: Partial<Answers> = {
+  'version1.owns': () => false,
+  'version1.listed': () => ({ version1: false, version2: true }),
+  'requirement.reclaim': ({ requestId }) => Promise.reject(unknownRequirement(requestId as Hex)),
+};
+
+export async function withVersion1(member: Member, newer: Newer): Promise<Answers> {
+  const first = await member.participant.version1;
+  const below = { ...newer, ...withoutVersion1 } as Answers;
+  if (first === undefined) return below;
+  const own = ownAnswers(member, first);
+  const byOwner = Object.entries({ ...own, ...changedAnswers(member, first, own, newer) }).map(([name, answer]: [string, Answer]) => [
+    name,
+    async (asked: never, context: CallContext) =>
+      (name in version1Operations || (await first.owns(asked)) ? answer : below[name as OperationName])(asked, context),
+  ]);
+  return {
+    ...below,
+    ...Object.fromEntries(byOwner),
+    ...lookups(member, first, newer),
+    ...longerLists(member, first, newer),
+  } satisfies Answers;
 }
 
-/** The lists of version 2, followed by the entries of version 1. */
-function longerLists(member: Member, newer: Newer): Partial<Newer> {
+type Own = Pick<Answers, keyof Version1['answers']>;
+
+/** Lets the answers of version 1 use the agenda and report progress. */
+function ownAnswers(member: Member, first: Version1): Own {
+  const callOf = (context: CallContext): Parameters<Version1['answers']['offer.step']>[1] => ({
+    attend: (job, decided) => member.agenda.attend(job, context, decided),
+    watch: (step) => watchFor(context, step),
+    withObstacle: (view) => withObstacle(member, view),
+  });
+  const answers = Object.entries(first.answers).map(([name, answer]) => [name, (asked: never, context: CallContext) => answer(asked, callOf(context))]);
+  return Object.fromEntries(answers);
+}
+
+/** The answers for a trade of version 1 that also need version 2. */
+function changedAnswers(member: Member, first: Version1, own: Own, newer: Newer): Partial<Answers> {
+  const { participant } = member;
+  const discard: Own['requirement.discard'] = async (asked, context) => {
+    await own['requirement.discard'](asked, context);
+    member.changed('requirements');
+    return {};
+  };
+  return {
+    'received.save': async (asked, context) => withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
+    'requirement.discard': discard,
+    // A draft of version 1 is published as a request of version 2.
+    'requirement.continue': async (asked, context) => {
+      requireUpgraded(participant);
+      const draft = await first.views.request(asked.requestId as Hex);
+      assert(draft !== undefined, 'version 1 knows its own requests');
+      const { state, words, terms, publisher } = draft;
+      const pseudonym = participant.pseudonyms.find(({ address }) => address === publisher);
+      if (state === 'open' || state === 'closed' || words === null || pseudonym === undefined) return draft;
+      const { price, deadline } = terms;
+      const { requestId } = await askFor(participant, words, { price, deadline, exclusiveUntil: 0, everyReading: true }, pseudonym.index);
+      await discard(asked, context);
+      return newer['requirement.continue']({ requestId }, context);
+    },
+  };
+}
+
+/** A link can name a request or an offer of which the home has no record, so these answers try both versions. */
+function lookups(member: Member, first: Version1, newer: Newer): Partial<Answers> {
+  const unless = async <View>(code: string, find: () => View | Promise<View>): Promise<View | undefined> => {
+    try {
+      return await find();
+    } catch (error) {
+      if (isAppError(error, code)) return undefined;
+      throw error;
+    }
+  };
+  return {
+    'version1.owns': (asked) => first.owns(asked),
+    'version1.listed': () => first.views.listed(),
+    'requirement.get': async (asked, context) => {
+      const found = (await first.owns(asked)) ? undefined : await unless('REQUIREMENT_UNKNOWN', () => newer['requirement.get'](asked, context));
+      const view = found ?? (await first.views.request(asked.requestId as Hex));
+      if (view === undefined) throw unknownRequirement(asked.requestId as Hex);
+      return view;
+    },
+    'offer.get': async (asked, context) => {
+      const found = (await first.owns(asked)) ? undefined : await unless('OFFER_UNKNOWN', () => newer['offer.get'](asked, context));
+      if (found !== undefined) return found;
+      const view = await first.views.trade(asked.offerId);
+      if (view === undefined) throw unknownOffer(asked.offerId);
+      return withObstacle(member, view);
+    },
+  };
+}
+
+/** The lists of version 2, with the entries of version 1. */
+function longerLists(member: Member, { views }: Version1, newer: Newer): Partial<Answers> {
+  const trades = async () => (await views.trades()).map((view) => withObstacle(member, view));
   return {
     'requirement.mine': async (asked, context) => {
       const page = await newer['requirement.mine'](asked, context);
-      if (asked.stored) return page;
-      const all = await ownRequirements(member);
-      const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
-      const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
-      return {
-        items: [...page.items, ...pageOf(found, rest).items],
-        total: page.total + found.length,
-        all: page.all + all.length,
-        open: page.open + all.filter(({ state }) => state === 'open').length,
-      };
+      return asked.stored ? page : followedBy(page, await views.requests(), asked);
     },
-    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await offerList(member)),
-    'offer.payments': async (asked) => listPayments(member, asked, await paymentList(member)),
-    'offer.earnings': async (asked) => listEarnings(member, asked, await paymentList(member)),
-    'received.list': async (asked) => listReceived(member, asked, await receivedList(member)),
+    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await trades()),
+    'offer.payments': async (asked) => listPayments(member, asked, await views.payments()),
+    'offer.earnings': async (asked) => listEarnings(member, asked, await views.payments()),
+    'received.list': async (asked) => listReceived(member, asked, await views.received()),
   };
 }
 
-/** The operations on one request or offer. */
-function ownTrades(member: Member, newer: Newer): Partial<Newer> {
-  /** Uses `answer` for a trade of version 1, and for any other trade that version 2 refuses with the code `unknown`. */
-  const own = <Name extends keyof Newer>(name: Name, answer: Newer[Name], unknown?: string) => ({
-    [name]: async (asked: never, context: never) => {
-      if (!(await owns(member, asked)))
-        try {
-          return await newer[name](asked, context);
-        } catch (error) {
-          if (unknown === undefined || !isAppError(error, unknown)) throw error;
-        }
-      return answer(asked, context);
-    },
-  });
+function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], asked: RequestOf<'requirement.mine'>) {
+  const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
+  const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
   return {
-    ...own('requirement.get', ({ requestId }) => requirementGet(member, requestId as Hex), 'REQUIREMENT_UNKNOWN'),
-    ...own('requirement.continue', ({ requestId }, context) => {
-      requireUpgraded(member.participant);
-      return publishFirstDraft(member, requestId as Hex, context);
-    }),
-    ...own('requirement.discard', async ({ requestId }) => {
-      await requestDiscard(member, requestId as Hex, requirementDocumentName(requestId as Hex));
-      return {};
-    }),
-    ...own('requirement.offers', ({ requestId }) => requirementOffers(member, requestId as Hex)),
-    ...own('offer.get', ({ offerId }) => offerGet(member, offerId), 'OFFER_UNKNOWN'),
-    ...own('offer.continue', ({ offerId }, context) => offerContinue(member, offerId, context)),
-    ...own('offer.step', ({ offerId, step }) => offerStep(member, offerId, step)),
-    ...own('purchase.fetch', ({ offerId }, context) => purchaseGoOn(member, offerId, {}, context)),
-    // Unlike in version 2, the user confirms in a separate step.
-    ...own('purchase.accept', ({ offerId }, context) => purchaseGoOn(member, offerId, { accept: true }, context)),
-    ...own('purchase.receive', ({ offerId }, context) => purchaseGoOn(member, offerId, {}, context)),
-    ...own('purchase.confirm', ({ offerId }, context) => purchaseGoOn(member, offerId, { confirm: true }, context)),
-    ...own('received.check', ({ offerId }, context) => receivedCheck(member, offerId, context)),
-    ...own('received.save', async ({ offerId, path, note }, context) =>
-      withNote(member, { offerId, note }, await receivedSave(member, offerId, path, context)),
-    ),
+    items: [...page.items, ...pageOf(found, rest).items],
+    total: page.total + found.length,
+    all: page.all + all.length,
+    open: page.open + all.filter(({ state }) => state === 'open').length,
   };
 }
 
-/** The operations that only version 1 has. */
-function ownAnswers(member: Member): Answers<'version1.' | 'requirement.reclaim'> {
-  const { participant } = member;
-  const { market } = participant;
-  return {
-    'requirement.reclaim': async (asked) => {
-      if (!(await owns(member, asked))) throw unknownRequirement(asked.requestId as Hex);
-      return requirementReclaim(member, asked.requestId as Hex);
-    },
-    'version1.owns': (asked) => owns(member, asked),
-    'version1.listed': async () => {
-      if (!tradesByVersion2(participant)) return { version1: true, version2: false };
-      const version1 = await hasAny(member, offerDocument(''), purchaseDocument(''), requirementDocumentName('0x'));
-      return { version1, version2: !version1 || (await hasAny(member, 'sale-', 'bought-', 'request-')) };
-    },
-    'version1.offers': async () => (await offers(participant)).map(({ offerId, datasetId, state }) => ({ offerId, datasetId, state })),
-    'version1.purchases': async () =>
-      (await purchases(participant)).map((work) => ({
-        offerId: work.offerId,
-        state: work.state,
-        requestId: work.requestId,
-        datasetId: work.datasetId,
-        outcome: 'outcome' in work ? work.outcome : null,
-        faultyProxies: 'faultyProxies' in work ? work.faultyProxies : [],
-      })),
-    'version1.requirements': async () =>
-      (await requirements(participant)).map((work) => ({
-        requestId: work.requestId,
-        state: work.state,
-        block: work.state === 'published' ? work.publishedInBlock : null,
-        document: work.document,
-        sentence: requirementSentence(work.document),
-      })),
-    'version1.offer': async ({ offerId }) => {
-      const offer = await market.marketOffer(BigInt(offerId));
-      return offer && marketOfferView(offer);
-    },
-    'version1.offersFor': async ({ requestId }) => (await offersFor(participant, requestId as Hex)).map(marketOfferView),
-    'version1.events': async ({ offerId }) => {
-      const offer = await market.marketOffer(BigInt(offerId));
-      if (offer === null) return null;
-      return {
-        offer: marketOfferView(offer),
-        side: isOwn(member, offer.owner) ? 'owner' : isOwn(member, offer.consumer) ? 'consumer' : null,
-        events: (await market.timeline(offer)).map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })),
-      };
-    },
-    'version1.save': ({ offerId, path }, { signal }) => saveReceivedFile(participant, offerId, path, { signal }),
-  };
-}
-
-async function owns(
-  member: Member,
-  { offerId, requestId }: { offerId?: string | undefined; requestId?: string | undefined },
-): Promise<boolean> {
-  if (!tradesByVersion2(member.participant)) return true;
-  if (offerId !== undefined) return hasAny(member, offerDocument(offerId), purchaseDocument(offerId));
-  return requestId !== undefined && hasAny(member, requirementDocumentName(requestId as Hex));
-}
-
-/** Returns whether the home has a document whose name starts with one of these prefixes. */
-async function hasAny({ participant }: Member, ...prefixes: string[]): Promise<boolean> {
-  for (const prefix of prefixes) if ((await participant.documents.list(prefix)).length > 0) return true;
-  return false;
-}
-
-function marketOfferView({ offerId, state, requestId, datasetId, owner, consumer, dueAt, provedRows }: MarketOffer): MarketOfferView {
-  return {
-    offerId: String(offerId),
-    state,
-    requestId,
-    datasetId,
-    owner,
-    buyer: consumer,
-    dueAt: secondsView(dueAt),
-    provedRows: String(provedRows),
-  };
+function withObstacle(member: Member, view: OfferView): OfferView {
+  return { ...view, obstacle: obstacleOf(member, { kind: view.side === 'owner' ? 'offer' : 'purchase', id: view.offerId }) };
 }

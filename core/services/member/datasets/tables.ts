@@ -98,13 +98,12 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   const document = renewedDocument(datasetId);
   const renewed = await documents.load(document, renewedSchema);
   if (renewed !== undefined) return datasetNamed(participant, renewed.datasetId);
-  const files = await participant.firstFiles;
-  const description = await files.description({ kind: 'own', datasetId });
-  if (description === undefined) return work;
-  const units = new Map(description.schema.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
+  const file = (await (await participant.version1)?.views.dataset(datasetId))?.file;
+  if (file === undefined) return work;
+  const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
   const { name, pseudonymIndex } = work;
   const source = join((await participant.tables).ownFolder(datasetId), 'original');
-  const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: description.file.name }, watch);
+  const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
   await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
   return made;
 }

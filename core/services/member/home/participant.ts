@@ -4,6 +4,7 @@
  * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
  */
 
+import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
 import { join } from 'node:path';
 import type { z } from 'zod';
 import { type AccountBalances, accountBalances } from '../../../adapters/chain/account-balances.ts';
@@ -43,7 +44,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
+import { type ContractCall, type FinalTransaction, type TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -52,8 +53,6 @@ import { Outbox } from '../../../sharing/outbox.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
-import { FirstDatasets } from '../../../version-1/dataset-files.ts';
-import type { FirstWorkshop } from '../../../version-1/dataset-work.ts';
 import { createEthersMarket } from '../../../version-1/ethers-market.ts';
 import type { MarketReader } from '../../../version-1/market.ts';
 import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
@@ -137,7 +136,7 @@ export class Participant {
   readonly #filesOf: FilesOfCircuit;
   readonly #onUnreadable: (error: AppError) => void;
   readonly #proxyClients: readonly ProxyClient[];
-  #firstFiles: Promise<FirstWorkshop> | undefined;
+  #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorkshop> | undefined;
   #checked: Promise<void> | undefined;
 
@@ -177,7 +176,7 @@ export class Participant {
         await settleFolders(home, datasetIds);
         return new TableDatasets(home, loadPoseidon);
       },
-      openFirstFiles: async (home) => new FirstDatasets(home, await loadPoseidon()),
+      openFirstFiles: async (home) => openFirstFiles(home, await loadPoseidon()),
     };
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = this.#workplace.prover(this.#filesOf);
@@ -261,10 +260,10 @@ export class Participant {
     return this.#tables;
   }
 
-  /** The files of this home's version 1 datasets. */
-  get firstFiles(): Promise<FirstWorkshop> {
-    this.#firstFiles ??= this.tables.then(() => this.#workplace.openFirstFiles(this.home));
-    return this.#firstFiles;
+  /** The home's trades and datasets of version 1. Undefined if the network never had that version. */
+  get version1(): Promise<Version1 | undefined> {
+    this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.#workplace.openFirstFiles(this.home)));
+    return this.#version1;
   }
 
   /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
@@ -370,12 +369,12 @@ export class Participant {
    * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
    */
   async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
-    const { markets, contracts } = this.network;
+    const { markets } = this.network;
     const credits = [];
     for (const { address } of markets.toReversed())
       credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
-    if (contracts.sharingMarket !== noContract)
-      credits.push({ contract: 'sharingMarket' as const, wei: await this.market.credit(account) });
+    const first = await this.version1;
+    if (first !== undefined) credits.push({ contract: 'sharingMarket' as const, wei: await first.credit(account) });
     return credits;
   }
 

@@ -22,13 +22,11 @@ import type { PseudonymKeys } from '../../../crypto/key-derivation.ts';
 import { decodeHeader, encodeIdentityKey } from '../../../crypto/scheme-encodings.ts';
 import { headerHash } from '../../../crypto/scheme-hashes.ts';
 import { datasetIdOf } from '../../../proofs/identifiers.ts';
-import { noContract } from '../../../sharing/chain.ts';
 import type { ChainDataRecord } from '../../../sharing/chain-reader.ts';
 import { datasetDocument, datasetWorkSchema, type ReadyDataset } from '../../../sharing/dataset-record.ts';
 import { datasetIdentity } from '../../../sharing/dataset-workflow.ts';
 import { everyProxy } from '../../../sharing/network-proxies.ts';
 import { type Keyed, notRestorable } from '../../../sharing/restored.ts';
-import { restoreFirstOffer, restoreFirstPurchase, restoreFirstRequirement } from '../../../version-1/restore.ts';
 import type { Participant, ParticipantConfig } from '../home/participant.ts';
 import { openParticipant } from '../home/participant-home.ts';
 import { restoreTerms } from './terms.ts';
@@ -150,12 +148,13 @@ class Restoration {
   async run(): Promise<void> {
     const history = this.#history;
     const { participant, miss } = { participant: this.#participant, miss: this.#miss.bind(this) };
-    await this.#each(
+    const first = (await participant.version1)?.restore;
+    if (first) await this.#each(
       'requirements',
       'requirement',
       (address) => history.publications(address),
       ({ requestId }) => requestId,
-      (keyed) => restoreFirstRequirement(participant, keyed),
+      first.requirement,
     );
     await this.#each(
       'datasets',
@@ -164,20 +163,20 @@ class Restoration {
       ({ datasetId }) => datasetId,
       this.#dataset,
     );
-    await this.#each(
+    if (first) { await this.#each(
       'offers',
       'offer',
       (address) => history.offersMade(address),
       String,
-      (keyed) => restoreFirstOffer(participant, keyed, miss),
+      (keyed) => first.offer(keyed, miss),
     );
     await this.#each(
       'purchases',
       'purchase',
       (address) => history.acceptances(address),
       String,
-      (keyed) => restoreFirstPurchase(participant, keyed, miss, this.#options.signal),
-    );
+      (keyed) => first.purchase(keyed, miss, this.#options.signal),
+    );}
     await this.#each(
       'requirements',
       'requirement',
@@ -288,7 +287,7 @@ class Restoration {
       const { seed, original } = await tables.document(datasetId);
       return { version: 2, seed, fileName: original?.name ?? datasetId.slice(0, 10), keywords: [] };
     }
-    const document = await (await this.#participant.firstFiles).description({ kind: 'own', datasetId });
+    const document = await (await (await this.#participant.version1)?.restore.files())?.description({ kind: 'own', datasetId });
     if (document === undefined) return undefined;
     const { received, file } = document;
     return { version: 1, seed: received?.seed ?? null, fileName: file.name, keywords: [...(received?.keywords ?? [])] };
@@ -329,10 +328,11 @@ class Restoration {
       ? await tables.bringBack(datasetId, key, label, datasetRoot, transfer)
       : undefined;
     if (verdict?.ok === true) return;
-    if (verdict !== undefined && this.#participant.network.contracts.sharingMarket === noContract)
-      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
+    const first = await (await this.#participant.version1)?.restore.files();
+    if (first === undefined)
+      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict?.reason ?? '')}.`);
     // The data is not a version 2 table, so unpack it as version 1.
-    await (await this.#participant.firstFiles).unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
+    await first.unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
     const place = join(this.#participant.home, 'datasets', datasetId.slice(2));
     await writing(place, async () => {
       await mkdir(dirname(place), { recursive: true, mode: 0o700 });

@@ -1,0 +1,12 @@
+/** Lets a view show what is stored while the chain is unreachable. */
+import { isAppError } from '../base/app-error.ts';
+
+/** Returns the result of `ask`. If the chain is unreachable, returns the value `otherwise` instead. */
+export async function whileOnline<Answer, Other>(ask: () => Promise<Answer>, otherwise: Other): Promise<Answer | Other> {
+  try {
+    return await ask();
+  } catch (error) {
+    if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
+    return otherwise;
+  }
+}

@@ -1,0 +1,70 @@
+/** Says which trades belong to version 1, and advances them for the agenda. */
+import type { Hex } from '../base/bytes.ts';
+import { saleDocument } from '../sharing/trade/offer-workflow.ts';
+import { boughtDocument } from '../sharing/trade/purchase-workflow.ts';
+import { requestDocument } from '../sharing/trade/request-workflow.ts';
+import type { Watch } from '../sharing/watch.ts';
+import { whileOnline } from '../sharing/while-online.ts';
+import { advancePurchase, purchases } from './buying.ts';
+import { type FirstHome, isOwn } from './home.ts';
+import { offerDocument } from './offer-workflow.ts';
+import { advanceOffer, offers } from './offers.ts';
+import { purchaseDocument } from './purchase-workflow.ts';
+import { requirementDocumentName } from './requirement-workflow.ts';
+
+export interface TradeJob {
+  readonly kind: 'offer' | 'purchase';
+  readonly id: string;
+}
+
+export interface Decided {
+  readonly accept: boolean;
+  readonly confirm: boolean;
+}
+
+export interface Named {
+  readonly offerId?: string | undefined;
+  readonly requestId?: string | undefined;
+}
+
+export async function owns(home: FirstHome, { offerId, requestId }: Named): Promise<boolean> {
+  if (home.network.markets.length === 0) return true;
+  if (offerId === undefined) return requestId !== undefined && hasAny(home, requirementDocumentName(requestId as Hex));
+  if (await hasAny(home, saleDocument(offerId), boughtDocument(offerId))) return false;
+  if (await hasAny(home, offerDocument(offerId), purchaseDocument(offerId))) return true;
+  // A buyer has no record of an offer before it has fetched that offer.
+  if (!(await hasAny(home, requirementDocumentName('0x')))) return false;
+  const offer = await whileOnline(() => home.market.marketOffer(BigInt(offerId)), null);
+  return offer !== null && isOwn(home, offer.consumer);
+}
+
+/** Says which versions a list command shows. It leaves out a version in which the home has nothing, but never both. */
+export async function listed(home: FirstHome): Promise<{ version1: boolean; version2: boolean }> {
+  if (home.network.markets.length === 0) return { version1: true, version2: false };
+  const version1 = await hasAny(home, offerDocument(''), purchaseDocument(''), requirementDocumentName('0x'));
+  return { version1, version2: !version1 || (await hasAny(home, saleDocument(''), boughtDocument(''), requestDocument('0x'))) };
+}
+
+/** Returns whether the home has a document whose name starts with one of these prefixes. */
+async function hasAny({ documents }: FirstHome, ...prefixes: string[]): Promise<boolean> {
+  for (const prefix of prefixes) if ((await documents.list(prefix)).length > 0) return true;
+  return false;
+}
+
+const lockedStates = {
+  offer: ['submitted', 'verified', 'accepted', 'grant-made', 'grant-recorded', 'granted', 'granted-without-shares'],
+  purchase: ['accepted', 'opened'],
+};
+
+export async function underWay(home: FirstHome): Promise<TradeJob[]> {
+  const works = { offer: await offers(home), purchase: await purchases(home) };
+  return (['offer', 'purchase'] as const).flatMap((kind) =>
+    works[kind].flatMap(({ offerId, state }) => (lockedStates[kind].includes(state) ? [{ kind, id: offerId }] : [])),
+  );
+}
+
+export async function advanceTrade(home: FirstHome, { kind, id }: TradeJob, decided: Decided, watch: Watch): Promise<'done' | 'waits'> {
+  const { state } = kind === 'offer' ? await advanceOffer(home, id, watch) : await advancePurchase(home, BigInt(id), decided, watch);
+  const waitsForUser = (state === 'keyed' && !decided.accept) || (state === 'received' && !decided.confirm);
+  return state === 'ended' || state === 'closed' || waitsForUser ? 'done' : 'waits';
+}

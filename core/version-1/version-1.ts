@@ -1,0 +1,71 @@
+/** Builds version 1 on an open home. */
+import type { Hex } from '../base/bytes.ts';
+import type { OfferView, PaymentView } from '../operations/offers.ts';
+import type { ReceivedView } from '../operations/purchases.ts';
+import type { RequirementView } from '../operations/requests.ts';
+import type { Watch } from '../sharing/watch.ts';
+import { fileView } from './column-view.ts';
+import { type CommandAnswers, commandAnswers } from './command-answers.ts';
+import type { FirstWorkshop } from './dataset-work.ts';
+import { firstHome, type OpenHome } from './home.ts';
+import { advanceTrade, type Decided, listed, type Named, owns, type TradeJob, underWay } from './jobs.ts';
+import { offers } from './offers.ts';
+import { ownRequirements, requirementGet } from './request-views.ts';
+import { type Restorer, restorer } from './restore.ts';
+import { type TradeAnswers, tradeAnswers } from './trade-answers.ts';
+import { offerList, paymentList, receivedList, tradeView } from './trade-views.ts';
+
+/** The version 1 part of an open home. A trade that began before the network's upgrade stays on version 1. */
+export interface Version1 {
+  /** Says whether an offer or a request belongs to version 1. Before the upgrade, all do. */
+  owns(named: Named): Promise<boolean>;
+  /** Lists the trades in which money is locked. */
+  underWay(): Promise<TradeJob[]>;
+  /** Advances a trade as far as possible. `waits` means that the other party must act. */
+  advance(job: TradeJob, decided: Decided, watch: Watch): Promise<'done' | 'waits'>;
+  /** Returns an account's balance on the market, in wei. */
+  credit(account: Hex): Promise<bigint>;
+  readonly views: Views;
+  readonly answers: TradeAnswers & CommandAnswers;
+  readonly restore: Restorer;
+}
+
+/** The entries of version 1, in the form of version 2. No view has an `obstacle`. */
+interface Views {
+  /** Says which versions a list command shows. */
+  listed(): Promise<{ version1: boolean; version2: boolean }>;
+  requests(): Promise<RequirementView[]>;
+  request(requestId: Hex): Promise<RequirementView | undefined>;
+  trades(): Promise<OfferView[]>;
+  trade(offerId: string): Promise<OfferView | undefined>;
+  /** @throws AppError `CHAIN_UNREACHABLE` */
+  payments(): Promise<PaymentView[]>;
+  received(): Promise<ReceivedView[]>;
+  /** Describes an own dataset. `file` is undefined if the dataset's files are missing. */
+  dataset(datasetId: Hex): Promise<{ readonly file: ReturnType<typeof fileView> | undefined; readonly offers: number }>;
+}
+
+export function version1Of(open: OpenHome, openFiles: () => Promise<FirstWorkshop>): Version1 {
+  const home = firstHome(open, openFiles);
+  return {
+    owns: (named) => owns(home, named),
+    underWay: () => underWay(home),
+    advance: (job, decided, watch) => advanceTrade(home, job, decided, watch),
+    credit: (account) => home.market.credit(account),
+    views: {
+      listed: () => listed(home),
+      requests: () => ownRequirements(home),
+      request: (requestId) => requirementGet(home, requestId),
+      trades: () => offerList(home),
+      trade: (offerId) => tradeView(home, offerId),
+      payments: () => paymentList(home),
+      received: () => receivedList(home),
+      async dataset(datasetId) {
+        const document = await home.description({ kind: 'own', datasetId });
+        return { file: document && fileView(document), offers: (await offers(home)).filter((offer) => offer.datasetId === datasetId).length };
+      },
+    },
+    answers: { ...tradeAnswers(home), ...commandAnswers(home) },
+    restore: restorer(home),
+  };
+}
