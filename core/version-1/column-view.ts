@@ -1,6 +1,7 @@
 /** Describes the columns and the original file of a version 1 dataset, in the form of version 2. */
-import type { DatasetDocument } from './dataset-folder.ts';
+
 import type { ColumnView } from '../operations/datasets.ts';
+import type { DatasetDocument } from './dataset-folder.ts';
 import type { Column } from './schema.ts';
 
 export function columnView(column: Column): ColumnView {

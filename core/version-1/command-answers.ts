@@ -10,7 +10,9 @@ import { offers } from './offers.ts';
 import { requirementSentence } from './requirement-words.ts';
 
 export type CommandAnswers = {
-  readonly [Name in Exclude<keyof typeof version1Operations, 'version1.owns' | 'version1.listed'>]: (request: RequestOf<Name>) => Promise<ResponseOf<Name>>;
+  readonly [Name in Exclude<keyof typeof version1Operations, 'version1.owns' | 'version1.listed'>]: (
+    request: RequestOf<Name>,
+  ) => Promise<ResponseOf<Name>>;
 };
 
 export function commandAnswers(home: FirstHome): CommandAnswers {

@@ -2,13 +2,14 @@
  * The only module of version 1 that other folders may import (docs/version-1.md).
  * Each function loads its code on the first call, so a network that never had version 1 does not pay for it.
  */
-import { noContract } from '../sharing/chain.ts';
-import type { OpenHome } from './home.ts';
-import type { Version1 } from './version-1.ts';
+
 import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
+import { noContract } from '../sharing/chain.ts';
 import type { FirstWorkshop } from './dataset-work.ts';
+import type { OpenHome } from './home.ts';
+import type { Version1 } from './version-1.ts';
 
 export type { FirstWorkshop, Version1 };
 

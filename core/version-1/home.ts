@@ -1,9 +1,8 @@
 /** The services and data of an open home that are needed for trades of version 1. */
+
+import type { z } from 'zod';
 import type { BlockClock } from '../adapters/chain/block-clock.ts';
 import type { ChainIndex } from '../adapters/chain/index/chain-index.ts';
-import type { DatasetDocument } from './dataset-folder.ts';
-import { createEthersMarket } from './ethers-market.ts';
-import type { z } from 'zod';
 import type { Hex } from '../base/bytes.ts';
 import type { Clock, Random } from '../base/ports.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';
@@ -15,7 +14,9 @@ import type { Network } from '../sharing/network-file.ts';
 import { firstProxies } from '../sharing/network-proxies.ts';
 import type { Outbox } from '../sharing/outbox.ts';
 import type { PkgPort, Proxies, TransferOptions } from '../sharing/service-ports.ts';
+import type { DatasetDocument } from './dataset-folder.ts';
 import type { DatasetPlace, FirstWorkshop } from './dataset-work.ts';
+import { createEthersMarket } from './ethers-market.ts';
 import type { MarketReader } from './market.ts';
 
 /** What version 1 takes from an open home. `Participant` implements this interface. */
@@ -49,7 +50,8 @@ export interface FirstHome extends OpenHome {
 
 /** Adds the market and the files of version 1 to an open home. */
 export function firstHome(open: OpenHome, openFiles: () => Promise<FirstWorkshop>): FirstHome {
-  const { home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer } = open;
+  const { home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer } =
+    open;
   const descriptions = new Map<string, DatasetDocument>();
   return {
     ...{ home, documents, network, engine, parameters, chain, index, blockClock, clock, outbox, pkg, proxies, keysOf, random, transfer },

@@ -24,6 +24,12 @@ export function isLabel(text: string): boolean {
 }
 
 /** Returns a key for detecting duplicate columns. In one dataset or requirement, no two committed columns may have the same key. */
-export function columnIdentity({ name, unit, type, scale, width }: Readonly<Record<'name' | 'unit' | 'type', string> & Record<'scale' | 'width', number>>): string {
+export function columnIdentity({
+  name,
+  unit,
+  type,
+  scale,
+  width,
+}: Readonly<Record<'name' | 'unit' | 'type', string> & Record<'scale' | 'width', number>>): string {
   return JSON.stringify([normalizeLabel(name), normalizeLabel(unit), type, scale, width]);
 }

@@ -1,12 +1,12 @@
 /** Builds the views of version 1 requirements. Existing trades for these requirements can finish, but no new trades start. */
 
 import { AppError } from '../base/app-error.ts';
-import { type FirstHome, isOwn } from './home.ts';
-import { secondsView } from '../operations/shapes.ts';
-import { whileOnline } from '../sharing/while-online.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { RequirementView } from '../operations/requests.ts';
+import { secondsView } from '../operations/shapes.ts';
+import { whileOnline } from '../sharing/while-online.ts';
 import { requirements } from './buying.ts';
+import { type FirstHome, isOwn } from './home.ts';
 import type { MarketRequirement } from './market.ts';
 import { requirementOfDocument } from './requirement-words.ts';
 import { type RequirementWork, requirementDocumentName, requirementWorkSchema } from './requirement-workflow.ts';
@@ -86,7 +86,7 @@ async function viewOfPublished(home: FirstHome, requirement: MarketRequirement):
     },
     escrow: String(escrow),
     requirementHash: String(requirementHash),
-    publishedInBlock: published?.blockNumber ?? null,
+    publishedInBlock: published?.block.number ?? null,
     offers: (await whileOnline(() => home.market.offerIds({ requestId }), [])).length,
     obstacle: null,
   };

@@ -2,15 +2,16 @@
  * Caches requirements from the chain for offline use.
  * The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
  */
-import type { FirstHome } from './home.ts';
-import { whileOnline } from '../sharing/while-online.ts';
-import { loadPoseidon } from '../adapters/proving/poseidon.ts';
+
 import { z } from 'zod';
+import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
+import { whileOnline } from '../sharing/while-online.ts';
+import type { FirstHome } from './home.ts';
 import type { MarketRequirement } from './market.ts';
 import { encodeRequirementFields, parseRequirementFields, requirementHash, requirementProblems } from './requirement.ts';
 import { parseRequirementDocument } from './requirement-document.ts';

@@ -1,11 +1,11 @@
 /** Restores the trades of version 1 in a home that was recreated from its recovery phrase. */
 
-import type { FirstWorkshop } from './dataset-work.ts';
 import type { Publication } from '../adapters/chain/chain-history.ts';
 import { say } from '../base/sentence.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
 import { type Keyed, type Miss, notRestorable, type Restored } from '../sharing/restored.ts';
 import { advancePurchase } from './buying.ts';
+import type { FirstWorkshop } from './dataset-work.ts';
 import type { FirstHome } from './home.ts';
 import type { MarketOffer } from './market.ts';
 import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow.ts';

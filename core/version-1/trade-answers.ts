@@ -22,17 +22,30 @@ export interface FirstCall {
   withObstacle(view: OfferView): OfferView;
 }
 
-type Subject = 'requirement.discard' | 'requirement.offers' | 'requirement.reclaim' | 'offer.continue' | 'offer.step' | 'purchase.fetch' | 'purchase.accept' | 'purchase.receive' | 'purchase.confirm' | 'received.check' | 'received.save';
+type Subject =
+  | 'requirement.discard'
+  | 'requirement.offers'
+  | 'requirement.reclaim'
+  | 'offer.continue'
+  | 'offer.step'
+  | 'purchase.fetch'
+  | 'purchase.accept'
+  | 'purchase.receive'
+  | 'purchase.confirm'
+  | 'received.check'
+  | 'received.save';
 
 export type TradeAnswers = { readonly [Name in Subject]: (request: RequestOf<Name>, call: FirstCall) => Promise<ResponseOf<Name>> };
 
 export function tradeAnswers(home: FirstHome): TradeAnswers {
   /** The purchase stops before a step that the user has not decided on. Unlike in version 2, buying does not confirm. */
-  const buying = (decided: Partial<Decided>): TradeAnswers['purchase.fetch'] => async ({ offerId }, call) => {
-    await beginPurchase(home, BigInt(offerId));
-    await call.attend({ kind: 'purchase', id: offerId }, decided);
-    return call.withObstacle((await tradeView(home, offerId)) as OfferView);
-  };
+  const buying =
+    (decided: Partial<Decided>): TradeAnswers['purchase.fetch'] =>
+    async ({ offerId }, call) => {
+      await beginPurchase(home, BigInt(offerId));
+      await call.attend({ kind: 'purchase', id: offerId }, decided);
+      return call.withObstacle((await tradeView(home, offerId)) as OfferView);
+    };
   return {
     'requirement.discard': async ({ requestId }) => {
       await discardDraft(home, requestId as Hex);

@@ -1,9 +1,5 @@
 /** Builds the views of trades of version 1, and of their received data. */
 
-import type { TransferOptions } from '../sharing/service-ports.ts';
-import { type FirstHome, isOwn } from './home.ts';
-import { secondsView } from '../operations/shapes.ts';
-import { whileOnline } from '../sharing/while-online.ts';
 import { AppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toBigEndian, toHex } from '../base/bytes.ts';
@@ -12,11 +8,15 @@ import { decodeHeader } from '../crypto/scheme-encodings.ts';
 import { headerHash } from '../crypto/scheme-hashes.ts';
 import type { OfferView, PaymentView } from '../operations/offers.ts';
 import type { ReceivedView } from '../operations/purchases.ts';
+import { secondsView } from '../operations/shapes.ts';
 import type { ResponseOf } from '../operations/table.ts';
 import { outcomeOf as chainOutcomeOf } from '../sharing/chain-reader.ts';
 import { datasetDocument, datasetWorkSchema } from '../sharing/dataset-record.ts';
+import type { TransferOptions } from '../sharing/service-ports.ts';
+import { whileOnline } from '../sharing/while-online.ts';
 import { purchases, requirements } from './buying.ts';
 import { fileView } from './column-view.ts';
+import { type FirstHome, isOwn } from './home.ts';
 import type { MarketOffer, MarketRequirement } from './market.ts';
 import { type OfferWork, offerDocument, offerWorkSchema } from './offer-workflow.ts';
 import { offers } from './offers.ts';
@@ -29,7 +29,8 @@ import { possibleSteps } from './trade-steps.ts';
 export async function offerList(home: FirstHome): Promise<OfferView[]> {
   const ids = new Set([...(await offers(home)), ...(await purchases(home))].map(({ offerId }) => offerId));
   await whileOnline(async () => {
-    for (const { requestId } of await requirements(home)) for (const offerId of await home.market.offerIds({ requestId })) ids.add(String(offerId));
+    for (const { requestId } of await requirements(home))
+      for (const offerId of await home.market.offerIds({ requestId })) ids.add(String(offerId));
   }, undefined);
   return (await viewsOf(home, ids)).sort((left, right) => rank(left) - rank(right));
 }
@@ -75,11 +76,7 @@ async function ownerOf({ market }: FirstHome, offerId: string, work: PurchaseWor
 }
 
 /** Recomputes the hashes of received data, and compares each hash with the value on the chain. */
-export async function receivedCheck(
-  home: FirstHome,
-  offerId: string,
-  transfer: TransferOptions,
-): Promise<ResponseOf<'received.check'>> {
+export async function receivedCheck(home: FirstHome, offerId: string, transfer: TransferOptions): Promise<ResponseOf<'received.check'>> {
   const { engine, chain, market, documents } = home;
   const work = await documents.load(purchaseDocument(offerId), purchaseWorkSchema);
   const record = work && (await chain.dataRecord(work.datasetId));

@@ -62,7 +62,10 @@ export function version1Of(open: OpenHome, openFiles: () => Promise<FirstWorksho
       received: () => receivedList(home),
       async dataset(datasetId) {
         const document = await home.description({ kind: 'own', datasetId });
-        return { file: document && fileView(document), offers: (await offers(home)).filter((offer) => offer.datasetId === datasetId).length };
+        return {
+          file: document && fileView(document),
+          offers: (await offers(home)).filter((offer) => offer.datasetId === datasetId).length,
+        };
       },
     },
     answers: { ...tradeAnswers(home), ...commandAnswers(home) },

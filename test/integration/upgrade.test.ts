@@ -64,7 +64,8 @@ test('after the upgrade, the unfinished trades can be completed, and the old mar
   for (const offerId of [accepted, granted]) await end(offerId);
   // The program cannot make version 1 proofs, so it takes these two unproved offers back.
   // Only the offer `proving` has paid a deposit (`BOND`), and the market returns that deposit.
-  for (const offerId of [none, proving]) expect(await advanceOffer(asFirst(owner), offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
+  for (const offerId of [none, proving])
+    expect(await advanceOffer(asFirst(owner), offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
   // The balance consists of the price and deposit of four sales (three above and one earlier), plus the deposit of the offer `proving`.
   expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);

@@ -3,9 +3,7 @@
  * and a buyer. The chain has one trade for each state of an offer. The chain's clock resumes from the time of archiving.
  * The current program cannot recreate the archive, because the program cannot make version 1 proofs.
  */
-import { firstHome } from '../../core/version-1/home.ts';
-import { openFirstFiles } from '../../core/version-1/door.ts';
-import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -13,12 +11,15 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
+import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import type { Hex } from '../../core/base/bytes.ts';
 import { type Running, startService } from '../../core/services/hosting/service-home.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../core/services/network/folders.ts';
 import { upgradeNetwork } from '../../core/services/operator/changes/upgrade.ts';
+import { openFirstFiles } from '../../core/version-1/door.ts';
+import { firstHome } from '../../core/version-1/home.ts';
 import { unpack } from './archive.ts';
 import { cheapCost } from './cheap-passphrase.ts';
 

@@ -3,7 +3,7 @@
  * A command about one trade returns false, and does nothing, if that trade is not of version 1.
  * A list command takes the list of version 2 as `listNewer`, and prints its own entries after that list.
  */
-import { tellProgress } from '../progress.ts';
+
 import { resolve } from 'node:path';
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { RequestOf } from '../../operations/table.ts';
@@ -13,6 +13,7 @@ import { askingOthers } from '../answers.ts';
 import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
 import { errorView } from '../json-views.ts';
 import { addEntries, addResult, print } from '../output.ts';
+import { tellProgress } from '../progress.ts';
 import { printTimeline } from '../timeline-words.ts';
 import { reportFaultyProxy, unanswered } from '../trade-words.ts';
 import { command } from '../turns.ts';

@@ -3,7 +3,7 @@
 import type { Hex } from '../../base/bytes.ts';
 import type { Said } from '../../base/sentence.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
-import { type AboutView, type ErrorView, type Language, type TaskView, type Topic } from '../../operations/shapes.ts';
+import type { AboutView, ErrorView, Language, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
 import { type CallContext, viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';

@@ -64,7 +64,8 @@ export class Notices {
   }
 
   async #begin(member: Member): Promise<void> {
-    for (const { side, offerId, chainState } of ((await (await member.participant.version1)?.views.trades()) ?? [])) this.#states.set(`${side} ${offerId}`, chainState);
+    for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
+      this.#states.set(`${side} ${offerId}`, chainState);
     await removeCopies(member.participant, member.closing);
   }
 
@@ -72,7 +73,8 @@ export class Notices {
     const { trade, pseudonyms, applied } = member.participant;
     const own = changes.filter(({ accounts }) => pseudonyms.some(({ address }) => accounts.has(address))).flatMap(({ events }) => events);
     if (own.some(({ contract }) => contract === 'sharingMarket'))
-      for (const { side, offerId, chainState } of ((await (await member.participant.version1)?.views.trades()) ?? [])) this.#noteState(side, offerId, chainState);
+      for (const { side, offerId, chainState } of (await (await member.participant.version1)?.views.trades()) ?? [])
+        this.#noteState(side, offerId, chainState);
     for (const offerId of new Set(own.flatMap(({ contract, fields }) => (contract === 'tradeMarket' && fields.offerId) || []))) {
       const offer = await trade.offer(BigInt(offerId));
       if (offer !== null && isOwn(member, offer.owner)) this.#noteState('owner', offerId, offer.state);

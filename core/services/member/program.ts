@@ -2,11 +2,7 @@
  * A member's program: it opens a home, answers the table of operations (core/operations), and keeps the agenda going.
  * The app, the command line and the tests all use this program.
  */
-import { requestAnswers } from './answers/request-answers.ts';
-import { offerAnswers } from './answers/offers.ts';
-import { purchaseAnswers } from './answers/purchases.ts';
-import { receivedAnswers } from './answers/received.ts';
-import { withVersion1 } from './answers/version-1-overlay.ts';
+
 import { isAppError } from '../../base/app-error.ts';
 import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
@@ -22,6 +18,11 @@ import { datasetAnswers } from './answers/datasets.ts';
 import { historyAnswers } from './answers/history.ts';
 import { identityAnswers } from './answers/identity.ts';
 import { networkAnswers } from './answers/network.ts';
+import { offerAnswers } from './answers/offers.ts';
+import { purchaseAnswers } from './answers/purchases.ts';
+import { receivedAnswers } from './answers/received.ts';
+import { requestAnswers } from './answers/request-answers.ts';
+import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
 import { ChainWatch } from './chain-watch.ts';

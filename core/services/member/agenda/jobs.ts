@@ -26,7 +26,7 @@ export async function goOn(participant: Participant, job: Job, caller: Caller): 
   }
   const first = await participant.version1;
   if (first !== undefined && (await first.owns({ offerId: id })))
- return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
+    return (await first.advance({ kind, id }, decided, watch)) === 'done' ? done : { kind: 'waits', dueAt: null };
   const { state } =
     kind === 'offer'
       ? await advanceSale(participant, id, watch)

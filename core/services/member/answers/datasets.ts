@@ -132,7 +132,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     datasetId,
     name: work.name,
     ...noFile,
-...file,
+    ...file,
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.

@@ -12,8 +12,7 @@ import { requirements } from '../../../version-1/buying.ts';
 import { offers } from '../../../version-1/offers.ts';
 import { datasets } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
-import { whileOnline } from '../member.ts';
-import { isOwn } from '../member.ts';
+import { isOwn, whileOnline } from '../member.ts';
 import { tradesByVersion2 } from '../trade/tools.ts';
 import { activityCsv } from './activity-csv.ts';
 import { clipped } from './column-view.ts';
@@ -94,7 +93,7 @@ export async function personList(member: Member): Promise<PersonView[]> {
     trades.set(address as Hex, known);
   };
   const ofVersion2 = tradesByVersion2(participant) ? await saleList(member) : [];
-  for (const { owner, consumer } of [...ofVersion2, ...(((await (await member.participant.version1)?.views.trades()) ?? []))]) {
+  for (const { owner, consumer } of [...ofVersion2, ...((await (await member.participant.version1)?.views.trades()) ?? [])]) {
     if (!isNobody(owner)) meet(owner, 'owner', 1);
     if (!isNobody(consumer)) meet(consumer, 'consumer', 1);
   }

@@ -58,7 +58,10 @@ function ownAnswers(member: Member, first: Version1): Own {
     watch: (step) => watchFor(context, step),
     withObstacle: (view) => withObstacle(member, view),
   });
-  const answers = Object.entries(first.answers).map(([name, answer]) => [name, (asked: never, context: CallContext) => answer(asked, callOf(context))]);
+  const answers = Object.entries(first.answers).map(([name, answer]) => [
+    name,
+    (asked: never, context: CallContext) => answer(asked, callOf(context)),
+  ]);
   return Object.fromEntries(answers);
 }
 
@@ -71,7 +74,8 @@ function changedAnswers(member: Member, first: Version1, own: Own, newer: Newer)
     return {};
   };
   return {
-    'received.save': async (asked, context) => withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
+    'received.save': async (asked, context) =>
+      withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
     'requirement.discard': discard,
     // A draft of version 1 is published as a request of version 2.
     'requirement.continue': async (asked, context) => {
@@ -103,7 +107,9 @@ function lookups(member: Member, first: Version1, newer: Newer): Partial<Answers
     'version1.owns': (asked) => first.owns(asked),
     'version1.listed': () => first.views.listed(),
     'requirement.get': async (asked, context) => {
-      const found = (await first.owns(asked)) ? undefined : await unless('REQUIREMENT_UNKNOWN', () => newer['requirement.get'](asked, context));
+      const found = (await first.owns(asked))
+        ? undefined
+        : await unless('REQUIREMENT_UNKNOWN', () => newer['requirement.get'](asked, context));
       const view = found ?? (await first.views.request(asked.requestId as Hex));
       if (view === undefined) throw unknownRequirement(asked.requestId as Hex);
       return view;

@@ -4,7 +4,6 @@
  * Invariant: the recovery phrase and the keys derived from it stay in this process and in the sealed home.
  */
 
-import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
 import { join } from 'node:path';
 import type { z } from 'zod';
 import { type AccountBalances, accountBalances } from '../../../adapters/chain/account-balances.ts';
@@ -44,7 +43,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import { type ContractCall, type FinalTransaction, type TransactionSender } from '../../../sharing/chain.ts';
+import type { ContractCall, FinalTransaction, TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -53,6 +52,7 @@ import { Outbox } from '../../../sharing/outbox.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
+import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
 import { createEthersMarket } from '../../../version-1/ethers-market.ts';
 import type { MarketReader } from '../../../version-1/market.ts';
 import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';

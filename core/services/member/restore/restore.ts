@@ -149,13 +149,14 @@ class Restoration {
     const history = this.#history;
     const { participant, miss } = { participant: this.#participant, miss: this.#miss.bind(this) };
     const first = (await participant.version1)?.restore;
-    if (first) await this.#each(
-      'requirements',
-      'requirement',
-      (address) => history.publications(address),
-      ({ requestId }) => requestId,
-      first.requirement,
-    );
+    if (first)
+      await this.#each(
+        'requirements',
+        'requirement',
+        (address) => history.publications(address),
+        ({ requestId }) => requestId,
+        first.requirement,
+      );
     await this.#each(
       'datasets',
       'dataset',
@@ -163,20 +164,22 @@ class Restoration {
       ({ datasetId }) => datasetId,
       this.#dataset,
     );
-    if (first) { await this.#each(
-      'offers',
-      'offer',
-      (address) => history.offersMade(address),
-      String,
-      (keyed) => first.offer(keyed, miss),
-    );
-    await this.#each(
-      'purchases',
-      'purchase',
-      (address) => history.acceptances(address),
-      String,
-      (keyed) => first.purchase(keyed, miss, this.#options.signal),
-    );}
+    if (first) {
+      await this.#each(
+        'offers',
+        'offer',
+        (address) => history.offersMade(address),
+        String,
+        (keyed) => first.offer(keyed, miss),
+      );
+      await this.#each(
+        'purchases',
+        'purchase',
+        (address) => history.acceptances(address),
+        String,
+        (keyed) => first.purchase(keyed, miss, this.#options.signal),
+      );
+    }
     await this.#each(
       'requirements',
       'requirement',
