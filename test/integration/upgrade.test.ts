@@ -2,19 +2,25 @@
  * Upgrades a version 1 network that has one trade in each possible stage. These trades must finish under the rules of version 1.
  * Owners must be able to sell their version 1 data under the rules of version 2.
  */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { english } from '../../core/base/sentence.ts';
+import { operations } from '../../core/operations/table.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
 import { advanceTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
+import type { Call } from '../../core/services/member/member.ts';
+import { openProgram } from '../../core/services/member/program.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { requireUpgraded } from '../../core/services/member/trade/tools.ts';
 import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.ts';
 import { advanceOffer } from '../../core/version-1/offers.ts';
+import { purchaseDocument } from '../../core/version-1/purchase-workflow.ts';
 import { reclaimEscrow } from '../../core/version-1/trade-steps.ts';
-import { vouchsafe } from '../kit/command-line.ts';
+import { begin, vouchsafe } from '../kit/command-line.ts';
 import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
 
 const DAY = 24 * 3600;
@@ -47,7 +53,7 @@ test('before the upgrade, received data is readable but no new trade can start',
 
 test('after the upgrade, the unfinished trades can be completed, and the old market pays out', async () => {
   await net.upgrade();
-  const { none, proving, verified, accepted, granted } = net.contents.offers;
+  const { none, proving, accepted, granted } = net.contents.offers;
   const end = async (offerId: string): Promise<void> => {
     await advancePurchase(asFirst(buyer), BigInt(offerId), { accept: true, confirm: false });
     await advanceOffer(asFirst(owner), offerId);
@@ -59,20 +65,43 @@ test('after the upgrade, the unfinished trades can be completed, and the old mar
   owner = await renewed('owner', owner);
   // The buyer still has the network file from before the upgrade.
   expect(buyer.network.serial).toBe(0);
-  await end(verified);
+  await end(accepted);
   buyer = await renewed('buyer', buyer);
-  for (const offerId of [accepted, granted]) await end(offerId);
+  await end(granted);
   // The program cannot make version 1 proofs, so it takes these two unproved offers back.
   // Only the offer `proving` has paid a deposit (`BOND`), and the market returns that deposit.
   for (const offerId of [none, proving])
     expect(await advanceOffer(asFirst(owner), offerId)).toMatchObject({ state: 'ended', outcome: 'revoked' });
   const { account } = owner.keysOf(0);
-  // The balance consists of the price and deposit of four sales (three above and one earlier), plus the deposit of the offer `proving`.
-  expect(await owner.credit(account.address)).toBe(4n * (PRICE + BOND) + BOND);
+  // The balance consists of the price and deposit of three sales (two above and one earlier), plus the deposit of the offer `proving`.
+  expect(await owner.credit(account.address)).toBe(3n * (PRICE + BOND) + BOND);
   await owner.withdraw(account, account.address);
   expect(await owner.credit(account.address)).toBe(0n);
   const payments = (await owner.index.payments({})).items.reverse();
-  expect(payments).toMatchObject(new Array(4).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
+  expect(payments).toMatchObject(new Array(3).fill({ from: buyer.keysOf(0).account.address, to: account.address, wei: PRICE }));
+});
+
+test('commands buy an offer that the buyer first sees after the upgrade, while `run` holds the home', async () => {
+  const { verified } = net.contents.offers;
+  await buyer.documents.remove(purchaseDocument(verified));
+  await buyer.close();
+  const service = begin(['run', '--home', buyer.home], lock);
+  onTestFinished(() => service.end('SIGKILL'));
+  await service.says('ready: ');
+  const run = async (...words: string[]) => {
+    const { code, output, errors } = await vouchsafe([...words, '--home', buyer.home], lock);
+    expect({ code, errors }, output).toEqual({ code: 0, errors: '' });
+    return output;
+  };
+  expect(await run('purchase', 'accept', verified)).toMatch(/^fetched\nkeyed\naccepted\nThe price is locked. The owner's turn to grant/);
+  await advanceOffer(asFirst(owner), verified);
+  expect(await run('purchase', 'confirm', verified)).toContain('The trade is over: paid. Copy the file with');
+  const copy = join(net.folder, 'bought-by-command.csv');
+  const [, listed] = await Promise.all([run('purchase', 'save', verified, copy), run('purchase', 'list', '--json')]);
+  expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'readings.csv'), 'utf8'));
+  expect(JSON.parse(listed)).toMatchObject(new Array(4).fill({ state: 'ended', outcome: 'paid', reason: null }));
+  await service.end('SIGTERM');
+  buyer = await net.open('buyer');
 });
 
 test('version 1 data can be sold on the new market', async () => {
@@ -90,6 +119,28 @@ test('version 1 data can be sold on the new market', async () => {
   const copy = join(net.folder, 'copy.csv');
   await saveBought(buyer, offerId, copy);
   expect(readFileSync(copy, 'utf8')).toBe(readFileSync(join(net.folder, 'unpublished.csv'), 'utf8'));
+});
+
+test('the lists hold the entries of both versions, and each entry opens', async () => {
+  const host = { tell: () => undefined, log: () => undefined, translate: english };
+  const program = await openProgram(buyer, host);
+  const call: Call = async (name, request) => operations[name].response.parse(await program.call(name, request)) as never;
+  const { paid } = net.contents.offers;
+  const requests = await call('requirement.mine', {});
+  const pages = await Promise.all(requests.items.map((_, offset) => call('requirement.mine', { offset, limit: 1 })));
+  expect(pages.flatMap(({ items }) => items)).toEqual(requests.items);
+  const unused = await call('requirement.get', { requestId: net.contents.unused });
+  expect(requests.items).toContainEqual({ ...unused, escrow: String(2n * PRICE), publishedInBlock: expect.any(Number) });
+  await expect(call('requirement.discard', { requestId: unused.requestId })).rejects.toMatchObject({ code: 'REQUIREMENT_NOT_A_DRAFT' });
+  const five = { total: 5, wei: String(5n * PRICE) };
+  expect(await call('offer.list', { state: 'paid', limit: 2 })).toMatchObject({ ...five, items: { length: 2 } });
+  expect(await call('offer.payments', {})).toMatchObject(five);
+  expect(await call('received.list', {})).toMatchObject({ total: 5 });
+  expect(await call('offer.get', { offerId: paid })).toMatchObject({ chainState: 'paid', received: true });
+  expect((await call('received.check', { offerId: paid })).checks.filter(({ holds }) => !holds)).toEqual([]);
+  await expect(call('offer.get', { offerId: '1' })).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
+  await program.close();
+  buyer = await net.open('buyer');
 });
 
 test('the buyer reclaims the money locked for a requirement without offers', async () => {
