@@ -8,13 +8,14 @@ import type { Topic } from '../../operations/shapes.ts';
 import { type OperationName, operations } from '../../operations/table.ts';
 import { isDroppedFromKeys } from '../ceremony/member.ts';
 import { scheduleNewProofs } from '../ceremony/new-keys.ts';
-import { type CallContext, faultText } from '../hosting/link.ts';
+import { faultText } from '../hosting/link.ts';
 import { Agenda } from './agenda/agenda.ts';
-import { type Shown, topicsOf, workId, workOf } from './agenda/job-tasks.ts';
+import { jobReporter, workId } from './agenda/job-tasks.ts';
 import { goOn } from './agenda/jobs.ts';
 import { underWay } from './agenda/under-way.ts';
 import { catalogueAnswers } from './answers/catalogue.ts';
 import { datasetAnswers } from './answers/datasets.ts';
+import { feeAnswers } from './answers/fees.ts';
 import { historyAnswers } from './answers/history.ts';
 import { identityAnswers } from './answers/identity.ts';
 import { networkAnswers } from './answers/network.ts';
@@ -25,10 +26,11 @@ import { requestAnswers } from './answers/request-answers.ts';
 import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
 import { ChainMemory } from './chain-memory.ts';
-import { ChainWatch } from './chain-watch.ts';
+import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Call, Member, MemberHost } from './member.ts';
 import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upkeep.ts';
+import type { Caller } from './progress.ts';
 import { Matcher } from './trade/matcher.ts';
 
 export type { Call };
@@ -56,7 +58,6 @@ export async function openProgram(
     chain.forget();
     host.tell('changed', { topics });
   };
-  const shown = new Map<string, Shown>();
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
   const agenda: Agenda = await Agenda.open({
@@ -67,11 +68,7 @@ export async function openProgram(
       return goOn(participant, job, caller);
     },
     isUnderWay: async (name) => (await underWay(participant, name)).length > 0,
-    onChange: (name, view) => {
-      const told = workOf(participant, name, view, shown);
-      if (told !== undefined) host.tell('work', told);
-      if (view?.state !== 'running' || view.progress?.state !== undefined) changed(...topicsOf(name.kind));
-    },
+    onChange: jobReporter(participant, host, changed),
     onUnreadable: fault,
     onFault: fault,
   });
@@ -132,19 +129,20 @@ async function callOf(member: Member, watched: WatchedFiles, chainWatch: ChainWa
     ...historyAnswers(member),
     ...identityAnswers(member),
     ...networkAnswers(member),
+    ...feeAnswers(member),
   });
   return async (name, value, { signal = new AbortController().signal, onProgress = () => undefined, isCommand = false } = {}) => {
     const request = operations[name].request.parse(value);
     if (needsLivePseudonym(name)) await renewFirst(member, signal);
+    const answer = () => (answers[name] as (request: unknown, caller: Caller) => never)(request, { signal, onProgress, isCommand });
+    // A window shows old data if the chain is away, and a command fails.
+    if (operations[name].kind === 'query')
+      return member.participant.index.reading(answer, isCommand ? {} : { orOld: true, freshMs: POLL_MS.busy });
     try {
-      return await (answers[name] as (request: unknown, context: CallContext) => never)(request, {
-        signal,
-        onProgress,
-        isCommand,
-      } as CallContext);
+      return await answer();
     } finally {
       if (sending.includes(name)) {
-        member.changed('offers', 'requirements', 'identity', 'activity', 'outbox');
+        member.changed(...ownTopics);
         chainWatch.lookNow();
       }
     }
