@@ -29,7 +29,7 @@ import {
   Time,
   toast,
 } from '../../ui/index.ts';
-import { MisreadRequest, RequirementWords } from '../open-requests/request-words.tsx';
+import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -38,7 +38,7 @@ import { useRequestTitle } from './request-words.ts';
 import { SimilarPrices } from './similar-prices.tsx';
 
 /** If `offerId` is set, the pane scrolls to that offer. */
-export function RequirementDetail({
+export function RequestDetail({
   requestId,
   offerId,
   onClose,
@@ -48,9 +48,9 @@ export function RequirementDetail({
   readonly onClose: () => void;
 }) {
   const requirement = useCall('requirement.get', { requestId });
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return requirement.data === undefined ? (
-    <DetailPane title={t('requirement')} onClose={onClose}>
+    <DetailPane title={t('request')} onClose={onClose}>
       <Query result={requirement}>{() => null}</Query>
     </DetailPane>
   ) : (
@@ -67,7 +67,7 @@ function Loaded({
   readonly offerId: string | null;
   readonly onClose: () => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const titleOf = useRequestTitle();
   const now = useNowSeconds();
   const { words, state, obstacle, escrow, marketClosed } = requirement;
@@ -99,7 +99,7 @@ function Loaded({
         {words === null ? (
           <Notice kind="warning">{t('wordsMisleading')}</Notice>
         ) : (
-          requirement.offers === 0 && <RequirementWords words={words} />
+          requirement.offers === 0 && <RequestWords words={words} />
         )}
         {!isOver && <MisreadRequest words={words} />}
         <ErrorPanel error={obstacle} compact />
@@ -121,7 +121,7 @@ function Draft({
   readonly requirement: RequirementView;
   readonly onDiscarded: () => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const [isAsking, setAsking] = useState(false);
   const publication = useTask('requirement.continue');
   const discarding = useAction('requirement.discard');
@@ -177,7 +177,7 @@ function Draft({
  * The button is needed only for requests from the first release (version 1). That release's market contract holds money for each request.
  */
 function Reclaim({ requirement: { requestId, escrow } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const language = useLanguage();
   const [isAsking, setAsking] = useState(false);
   const reclaiming = useAction('requirement.reclaim');
@@ -216,7 +216,7 @@ function Offers({
 }
 
 function Terms({ requirement: { terms, escrow } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Section title={t('priceTitle')}>
       <KeyValueList
@@ -243,7 +243,7 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
 }
 
 function OnChain({ requirement: { requestId, publisher, requirementHash, publishedInBlock } }: { readonly requirement: RequirementView }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   return (
     <Disclosure title={t('details')}>
       <KeyValueList
