@@ -5,7 +5,10 @@ import { assert } from './assert.ts';
 export type Hex = `0x${string}`;
 
 const encoder = new TextEncoder();
+const decoder = new TextDecoder();
 const hexOfByte = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
+/** The two characters of each byte, as one 16-bit unit. */
+const digitsOfByte = new Uint16Array(encoder.encode(hexOfByte.join('')).buffer);
 const hexPattern = /^0x(?:[0-9a-f]{2})*$/;
 
 /** Returns whether `text` has the `0x` prefix, followed by an even number of lower-case hexadecimal digits. */
@@ -14,6 +17,8 @@ export function isHex(text: unknown): text is Hex {
 }
 
 export function toHex(bytes: Uint8Array): Hex {
+  // Appending is fastest for a hash. For longer data it builds a chain of pieces that is slow to read.
+  if (bytes.length > 64) return `0x${decoder.decode(new Uint16Array(bytes).map((byte) => digitsOfByte[byte] as number))}`;
   let text = '0x';
   for (let index = 0; index < bytes.length; index++) text += hexOfByte[bytes[index] as number];
   return text as Hex;

@@ -36,7 +36,9 @@ const catchUpPollMs = 200;
 /** A validator accepts 128 connections from one IP address, which all members in an office may share. */
 const inFlightMax = 4;
 /** The pauses after "busy" double from `firstMs` to `mostMs`. We give up on a node before their sum exceeds `totalMs`. */
-const busyPauses = { firstMs: 250, mostMs: 4_000, totalMs: 60_000 };
+const busyPauses = { firstMs: 250, mostMs: 4_000, queuedMs: 1_000, totalMs: 60_000 };
+/** A refusal that takes this long comes from the node's queue. Longer pauses would only cost us turns in that queue. */
+const queuedMsMin = 2_000;
 const redirectsMax = 3;
 
 /** Methods that return an object, a list or null. */
@@ -208,6 +210,7 @@ export class ChainProvider extends JsonRpcProvider {
     const answered: JsonRpcResult[] = [];
     let open = payload;
     for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
+      const begunMs = performance.now();
       let askedMs: number | undefined = 0;
       try {
         this.#answerMs = answerMs;
@@ -219,6 +222,7 @@ export class ChainProvider extends JsonRpcProvider {
         askedMs = askedPauseMs(error);
         if (askedMs === undefined) throw error;
       }
+      if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
       // The random part keeps clients that were refused together from returning together.
       const pauseMs = Math.max(askedMs, backoffMs * (0.5 + Math.random() / 2));
       pausedMs += pauseMs;

@@ -1,0 +1,18 @@
+/** Tests the queue of a validator's remote clients. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { Guests } from '../../../../../core/adapters/ledger/guests.ts';
+
+test('refuses a request that waits too long and never runs it, while other addresses are served', async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const guests = new Guests();
+  const slow = Promise.withResolvers<void>();
+  const answer = vi.fn(async () => undefined);
+  const [running, queued] = [guests.serve('office', () => slow.promise), guests.serve('office', answer)];
+  expect(await guests.serve('elsewhere', async () => undefined)).toBe(true);
+  await vi.runAllTimersAsync();
+  expect(await queued).toBe(false);
+  slow.resolve();
+  expect([await running, await guests.serve('office', answer)]).toEqual([true, true]);
+  expect(answer).toHaveBeenCalledOnce();
+});
