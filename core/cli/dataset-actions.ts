@@ -10,6 +10,7 @@ import type { Progress } from '../services/member/progress.ts';
 import { id32 } from './arguments.ts';
 import { errorView, isoTime } from './json-views.ts';
 import { warnOfMisreadUnits } from './misread-words.ts';
+import { warnIfOld } from './old-data.ts';
 import { addEntries, addResult, formatSeconds, print, printFields, tell } from './output.ts';
 import { tellProgress } from './progress.ts';
 import { command } from './turns.ts';
@@ -52,7 +53,9 @@ function printColumns({ columns }: DatasetView): void {
 export async function history(text: string, options: HomeOptions): Promise<void> {
   const events = await withMember(options, async (call) => {
     const { datasetId } = await call('dataset.get', { datasetId: id32(text, 'dataset') });
-    return (await call('dataset.activity', { datasetId })).toReversed();
+    const { items } = await call('activity.list', { datasetId });
+    await warnIfOld(call);
+    return items.toReversed();
   });
   addEntries(
     events.map(({ event, blockNumber: block, atSeconds, transactionHash, offerId, fields }) => ({

@@ -1,4 +1,4 @@
-/** Defines `vouchsafe join|identity|activity`. */
+/** Defines `vouchsafe join|identity|activity|history|people|outbox|status`. */
 import { Command } from 'commander';
 
 const actions = () => import('./person-actions.ts');
@@ -45,5 +45,31 @@ export function personCommands(): Command[] {
   const activity = home(new Command('activity').description('list all recorded events of an offer, in order'))
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await historyActions()).showActivity(offerId, options));
-  return [join, identity, activity];
+  const list = (command: Command) =>
+    home(command)
+      .option('--search <words>', 'list only entries that contain all of these words')
+      .option('--offset <number>', 'leave out this many entries')
+      .option('--limit <number>', 'list at most this many entries');
+  const history = new Command('history').description('the recorded events of your requests, datasets and trades');
+  list(history.command('list').description('list your history, newest first'))
+    .option('--kind <kind>', 'requirement, offer, trade, data, money or identity')
+    .action(async (options) => (await historyActions()).listHistory(options));
+  home(history.command('export').description('save your history as a CSV file'))
+    .argument('<file>', 'the file to write')
+    .action(async (file, options) => (await historyActions()).exportHistory(file, options));
+  const people = new Command('people').description('the members that you meet, and your names for them');
+  list(people.command('list').description('list your trading partners, the buyers of open requests, and your own pseudonyms')).action(
+    async (options) => (await historyActions()).listPeople(options),
+  );
+  home(people.command('name').description('give an address a name that only you see'))
+    .argument('<address>', 'the address of a pseudonym')
+    .argument('[name]', 'the name; leave it out to remove the name')
+    .action(async (address, name, options) => (await historyActions()).namePerson(address, name, options));
+  const outbox = home(new Command('outbox').description('list your steps that are not recorded yet')).action(async (options) =>
+    (await historyActions()).listOutbox(options),
+  );
+  const status = home(new Command('status').description("show which of the network's services answer, and any warnings about authorities"))
+    .option('--dismiss <company>', 'remove the warning about this company first')
+    .action(async (options) => (await import('./status-action.ts')).showStatus(options));
+  return [join, identity, activity, history, people, outbox, status];
 }

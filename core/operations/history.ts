@@ -2,9 +2,15 @@
 
 import { z } from 'zod';
 import { action, query, task } from './operation.ts';
-import { address, datasetRef, done, id32, line, nothing, offerIdText, path, seconds } from './shapes.ts';
+import { pageView, searchRequest } from './page.ts';
+import { requirementWordsView } from './requests.ts';
+import { address, done, id32, line, nothing, offerIdText, offerRef, path, roleName, seconds, wei } from './shapes.ts';
 
-export const activityView = z.strictObject({
+/** The categories of events. */
+export const activityKind = z.enum(['requirement', 'offer', 'trade', 'data', 'money', 'identity']);
+export type ActivityKind = z.infer<typeof activityKind>;
+
+export const eventView = z.strictObject({
   event: line(80),
   contract: line(40),
   blockNumber: z.int(),
@@ -15,6 +21,19 @@ export const activityView = z.strictObject({
   offerId: offerIdText.nullable(),
   requestId: id32.nullable(),
   datasetId: id32.nullable(),
+});
+export type EventView = z.infer<typeof eventView>;
+/** An event, with what it means to the member. */
+export const activityView = eventView.extend({
+  kind: activityKind,
+  /** The event's name. If the event ends an offer, the outcome follows, as in `Ended.paid`. */
+  step: line(100),
+  /** The request that the event concerns. */
+  words: requirementWordsView.nullable(),
+  datasetName: line(200).nullable(),
+  /** The other party of the trade, or the owner of another member's dataset. */
+  other: z.strictObject({ address, role: roleName }).nullable(),
+  moved: z.strictObject({ how: z.enum(['locked', 'paid', 'returned', 'compensated', 'deposited', 'earned', 'forfeited']), wei }).nullable(),
 });
 export type ActivityView = z.infer<typeof activityView>;
 export const personView = z.strictObject({
@@ -35,11 +54,22 @@ export const outboxView = z.strictObject({
   since: z.int(),
 });
 
+/** The words that the user sees for steps and roles, such as `Ended.paid` and `owner`. A search finds them too. */
+const labels = z.record(z.string().max(100), z.string().max(200)).optional();
+
 export const historyOperations = {
-  'dataset.activity': query(datasetRef, z.array(activityView)),
-  'activity.list': query(nothing, z.array(activityView)),
+  /** The events of the member's requests, datasets and trades, newest first. Enrolments and withdrawals appear only under their `kind`. */
+  'activity.list': query(
+    searchRequest.extend({ kind: activityKind.optional(), offerId: offerIdText.optional(), datasetId: id32.optional(), labels }),
+    pageView(activityView),
+  ),
+  /** The events of any member's offer, its request and its dataset, oldest first. Null if the chain has no such offer. */
+  'activity.offer': query(offerRef, z.array(eventView.pick({ event: true, blockNumber: true, transactionHash: true })).nullable()),
   'activity.export': task(z.strictObject({ path }), z.strictObject({ path: z.string().max(4096).nullable() })),
-  'person.list': query(nothing, z.array(personView)),
+  /** Trading partners, the buyers of open requests, named addresses and own pseudonyms. `first` comes first, then those with most trades. */
+  'person.list': query(searchRequest.extend({ first: z.string().optional(), labels }), pageView(personView)),
+  /** The own pseudonyms, and the addresses that the user has named. This query needs no network. */
+  'person.names': query(nothing, z.array(personView.pick({ address: true, name: true, mine: true }))),
   'person.name': action(z.strictObject({ address, name: line(80).trim() }), done),
   'outbox.list': query(nothing, z.array(outboxView)),
 } as const;

@@ -21,6 +21,16 @@ export const trustView = z.strictObject({
   contributors: z.array(contributorView),
 });
 export type TrustView = z.infer<typeof trustView>;
+/** Whether the answers from the index of the chain are up to date, and why not. */
+export const freshnessView = z.strictObject({
+  /** `reading`: the program is still reading the chain's history. `busy`: the node is overloaded or slow. */
+  state: z.enum(['current', 'reading', 'busy', 'offline']),
+  /** When the index last matched the chain. Null if it never did. */
+  checkedAtMs: z.int().nullable(),
+  /** The progress of `reading`. */
+  fraction: z.number().min(0).max(1).nullable(),
+});
+export type FreshnessView = z.infer<typeof freshnessView>;
 export const networkStatusView = z.strictObject({
   name: line(80),
   development: z.boolean(),
@@ -65,7 +75,10 @@ const keysView = z.union([
 ]);
 
 export const networkOperations = {
-  'network.status': query(nothing, networkStatusView),
+  /** `readsClock` asks the chain for its time, even if the program did so in the last minutes. */
+  'network.status': query(z.strictObject({ readsClock: z.boolean().optional() }), networkStatusView),
+  /** This query asks neither the chain nor a service. */
+  'network.freshness': query(nothing, freshnessView),
   'network.dismissWarning': action(z.strictObject({ company: line(80) }), done),
   /** Verifies the contributions to the proving keys. The first call for new keys can take minutes. */
   'network.checkKeys': action(nothing, done),

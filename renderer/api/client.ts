@@ -139,7 +139,7 @@ const channelsOf: Record<Topic, readonly string[]> = {
   requirements: ['requirement.', 'person.'],
   offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
   received: ['received.', 'table.'],
-  activity: ['activity.', 'dataset.activity'],
+  activity: ['activity.'],
   catalogue: ['catalogue.', 'terms.attached'],
   people: ['person.'],
   identity: ['identity.'],

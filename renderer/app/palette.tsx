@@ -42,14 +42,13 @@ function Results({ onClose, onTasks }: Omit<PaletteProps, 'isOpen'>) {
   const [, navigate] = useLocation();
   const [query, setQuery] = useState('');
   const commands = useCommands(onTasks);
-  const things = useThings();
-  const sections = Object.entries(query.trim() === '' ? commands : { ...commands, ...things })
-    .map(([name, entries]) => ({
-      name,
-      found: entries
-        .map((entry, place) => ({ ...entry, id: `${name}-${place}` }))
-        .filter(({ label, detail }) => matches(query, label, detail)),
-    }))
+  const search = query.trim();
+  const things = useThings(search, SHOWN_MAX);
+  const matching = Object.entries(commands).map(
+    ([name, entries]) => [name, entries.filter(({ label, detail }) => matches(search, label, detail))] as const,
+  );
+  const sections = [...matching, ...(search === '' ? [] : Object.entries(things))]
+    .map(([name, entries]) => ({ name, found: entries.map((entry, place) => ({ ...entry, id: `${name}-${place}` })) }))
     .filter(({ found }) => found.length > 0);
   const follow = (to: SearchEntry['to']) => {
     onClose();

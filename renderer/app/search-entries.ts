@@ -13,10 +13,12 @@ import {
   Sun,
   UserRound,
 } from 'lucide-react';
+import { matches } from '../../core/operations/page.ts';
+import type { RoleName } from '../../core/operations/shapes.ts';
 import { call, useCall } from '../api/client.ts';
-import { useUnderWay } from '../features/home/under-way.ts';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
 import { useRequestText } from '../features/open-requests/request-words.tsx';
+import { onlyRole } from '../features/people/only-role.ts';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
 import { operatorPath, screensFor } from './routes.tsx';
@@ -60,14 +62,22 @@ export function useCommands(onTasks: () => void): SearchSections {
   };
 }
 
-/** Returns the entries that appear only after the user has typed something. The operator gets only the entries for settings. */
-export function useThings(): SearchSections {
+/**
+ * Returns the entries that match `search`. The member's program searches its lists, and returns at most `limit` entries of each.
+ * The operator gets only the entries for settings.
+ */
+export function useThings(search: string, limit: number): SearchSections {
   const t = useTexts('settings');
+  const people = useTexts('people');
   const trader = useTrader();
-  const { open, mine } = useUnderWay().world;
-  const datasets = useCall('dataset.list', {}, { enabled: trader?.roles.includes('owner') ?? false }).data?.items ?? [];
-  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data?.items ?? [];
-  const people = useCall('person.list', {}, { enabled: trader !== null }).data ?? [];
+  const asked = { search, limit };
+  const as = (role?: RoleName) => ({ enabled: search !== '' && trader !== null && (role === undefined || trader.roles.includes(role)) });
+  const datasets = useCall('dataset.list', asked, as('owner')).data?.items ?? [];
+  const open = useCall('requirement.open', asked, as('owner')).data?.items ?? [];
+  const received = useCall('received.list', asked, as('consumer')).data?.items ?? [];
+  const mine = useCall('requirement.mine', asked, as('consumer')).data?.items ?? [];
+  const labels = { owner: people('role.owner'), consumer: people('role.consumer') };
+  const persons = useCall('person.list', { ...asked, labels }, as()).data?.items ?? [];
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
@@ -76,7 +86,8 @@ export function useThings(): SearchSections {
     .flatMap(([part, keys]) => {
       const entry = { label: t(`part.${part}`), icon: Settings, to: `/settings/${part}` };
       return [entry, ...keys.map((key) => ({ ...entry, label: t(key), detail: entry.label }))];
-    });
+    })
+    .filter(({ label, detail }: SearchEntry) => matches(search, label, detail));
   if (trader === null) return { settings };
   const namesOf = (columns: readonly { readonly name: string }[]) => columns.map(({ name }) => name).join(', ');
   return {
@@ -94,15 +105,15 @@ export function useThings(): SearchSections {
         to: `/received/${offerId}`,
       })),
     ],
-    requests: [...mine.items, ...open.items.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
+    requests: [...mine, ...open.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
       label: titleOf(request.words),
       detail: sentenceOf(request.words),
       icon: request.mine ? FileSearch : ListChecks,
       to: `/${request.mine ? 'requirements' : 'open-requirements'}/${request.requestId}`,
     })),
-    people: people
+    people: persons
       .filter((person) => !person.mine)
-      .map(({ address }) => ({ label: nameOf(address), icon: UserRound, to: `/people/${address}` })),
+      .map((person) => ({ label: nameOf(person.address, onlyRole(person)), icon: UserRound, to: `/people/${person.address}` })),
     settings,
   };
 }

@@ -14,6 +14,7 @@ import { clearToasts, Skeleton } from '../ui/index.ts';
 import { ErrorBoundary } from './error-boundary.tsx';
 import { FailingServices } from './failing-services.tsx';
 import { MembershipProblem } from './membership-problem.tsx';
+import { OldData } from './old-data.tsx';
 import { Palette } from './palette.tsx';
 import { Rail } from './rail.tsx';
 import { operatorPath, screenOf, screensFor } from './routes.tsx';
@@ -84,6 +85,7 @@ function Frame() {
       <main ref={main} tabIndex={-1} className={styles.main}>
         <SandboxWarning />
         <FailingServices />
+        {trader !== null && <OldData />}
         {trader !== null && <MembershipProblem key={trader.id} />}
         <Guide>
           <div className={styles.screen}>

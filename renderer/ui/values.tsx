@@ -138,10 +138,10 @@ export function Identicon({ value, size = 20 }: { readonly value: string; readon
  */
 export function usePersonName(): (address: string, side?: RoleName) => string {
   const t = useTexts('ui');
-  const people = useCall('person.list', {});
+  const people = useCall('person.names', {});
   return (address, side) => {
     const person = people.data?.find((candidate) => candidate.address === address);
-    const role = side ?? (person?.roles.length === 1 ? person.roles[0] : 'member');
+    const role = side ?? 'member';
     return person?.name ?? (person?.mine === true ? t('person.me') : t(`person.${role}`, { code: address.slice(2, 6).toUpperCase() }));
   };
 }

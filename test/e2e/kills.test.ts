@@ -74,7 +74,7 @@ describe('kill -9', () => {
     await sharing;
     await restarted(running, 'vault');
     await recorded(window, datasetId);
-    expect(await ask(window, 'dataset.activity', { datasetId }), 'recorded once').toHaveLength(1);
+    expect((await ask(window, 'activity.list', { datasetId })).items, 'recorded once').toHaveLength(1);
     await until('the end of every task', tasks, (all) => all.every(({ endedAtMs }) => endedAtMs !== null));
   });
 
@@ -107,7 +107,7 @@ describe('kill -9', () => {
     for (const kind of ['validator', 'pkg', 'proxy'] as const) await restarted(running, kind);
     await recorded(window, other);
     expect((await ask(window, 'catalogue.list', {})).items).toMatchObject([{ datasetId }]);
-    expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
+    expect((await ask(window, 'activity.list', { datasetId: other })).items, 'recorded once').toHaveLength(1);
   });
 
   test('killing one validator group repeatedly: trading continues, and the group catches up after a restart', async () => {
@@ -121,7 +121,7 @@ describe('kill -9', () => {
     await sharing;
     await recorded(window, more);
     const { recordedInBlock } = await ask(window, 'dataset.get', { datasetId: more });
-    expect(await ask(window, 'dataset.activity', { datasetId: more }), 'recorded once').toHaveLength(1);
+    expect((await ask(window, 'activity.list', { datasetId: more })).items, 'recorded once').toHaveLength(1);
     // Transactions become final even while the whole group is down.
     await record(window, await importFewRows(running, 'Rows that three groups record', 46));
     expect((await ask(window, 'app.services', {})).find(({ id }) => id === group)?.state).toBe('failing');
@@ -234,7 +234,7 @@ describe('kill -9', () => {
     // The network may still be starting.
     expect([undefined, 'SERVICE_UNREACHABLE', 'CHAIN_UNREACHABLE']).toContain(begun.obstacle?.code);
     await recorded(running.window, killed);
-    expect(await ask(running.window, 'dataset.activity', { datasetId: killed }), 'recorded once').toHaveLength(1);
+    expect((await ask(running.window, 'activity.list', { datasetId: killed })).items, 'recorded once').toHaveLength(1);
   });
 
   test('the trade completes after all these crashes', async () => {

@@ -41,6 +41,7 @@ describe('with the network stopped', () => {
     expect(await ask(window, 'network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
     await window.getByRole('navigation').getByRole('link', { name: 'My data', exact: true }).click();
     await window.getByRole('row', { name: /Recorded rows/ }).waitFor();
+    await window.getByText(/The network does not answer.*You see the state of/).waitFor();
   });
 
   test('an owner imports and encrypts a dataset, and the upload waits for the network', async () => {
@@ -100,17 +101,15 @@ describe('with the network stopped', () => {
     await ask(window, 'ownNetwork.start', { networkId });
     await recorded(window, fresh);
     await offered(window, offerId);
+    await window.getByText('You see the state of').waitFor({ state: 'detached' });
     await until(
       'an empty outbox',
       () => ask(window, 'outbox.list', {}),
       (steps) => steps.length === 0,
     );
-    const events = (await ask(window, 'activity.list', {}))
-      .filter((entry) => entry.offerId === offerId)
-      .toSorted((one, other) => one.blockNumber - other.blockNumber)
-      .map(({ event }) => event);
+    const events = (await ask(window, 'activity.list', { offerId })).items.map(({ event }) => event);
     expect(events).toEqual(['Offered']);
-    expect(await ask(window, 'dataset.activity', { datasetId: fresh })).toHaveLength(1);
+    expect((await ask(window, 'activity.list', { datasetId: fresh })).items).toHaveLength(1);
     await buy(window, sample.consumer, offerId);
     const { checks } = await ask(window, 'received.check', { offerId });
     expect(checks.filter(({ holds }) => !holds)).toEqual([]);

@@ -247,7 +247,7 @@ describe('two profiles of the app', () => {
       interval: 500,
     });
     const [payment] = (await owner.ask('offer.payments', {})).items;
-    const ended = (await owner.ask('activity.list', {})).find(({ event }) => event === 'Ended');
+    const ended = (await owner.ask('activity.list', {})).items.find(({ event }) => event === 'Ended');
     expect(payment).toMatchObject({ offer: { offerId, price, side: 'owner' }, atSeconds: ended?.atSeconds });
     const identity = await owner.ask('identity.get', {});
     expect(identity.pseudonyms[0]?.credit).toBe(String(5n * ether + ether / 2n));
@@ -255,15 +255,15 @@ describe('two profiles of the app', () => {
     expect((await owner.ask('identity.get', {})).pseudonyms[0]?.credit).toBe('0');
 
     // Check the history.
-    const events = (await owner.ask('activity.list', {})).map(({ event }) => event);
+    const events = (await owner.ask('activity.list', {})).items.map(({ event }) => event);
     expect(events).toEqual(expect.arrayContaining(['DataRecorded', 'Published', 'Offered', 'Bought', 'Ended']));
-    expect((await owner.ask('dataset.activity', { datasetId })).length).toBeGreaterThan(3);
+    expect((await owner.ask('activity.list', { datasetId })).total).toBeGreaterThan(3);
     await consumer.ask('activity.export', { path: at('activity.csv') });
     expect(readFileSync(at('activity.csv'), 'utf8').split('\r\n').length).toBeGreaterThan(4);
-    const [person] = (await consumer.ask('person.list', {})).filter(({ mine }) => !mine);
+    const [person] = (await consumer.ask('person.list', {})).items.filter(({ mine }) => !mine);
     expect(person).toMatchObject({ trades: 1, roles: ['owner'], name: null });
     await consumer.ask('person.name', { address: person?.address as string, name: 'Ada of the mill' });
-    expect(await consumer.ask('person.list', {})).toContainEqual({ ...person, name: 'Ada of the mill' });
+    expect((await consumer.ask('person.list', {})).items).toContainEqual({ ...person, name: 'Ada of the mill' });
     expect(await owner.ask('outbox.list', {})).toEqual([]);
     expect([...owner.told, ...consumer.told].filter(({ event }) => event === 'log')).toEqual([]);
   });

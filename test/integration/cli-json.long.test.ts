@@ -101,6 +101,13 @@ test('buys the data, and does not print the purchase’s secret keys', async () 
   const { owner, events } = await ada(`activity ${offerId}`);
   expect(events.at(-1)).toMatchObject({ event: 'Ended' });
   expect(await ada(`identity withdraw --to ${owner}`)).toMatchObject({ coins: '5.5' });
+  const [paid] = await ada('history list --limit 1');
+  expect(paid).toMatchObject({ step: 'Ended.paid', offerId, time, moved: { how: 'earned', coins: '5' } });
+  expect(readFileSync((await ada(`history export ${at('history.csv')}`)).file, 'utf8')).toContain(paid.transactionHash);
+  expect(await ada(`people name ${paid.other} Carl`)).toEqual({ address: paid.other, name: 'Carl' });
+  expect(await ada('people list --search carl')).toMatchObject([{ address: paid.other, trades: 1 }]);
+  expect(await ada('outbox')).toEqual([]);
+  expect(await ada('status')).toMatchObject({ chain: 'current', pkg: 'reachable', warnings: [] });
   expect(await network('settlement')).toContainEqual(expect.objectContaining({ bought: '5', owed: '-5' }));
   expect(await ada(`backup save ${at('backup')} --backup-passphrase-fd 3`)).toMatchObject({ kind: 'person', datasets: 1, savedAt: time });
 });

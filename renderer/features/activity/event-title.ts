@@ -1,14 +1,23 @@
 /** The title of a history entry. If an event has no UI text, its Solidity name is shown instead. */
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { localInteger } from '../../model/figures.ts';
+import english from '../../texts/en/activity.json' with { type: 'json' };
 import type { ActivityEntry } from './activity-entries.ts';
-import { stepName } from './coin-movements.ts';
 
 export function useEventTitle(): (entry: ActivityEntry) => string {
   const t = useTexts('activity');
   const language = useLanguage();
   return ({ newest, events }) => {
-    const key = `event.${stepName(newest)}`;
+    const key = `event.${newest.step}`;
     return hasText('activity', key) ? t(key, { count: events.length, segments: localInteger(events.length, language) }) : newest.event;
   };
+}
+
+const steps = Object.keys(english).flatMap((key) => /^event\.([^_]+)/.exec(key)?.[1] ?? []);
+
+/** Returns the titles of all steps and the names of the roles, so that the member's program can search for them. */
+export function useLabels(): Record<string, string> {
+  const [t, people] = [useTexts('activity'), useTexts('people')];
+  const titles = steps.map((step) => [step, t(`event.${step}`, { count: 1 })]);
+  return { ...Object.fromEntries(titles), owner: people('role.owner'), consumer: people('role.consumer') };
 }

@@ -2,7 +2,8 @@
 
 import { Banknote, Database, FileDown, FileSearch, Handshake, History, IdCard, ListChecks } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
-import type { ActivityView } from '../../../core/operations/history.ts';
+import { type ActivityKind, type ActivityView, activityKind } from '../../../core/operations/history.ts';
+import type { RoleName } from '../../../core/operations/shapes.ts';
 import { useCall, useTask } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {
@@ -12,12 +13,11 @@ import {
   Count,
   EmptyState,
   KeyValueList,
-  matches,
   Page,
   PageHeader,
+  Pager,
   PersonName,
   Query,
-  Row,
   SearchField,
   Select,
   Stack,
@@ -26,21 +26,13 @@ import {
   Time,
   Timeline,
   toast,
+  usePage,
 } from '../../ui/index.ts';
 import { Disclosure } from '../my-requests/disclosure.tsx';
 import styles from './activity.module.css';
-import {
-  type ActivityEntry,
-  type ActivityKind,
-  accountIn,
-  activityEntries,
-  activityKinds,
-  activityText,
-  timeFields,
-  weiFields,
-} from './activity-entries.ts';
+import { accountIn, activityEntries, timeFields, weiFields } from './activity-entries.ts';
 import { Coins, useEventWords } from './coins.tsx';
-import { useEventTitle } from './event-title.ts';
+import { useEventTitle, useLabels } from './event-title.ts';
 
 const icons: Record<ActivityKind, ReactNode> = {
   requirement: <FileSearch />,
@@ -50,12 +42,10 @@ const icons: Record<ActivityKind, ReactNode> = {
   money: <Banknote />,
   identity: <IdCard />,
 };
-/** The screen shows this many entries at first. It adds as many again each time the user asks for older entries. */
-const PAGE = 100;
 
 export default function Activity() {
   const t = useTexts('activity');
-  const activity = useCall('activity.list', {});
+  const activity = useCall('activity.list', { limit: 0 });
   const exporting = useTask('activity.export');
   const save = async () => {
     const { path } = await exporting.run({});
@@ -71,7 +61,7 @@ export default function Activity() {
             kind="secondary"
             icon={<FileDown />}
             busy={exporting.running}
-            isDisabled={(activity.data?.length ?? 0) === 0}
+            isDisabled={(activity.data?.total ?? 0) === 0}
             onPress={() => {
               save().catch(() => undefined); // the task holds the error, and TaskProgress shows it
             }}
@@ -84,31 +74,22 @@ export default function Activity() {
         <Coins />
         <TaskProgress task={exporting} />
         <Query result={activity}>
-          {(events) =>
-            events.length === 0 ? (
-              <EmptyState icon={<History />} title={t('emptyTitle')} text={t('emptyText')} />
-            ) : (
-              <Entries entries={activityEntries(events)} />
-            )
-          }
+          {({ total }) => (total === 0 ? <EmptyState icon={<History />} title={t('emptyTitle')} text={t('emptyText')} /> : <Entries />)}
         </Query>
       </Stack>
     </Page>
   );
 }
 
-function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
+function Entries() {
   const t = useTexts('activity');
   const title = useEventTitle();
   const wordsOf = useEventWords();
   const [query, setQuery] = useState('');
   const [kind, setKind] = useState<ActivityKind | 'all'>('all');
-  const [shown, setShown] = useState(PAGE);
-  const found = entries.filter((entry) => {
-    const [subject, effect] = wordsOf(entry.newest);
-    const isOfKind = kind === 'all' || entry.kind === kind || (kind === 'money' && effect !== '');
-    return isOfKind && matches(query, activityText(entry, [title(entry), subject, effect]));
-  });
+  const labels = useLabels();
+  const search = query.trim();
+  const { result, pager } = usePage('activity.list', { ...(kind !== 'all' && { kind }), ...(search !== '' && { search, labels }) });
   return (
     <>
       <div className={styles.filters}>
@@ -118,35 +99,35 @@ function Entries({ entries }: { readonly entries: readonly ActivityEntry[] }) {
           hideLabel
           value={kind}
           onChange={(chosen) => setKind(chosen as ActivityKind | 'all')}
-          options={(['all', ...activityKinds] as const).map((id) => ({ id, label: t(`kind.${id}`) }))}
+          options={(['all', ...activityKind.options] as const).map((id) => ({ id, label: t(`kind.${id}`) }))}
         />
       </div>
-      <div role="status">
-        <Text size="small" tone="quiet">
-          {t('found', { count: found.length })}
-        </Text>
-      </div>
-      {found.length === 0 ? (
-        <EmptyState icon={<FileSearch />} title={t('noMatchTitle')} text={t('noMatchText')} />
-      ) : (
-        <Timeline
-          label={t('title')}
-          items={found.slice(0, shown).map((entry) => ({
-            id: entry.key,
-            title: title(entry),
-            at: entry.newest.atSeconds,
-            icon: icons[entry.kind],
-            detail: <Receipts events={entry.events} words={wordsOf(entry.newest)} />,
-          }))}
-        />
-      )}
-      {found.length > shown && (
-        <Row>
-          <Button kind="secondary" onPress={() => setShown(shown + PAGE)}>
-            {t('older')}
-          </Button>
-        </Row>
-      )}
+      <Query result={result}>
+        {({ items, total }) => (
+          <>
+            <div role="status">
+              <Text size="small" tone="quiet">
+                {t('found', { count: total })}
+              </Text>
+            </div>
+            {total === 0 ? (
+              <EmptyState icon={<FileSearch />} title={t('noMatchTitle')} text={t('noMatchText')} />
+            ) : (
+              <Timeline
+                label={t('title')}
+                items={activityEntries(items).map((entry) => ({
+                  id: entry.key,
+                  title: title(entry),
+                  at: entry.newest.atSeconds,
+                  icon: icons[entry.newest.kind],
+                  detail: <Receipts events={entry.events} words={wordsOf(entry.newest)} />,
+                }))}
+              />
+            )}
+            <Pager {...pager} />
+          </>
+        )}
+      </Query>
     </>
   );
 }
@@ -190,11 +171,13 @@ function Receipt({ event }: { readonly event: ActivityView }) {
   );
 }
 
+const sides: Readonly<Record<string, RoleName>> = { owner: 'owner', buyer: 'consumer', consumer: 'consumer', publisher: 'consumer' };
+
 function FieldValue({ name, value }: { readonly name: string; readonly value: string }) {
   const isInteger = /^\d+$/.test(value);
   if (weiFields.has(name) && isInteger) return <Amount wei={value} />;
   const account = accountIn(name, value);
-  if (account !== null) return <PersonName address={account} />;
+  if (account !== null) return <PersonName address={account} {...(name in sides && { side: sides[name] as RoleName })} />;
   if (timeFields.has(name) && isInteger && value.length < 12) return <Time seconds={Number(value)} />;
   return value.length > 24 ? <Copyable text={value} label={name} /> : value;
 }

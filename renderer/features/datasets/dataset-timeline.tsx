@@ -1,21 +1,23 @@
 /** Shows the chain events of a dataset. */
 import { History } from 'lucide-react';
 import type { DatasetView } from '../../../core/operations/datasets.ts';
-import { useCall } from '../../api/client.ts';
 import { useTexts } from '../../app/texts.ts';
-import { EmptyState, Query } from '../../ui/index.ts';
+import { EmptyState, Pager, Query, Stack, usePage } from '../../ui/index.ts';
 import { ActivityTimeline } from '../my-offers/activity-timeline.tsx';
 
 export function DatasetTimeline({ dataset: { datasetId } }: { readonly dataset: DatasetView }) {
   const t = useTexts('datasets');
-  const activity = useCall('dataset.activity', { datasetId });
+  const { result, pager } = usePage('activity.list', { datasetId });
   return (
-    <Query result={activity}>
-      {(entries) =>
-        entries.length === 0 ? (
+    <Query result={result}>
+      {({ items }) =>
+        items.length === 0 ? (
           <EmptyState icon={<History />} title={t('timeline.none')} text={t('timeline.none-text')} />
         ) : (
-          <ActivityTimeline label={t('tab.timeline')} entries={entries} />
+          <Stack>
+            <ActivityTimeline label={t('tab.timeline')} entries={items} />
+            <Pager {...pager} />
+          </Stack>
         )
       }
     </Query>

@@ -152,8 +152,8 @@ function Happened() {
   const t = useTexts('home');
   const titleOf = useEventTitle();
   const eventWords = useEventWords();
-  const activity = useCall('activity.list', {});
-  const entries = activityEntries(activity.data ?? []).slice(0, 5);
+  const activity = useCall('activity.list', { limit: 5 });
+  const entries = activityEntries(activity.data?.items ?? []);
   return (
     <Card title={t('happened')} actions={entries.length > 0 && <Link to="/activity">{t('happened.all')}</Link>}>
       {activity.isPending ? (

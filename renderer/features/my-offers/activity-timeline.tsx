@@ -1,4 +1,4 @@
-/** Shows the events of final blocks as a timeline, newest first. */
+/** Shows the events of final blocks as a timeline. They must be sorted newest first. */
 import type { ActivityView } from '../../../core/operations/history.ts';
 import { hasText, useLanguage, useTexts } from '../../app/texts.ts';
 import { Copyable, formatCount, type KeyValue, KeyValueList, Stack, Timeline } from '../../ui/index.ts';
@@ -27,9 +27,7 @@ export function ActivityTimeline({
 }) {
   const t = useTexts('my-offers');
   const language = useLanguage();
-  const newest = entries
-    .map((entry, place) => ({ entry, place }))
-    .toSorted((left, right) => right.entry.blockNumber - left.entry.blockNumber || right.place - left.place);
+  const newest = entries.map((entry, place) => ({ entry, place }));
   return (
     <Stack>
       <Timeline

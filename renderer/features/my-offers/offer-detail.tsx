@@ -205,18 +205,17 @@ function Money({ offer: { price, deposit, chainState } }: { readonly offer: Offe
 
 function What({ offerId }: { readonly offerId: string }) {
   const t = useTexts('my-offers');
-  const activity = useCall('activity.list', {});
+  const activity = useCall('activity.list', { offerId });
   return (
     <Section title={t('timeline')}>
       <Query result={activity}>
-        {(all) => {
-          const own = all.filter((entry) => entry.offerId === offerId);
-          return own.length === 0 ? (
+        {({ items }) =>
+          items.length === 0 ? (
             <p>{t('timeline-none')}</p>
           ) : (
-            <ActivityTimeline label={t('timeline')} entries={own} ids={[{ label: t('offer-id'), value: <Copyable text={offerId} /> }]} />
-          );
-        }}
+            <ActivityTimeline label={t('timeline')} entries={items} ids={[{ label: t('offer-id'), value: <Copyable text={offerId} /> }]} />
+          )
+        }
       </Query>
     </Section>
   );

@@ -249,7 +249,7 @@ function OnChain({ requirement: { requestId, publisher, requirementHash, publish
       <KeyValueList
         items={[
           { label: t('requestId'), value: <Copyable text={requestId} short /> },
-          { label: t('publisher'), value: <PersonName address={publisher} /> },
+          { label: t('publisher'), value: <PersonName address={publisher} side="consumer" /> },
           ...(requirementHash === null ? [] : [{ label: t('requirementHash'), value: <Copyable text={requirementHash} short /> }]),
           ...(publishedInBlock === null ? [] : [{ label: t('publishedInBlock'), value: <Count value={publishedInBlock} /> }]),
         ]}

@@ -12,7 +12,7 @@ import { type NetworkProblem, networkProblems } from './network-health.ts';
 
 export function JoinedNetwork({ isOwn }: { readonly isOwn: boolean }) {
   const t = useTexts('network');
-  const status = useCall('network.status', {});
+  const status = useCall('network.status', { readsClock: true });
   return (
     <Query result={status}>
       {(network) => (

@@ -3,7 +3,7 @@ import { Check, Pencil, Users, X } from 'lucide-react';
 import { useState } from 'react';
 import { useRoute } from 'wouter';
 import type { PersonView } from '../../../core/operations/history.ts';
-import { useAction, useCall } from '../../api/client.ts';
+import { useAction } from '../../api/client.ts';
 import { hasText, useTexts } from '../../app/texts.ts';
 import {
   Badge,
@@ -12,54 +12,52 @@ import {
   ErrorPanel,
   IconButton,
   Identicon,
-  matches,
   Page,
   PageHeader,
+  Pager,
   Query,
   SearchField,
   Stack,
   Text,
   TextField,
+  usePage,
   usePersonName,
 } from '../../ui/index.ts';
+import { onlyRole } from './only-role.ts';
 import styles from './people.module.css';
 
 /** Routes: `/people` and `/people/:address`. The second route puts the person with that address at the top of the list. */
 export default function People() {
   const t = useTexts('people');
-  const people = useCall('person.list', {});
   const [, chosen] = useRoute('/people/:address');
-  const nameOf = usePersonName();
-  const isChosen = ({ address }: PersonView) => address === chosen?.address;
   const [query, setQuery] = useState('');
+  const labels = { owner: t('role.owner'), consumer: t('role.consumer') };
+  const { result, pager } = usePage('person.list', { search: query.trim(), first: chosen?.address, labels });
+  const isEmpty = query === '' && result.data?.total === 0 && !result.isPlaceholderData;
   return (
     <Page>
       <PageHeader title={t('title')} lead={t('lead')} />
-      <Query result={people}>
-        {(all) => {
-          if (all.length === 0) return <EmptyState icon={<Users />} title={t('emptyTitle')} text={t('emptyText')} />;
-          const found = all
-            .filter((person) => matches(query, nameOf(person.address), person.address, ...person.roles.map((role) => roleText(t, role))))
-            .toSorted(
-              (left, right) =>
-                Number(isChosen(right)) - Number(isChosen(left)) || Number(left.mine) - Number(right.mine) || right.trades - left.trades,
-            );
-          return (
-            <Stack gap={4}>
-              <SearchField label={t('search')} value={query} onChange={setQuery} placeholder={t('search')} />
-              {found.length === 0 ? (
+      {isEmpty ? (
+        <EmptyState icon={<Users />} title={t('emptyTitle')} text={t('emptyText')} />
+      ) : (
+        <Stack gap={4}>
+          <SearchField label={t('search')} value={query} onChange={setQuery} placeholder={t('search')} />
+          <Query result={result}>
+            {({ items }) =>
+              items.length === 0 ? (
                 <EmptyState icon={<Users />} title={t('noMatchTitle')} text={t('noMatchText')} />
               ) : (
                 <ul className={styles.people} aria-label={t('title')}>
-                  {found.map((person) => (
+                  {items.map((person) => (
                     <Person key={person.address} person={person} />
                   ))}
                 </ul>
-              )}
-            </Stack>
-          );
-        }}
-      </Query>
+              )
+            }
+          </Query>
+          <Pager {...pager} />
+        </Stack>
+      )}
     </Page>
   );
 }
@@ -70,7 +68,7 @@ function roleText(t: ReturnType<typeof useTexts>, role: string): string {
 
 function Person({ person }: { readonly person: PersonView }) {
   const t = useTexts('people');
-  const who = usePersonName()(person.address);
+  const who = usePersonName()(person.address, onlyRole(person));
   const [isNaming, setNaming] = useState(false);
   return (
     <li className={styles.person}>
@@ -105,9 +103,10 @@ function Person({ person }: { readonly person: PersonView }) {
   );
 }
 
-function Naming({ person: { address, name }, onDone }: { readonly person: PersonView; readonly onDone: () => void }) {
+function Naming({ person, onDone }: { readonly person: PersonView; readonly onDone: () => void }) {
   const t = useTexts('people');
-  const who = usePersonName()(address);
+  const { address, name } = person;
+  const who = usePersonName()(address, onlyRole(person));
   const [typed, setTyped] = useState(name ?? '');
   const naming = useAction('person.name');
   const save = async () => {

@@ -31,6 +31,7 @@ import {
 } from '../../ui/index.ts';
 import { balancePolling } from '../activity/coins.tsx';
 import { balanceOf } from '../earnings/money.ts';
+import { FeeSettings } from './fee-settings.tsx';
 import { Rows, SettingRow } from './rows.tsx';
 
 export function IdentitySettings() {
@@ -83,6 +84,7 @@ function Identity({ view }: { readonly view: IdentityView }) {
           </Rows>
         </>
       )}
+      <FeeSettings />
       <ApplyDialog isOpen={applying} onClose={() => setApplying(false)} />
     </>
   );

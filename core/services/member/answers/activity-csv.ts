@@ -1,12 +1,12 @@
 /** Formats a profile's history as CSV for a spreadsheet. */
 
 import { visibleJson, visibleText } from '../../../base/visible-text.ts';
-import type { ActivityView } from '../../../operations/history.ts';
+import type { EventView } from '../../../operations/history.ts';
 
 const columns = ['time', 'network', 'chain', 'block', 'contract', 'event', 'transaction', 'offer', 'requirement', 'dataset', 'fields'];
 
 /** Returns CSV (RFC 4180) with one row per entry. */
-export function activityCsv(network: { readonly name: string; readonly chainId: number }, activity: readonly ActivityView[]): string {
+export function activityCsv(network: { readonly name: string; readonly chainId: number }, activity: readonly EventView[]): string {
   const rows = activity.map(({ atSeconds, blockNumber, contract, event, transactionHash, offerId, requestId, datasetId, fields }) => [
     new Date(atSeconds * 1000).toISOString(),
     network.name,

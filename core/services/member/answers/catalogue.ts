@@ -13,8 +13,8 @@ import { datasetNamed } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { requireUpgraded } from '../trade/tools.ts';
-import { namesOf } from './history.ts';
 import { pastPrices, pastRequests } from './past-requests.ts';
+import { namesOf } from './people.ts';
 
 /**
  * Storage nodes do not announce changes, and send a long catalogue page by page.

@@ -28,7 +28,7 @@ import type { WatchedFiles } from './watched-folder.ts';
 
 const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
-export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answers<'dataset.' | 'preset.'>, 'dataset.activity'> {
+export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'dataset.' | 'preset.'> {
   const { participant } = member;
   const stored = storedAnswers(participant.home, participant.documents, () => datasets(participant));
   return {

@@ -1,183 +1,133 @@
-/** Answers the operations on history, people, identity and network status. */
-
-import { z } from 'zod';
+/** Answers the operations on a member's history, from the index of the chain. */
 import { writeFileAtomically } from '../../../adapters/system/atomic-file.ts';
-import type { Hex } from '../../../base/bytes.ts';
-import { utf8 } from '../../../base/bytes.ts';
-import type { ActivityView, PersonView } from '../../../operations/history.ts';
-import type { ResponseOf } from '../../../operations/table.ts';
-import { hexOfLength } from '../../../sharing/enrolment.ts';
-import type { TimelineEntry } from '../../../sharing/timeline.ts';
-import { requirements } from '../../../version-1/buying.ts';
-import { offers } from '../../../version-1/offers.ts';
-import { datasets } from '../datasets/datasets.ts';
-import type { Answers, Member } from '../member.ts';
-import { isOwn, whileOnline } from '../member.ts';
-import { tradesByVersion2 } from '../trade/tools.ts';
+import { type Hex, utf8 } from '../../../base/bytes.ts';
+import { mapInTurns } from '../../../base/in-turn.ts';
+import type { ActivityKind, ActivityView, EventView } from '../../../operations/history.ts';
+import type { OfferView } from '../../../operations/offers.ts';
+import { matches, pageOf } from '../../../operations/page.ts';
+import { requestTexts } from '../../../operations/requests.ts';
+import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
+import type { EventFilter, IndexedEvent } from '../../../sharing/chain-index.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { depositOf } from '../../../sharing/trade/market.ts';
+import { type Answers, isOwn, type Member } from '../member.ts';
+import { pricedOffer } from '../trade/own-trades.ts';
+import { orStored } from '../trade/requests-seen.ts';
 import { offerList } from '../version-1/trades.ts';
 import { activityCsv } from './activity-csv.ts';
+import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { clipped } from './column-view.ts';
-import { roleNames } from './identity.ts';
-import { saleList, saleTimeline } from './offers.ts';
-import { openRequests } from './open-requests.ts';
+import { outboxList } from './outbox.ts';
+import { namesOf, peopleAnswers } from './people.ts';
+import { knownRequest } from './requests.ts';
 
-const peopleDocument = 'people';
-const peopleSchema = z.strictObject({ version: z.literal(1), names: z.array(z.tuple([hexOfLength(20), z.string().max(80)])).max(100_000) });
+/** Every other event is of the kind `trade`. */
+const eventsOf: Readonly<Record<Exclude<ActivityKind, 'trade'>, readonly string[]>> = {
+  requirement: ['Published', 'Closed', 'RequirementPublished', 'RequirementFunded', 'RequirementClosed'],
+  offer: ['Offered', 'ReadingsProved', 'OfferMade', 'SegmentProved', 'OfferVerified', 'OfferExpired'],
+  data: ['DataRecorded'],
+  money: ['Withdrawn', 'Credited'],
+  identity: ['Enrolled', 'Revoked'],
+};
 
-/** Lists the chain events of this profile's datasets, requests and trades, newest first. */
-export async function activityList(member: Member): Promise<ActivityView[]> {
-  const { participant, chain } = member;
-  const own = await requirements(participant);
-  const published = own.filter(({ state }) => state === 'published').map(({ requestId }) => requestId);
-  const offerIds = new Set((await offers(participant)).map(({ offerId }) => offerId));
-  for (const requestId of published) for (const offerId of await chain.offersOf(requestId)) offerIds.add(String(offerId));
-  const entries: TimelineEntry[] = [];
-  for (const { datasetId } of await datasets(participant)) entries.push(...(await chain.timelineOfDataset(datasetId)));
-  for (const requestId of published) entries.push(...(await chain.timelineOfRequirement(requestId)));
-  for (const offerId of offerIds) {
-    const offer = await chain.offer(offerId);
-    if (offer !== null) entries.push(...(await chain.timelineOfOffer(offer)));
-  }
-  if (tradesByVersion2(participant)) entries.push(...(await saleTimeline(member)));
-  return activityViews(member, entries);
+type Trade = Pick<OfferView, 'side' | 'owner' | 'consumer' | 'price' | 'deposit' | 'words'>;
+
+function filterOf({ participant }: Member, { kind, offerId, datasetId }: RequestOf<'activity.list'>): EventFilter {
+  const subject = offerId === undefined ? (datasetId as Hex | undefined) : BigInt(offerId);
+  const about = subject === undefined ? participant.pseudonyms.map(({ address }) => address) : [subject];
+  if (kind === undefined) return { about, except: [...eventsOf.money, ...eventsOf.identity] };
+  if (kind === 'trade') return { about, except: Object.values(eventsOf).flat() };
+  return { about, names: kind === 'money' ? ['Withdrawn', ...movingEvents] : eventsOf[kind] };
 }
 
-/** Lists the chain events of one dataset and its offers. */
-export async function datasetActivity(member: Member, datasetId: Hex): Promise<ActivityView[]> {
-  const { participant, chain } = member;
-  const entries = [...(await chain.timelineOfDataset(datasetId))];
-  for (const work of await offers(participant)) {
-    const offer = work.datasetId === datasetId ? await chain.offer(work.offerId) : null;
-    if (offer !== null) entries.push(...(await chain.timelineOfOffer(offer)));
-  }
-  if (tradesByVersion2(participant)) entries.push(...(await saleTimeline(member, datasetId)));
-  return activityViews(member, entries);
-}
-
-async function activityViews({ participant }: Member, entries: readonly TimelineEntry[]): Promise<ActivityView[]> {
-  // Remove duplicates, because a requirement's publication appears in the timeline of each of its offers.
-  const once = new Map(entries.map((entry) => [JSON.stringify([entry.transactionHash, entry.event, entry.fields]), entry]));
-  const ordered = [...once.values()].sort((left, right) => right.blockNumber - left.blockNumber);
-  const views: ActivityView[] = [];
-  for (const { event, contract, blockNumber, transactionHash, fields } of ordered)
-    views.push({
-      event,
-      contract,
-      blockNumber,
-      atSeconds: await participant.blockClock.secondsOf(blockNumber),
-      transactionHash,
-      fields: Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, clipped(value, 400)])),
-      offerId: fields.offerId ?? null,
-      requestId: fields.requestId ?? null,
-      datasetId: fields.datasetId ?? null,
-    });
-  return views;
-}
-
-/** Saves the history as CSV. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
-export async function activityExport(member: Member, path: string): Promise<{ path: string }> {
-  const { name, chain } = member.participant.network;
-  const csv = activityCsv({ name, chainId: chain.chainId }, await activityList(member));
-  await writeFileAtomically(path, utf8(csv));
-  return { path };
-}
-
-/** Lists the profile's own pseudonyms, its trading partners, and all buyers who have published a request. */
-export async function personList(member: Member): Promise<PersonView[]> {
-  const { participant, chain } = member;
+async function activityList(member: Member, asked: RequestOf<'activity.list'>): Promise<ResponseOf<'activity.list'>> {
+  const { search, kind, labels = {}, offset, limit } = asked;
+  // The index cannot tell which events match a search, or which ones moved this member's coins.
+  const needsAll = Boolean(search) || kind === 'money';
+  const { items, total } = await member.participant.index.events(filterOf(member, asked), needsAll ? {} : { offset, limit });
+  const older = items.some(({ contract }) => contract === 'sharingMarket') ? await offerList(member) : [];
+  const views = await mapInTurns(items, 1, (event) => activityView(member, eventView(event), older));
+  if (!needsAll) return { items: views, total };
   const names = await namesOf(member);
-  const trades = new Map<Hex, { trades: number; roles: Set<string> }>();
-  const meet = (address: string, role: string, count: number) => {
-    const known = trades.get(address as Hex) ?? { trades: 0, roles: new Set<string>() };
-    known.trades += count;
-    known.roles.add(role);
-    trades.set(address as Hex, known);
-  };
-  const ofVersion2 = tradesByVersion2(participant) ? await saleList(member) : [];
-  for (const { owner, consumer } of [...ofVersion2, ...(await offerList(member))]) {
-    if (!isNobody(owner)) meet(owner, 'owner', 1);
-    if (!isNobody(consumer)) meet(consumer, 'consumer', 1);
+  const isAsked = ({ step, transactionHash, blockNumber, fields, words, datasetName, other, moved }: ActivityView) =>
+    (kind !== 'money' || moved !== null || step === 'Withdrawn') &&
+    matches(
+      search,
+      ...[step, labels[step], transactionHash, String(blockNumber), ...Object.values(fields), datasetName, ...requestTexts('', words)],
+      ...(other === null ? [] : [other.address, names.get(other.address as Hex) ?? labels[other.role]]),
+    );
+  return pageOf(views.filter(isAsked), asked);
+}
+
+function eventView({ event, contract, blockNumber, atSeconds, transactionHash, fields }: IndexedEvent): EventView {
+  const { offerId = null, requestId = null, datasetId = null } = fields;
+  const short = Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, clipped(value, 400)]));
+  return { event, contract, blockNumber, atSeconds, transactionHash, fields: short, offerId, requestId, datasetId };
+}
+
+/** `older` holds the member's trades of version 1. */
+async function activityView(member: Member, event: EventView, older: readonly OfferView[]): Promise<ActivityView> {
+  const { offerId, requestId, datasetId, fields, contract } = event;
+  const kind = (Object.entries(eventsOf).find(([, names]) => names.includes(event.event))?.[0] ?? 'trade') as ActivityKind;
+  const view = { ...event, kind, step: stepName(event), words: null, datasetName: null, other: null, moved: null };
+  const isOlder = contract === 'sharingMarket';
+  if (offerId !== null) {
+    const trade = isOlder ? older.find((each) => each.offerId === offerId) : await tradeOf(member, offerId);
+    if (trade === undefined) return view;
+    const moved = coinMovement(event, trade);
+    const role = trade.side === 'owner' ? 'consumer' : 'owner';
+    return {
+      ...view,
+      words: trade.words,
+      other: { address: trade[role], role },
+      moved: moved ? { ...moved, wei: String(moved.wei) } : null,
+    };
   }
-  await whileOnline(async () => {
-    for (const { requirement } of tradesByVersion2(participant) ? (await openRequests(member, { unranked: true })).items : [])
-      meet(requirement.publisher, 'consumer', 0);
-    for (const requestId of await chain.requirementIds()) {
-      const requirement = await chain.requirement(requestId);
-      if (requirement !== null) meet(requirement.publisher, 'consumer', 0);
-    }
-  }, undefined);
-  const ownRoles = roleNames(participant.applied.roles);
-  for (const { address } of participant.pseudonyms) for (const role of ownRoles) meet(address, role, 0);
-  for (const address of names.keys()) if (!trades.has(address)) trades.set(address, { trades: 0, roles: new Set() });
-  return [...trades].map(([address, known]) => ({
-    address,
-    name: names.get(address) ?? null,
-    mine: isOwn(member, address),
-    roles: [...known.roles].sort(),
-    trades: known.trades,
-  }));
+  if (requestId !== null)
+    return {
+      ...view,
+      words: isOlder ? (older.find((each) => each.requestId === requestId)?.words ?? null) : await wordsOf(member, requestId),
+    };
+  if (datasetId === null) return view;
+  const dataset = await member.participant.documents.load(datasetDocument(datasetId as Hex), datasetWorkSchema);
+  if (dataset !== undefined) return { ...view, datasetName: clipped(dataset.name, 200) };
+  return { ...view, other: fields.owner === undefined ? null : { address: fields.owner.toLowerCase(), role: 'owner' } };
 }
 
-function isNobody(address: string): boolean {
-  return /^0x0+$/.test(address);
-}
-
-/** Saves a name for an address. Only this profile sees the name. An empty `name` deletes the saved name. */
-export async function personName(member: Member, address: Hex, name: string): Promise<Record<string, never>> {
-  const names = await namesOf(member);
-  if (name === '') names.delete(address);
-  else names.set(address, name);
-  await member.participant.documents.save(peopleDocument, peopleSchema, { version: 1, names: [...names] });
-  member.changed('people');
-  return {};
-}
-
-export async function namesOf({ participant }: Member): Promise<Map<Hex, string>> {
-  return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
-}
-
-const outboxPrefix = 'outbox-';
-const outboxEntry = z.looseObject({ final: z.unknown() }).nullable();
-
-/** Lists the sent transactions that are not final yet, and the steps whose transactions have not been sent yet. */
-export async function outboxList({ participant, agenda }: Member): Promise<ResponseOf<'outbox.list'>> {
-  const waiting = agenda
-    .views()
-    .filter(({ state }) => state !== 'paused' && state !== 'waiting-for-other')
-    .map(({ entry, state }) => ({
-      name: `${entry.kind}-${entry.id}`,
-      state: 'waiting' as const,
-      method: state,
-      kind: entry.kind,
-      since: entry.sinceMs,
-    }));
-  const sent: ResponseOf<'outbox.list'> = [];
-  for (const document of await participant.documents.list(outboxPrefix)) {
-    const entry = await participant.documents.load(document, outboxEntry);
-    // The entry is null if its transaction was refused and removed.
-    if (entry === undefined || entry === null || entry.final !== null) continue;
-    const name = document.slice(outboxPrefix.length);
-    const method = name.split('-')[0] ?? name;
-    sent.push({ name, state: 'sent', method, kind: kindOf(method), since: await participant.savedAtMs(document) });
-  }
-  return [...sent, ...waiting];
-}
-
-function kindOf(step: string): ResponseOf<'outbox.list'>[number]['kind'] {
-  if (step === 'record') return 'dataset';
-  if (['publish', 'close', 'fund', 'reclaim'].includes(step)) return 'requirement';
-  if (['enrol', 'withdraw'].includes(step)) return 'identity';
-  if (['accept', 'confirm', 'acknowledge', 'notdelivered', 'refund'].includes(step)) return 'purchase';
-  return ['offer', 'segment', 'aggregate', 'grant', 'post', 'claim', 'expire', 'revoke'].includes(step) ? 'offer' : 'other';
-}
-
-export function historyAnswers(member: Member): Answers<'activity.' | 'person.' | 'outbox.' | 'dataset.activity'> {
+async function tradeOf(member: Member, offerId: string): Promise<Trade | undefined> {
+  const offer = await pricedOffer(member.participant, BigInt(offerId));
+  if (offer === null || !(isOwn(member, offer.owner) || isOwn(member, offer.buyer))) return undefined;
   return {
-    'dataset.activity': ({ datasetId }) => datasetActivity(member, datasetId as Hex),
-    'activity.list': () => activityList(member),
-    'activity.export': ({ path: target }) => activityExport(member, target),
-    'person.list': () => personList(member),
-    'person.name': ({ address, name }) => personName(member, address as Hex, name),
+    side: isOwn(member, offer.owner) ? 'owner' : 'consumer',
+    owner: offer.owner,
+    consumer: offer.buyer,
+    price: String(offer.price),
+    deposit: String(depositOf(offer)),
+    words: await wordsOf(member, offer.requestId),
+  };
+}
+
+async function wordsOf(member: Member, requestId: string): Promise<ActivityView['words']> {
+  return (await knownRequest(member, requestId as Hex))?.requirement ?? null;
+}
+
+export function historyAnswers(member: Member): Answers<'activity.' | 'person.' | 'outbox.'> {
+  const { participant } = member;
+  return {
+    ...peopleAnswers(member),
+    'activity.list': (asked) => orStored(participant, () => activityList(member, asked)),
+    'activity.offer': async ({ offerId }) => {
+      const offer = await participant.trade.offer(BigInt(offerId));
+      const events = offer && (await participant.trade.timeline(offer));
+      return events?.map(({ event, blockNumber, transactionHash }) => ({ event, blockNumber, transactionHash })) ?? null;
+    },
+    // An export never uses old data, because the file would not say so.
+    'activity.export': async ({ path }) => {
+      const { name, chain } = participant.network;
+      const { items } = await participant.index.events(filterOf(member, {}));
+      await writeFileAtomically(path, utf8(activityCsv({ name, chainId: chain.chainId }, items.map(eventView))));
+      return { path };
+    },
     'outbox.list': () => outboxList(member),
   };
 }

@@ -32,7 +32,7 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
   const stored = await participant.documents.load(statusDocument, statusSchema);
   const status = applied.applicationId === null || isCommand ? stored : await applicationStatus(member, stored, isRevoked);
   const state = isRevoked || status?.state === 'revoked' ? 'revoked' : isEnrolled ? 'enrolled' : (status?.state ?? 'not-applied');
-  const coins = await ask(() => coinsOf(member), []);
+  const coins = await ask(() => participant.balances(participant.pseudonyms.map(({ address }) => address)), []);
   return {
     state,
     reason: status?.reason ?? '',
@@ -40,22 +40,14 @@ async function identityGet(member: Member, { isCommand }: Caller): Promise<Ident
     roles: roleNames(applied.roles),
     pseudonyms: participant.pseudonyms.map(({ index, address }, position) => {
       const term = terms.find((candidate) => candidate.index === index);
-      const held = coins[position] ?? { balance: null, credit: null };
-      return { index, address, ...held, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
+      const held = coins[position];
+      const [balance, credit] = held === undefined ? [null, null] : [String(held.coins), String(held.credit)];
+      return { index, address, balance, credit, expires: term?.expires ?? null, isRevoked: term?.isRevoked ?? false };
     }),
     isRestorable: !isEnrolled && (await ask(() => chain.entity(participant.keysOf(0).account.address), null)) !== null,
     isRenewalDue: (await ask(() => membership.due(), [])).length > 0,
     problem: membership.problem === undefined ? null : viewOfError(membership.problem.error),
   };
-}
-
-function coinsOf({ participant }: Member): Promise<{ balance: string; credit: string }[]> {
-  return Promise.all(
-    participant.pseudonyms.map(async ({ address }) => ({
-      balance: String(await participant.market.balance(address)),
-      credit: String(await participant.credit(address)),
-    })),
-  );
 }
 
 /** Returns the status of the membership application. If the PKG is unreachable, returns the last known status. */

@@ -4,7 +4,7 @@ import type { Sentence } from '../../../base/sentence.ts';
 import { ceremonyWatch } from '../../ceremony/call-watch.ts';
 import { ceremonyState, checkOpenCeremony, contribute } from '../../ceremony/member.ts';
 import type { Answers, Member, MemberHost } from '../member.ts';
-import { networkStatus } from './network-status.ts';
+import { freshnessOf, networkStatusOf } from './network-status.ts';
 
 /** Returns a callback that stores a warning about a company's authority and notifies the windows. */
 export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) {
@@ -17,7 +17,8 @@ export function warnOfAuthority(warnings: Member['warnings'], host: MemberHost) 
 export function networkAnswers(member: Member): Answers<'network.' | 'ceremony.'> {
   const { participant, warnings, changed, closing } = member;
   return {
-    'network.status': () => networkStatus(member),
+    'network.status': networkStatusOf(member),
+    'network.freshness': () => freshnessOf(participant.index.status()),
     'network.dismissWarning': ({ company }) => {
       warnings.delete(company);
       changed('network');

@@ -8,8 +8,8 @@ import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { type Member, whileOnline } from '../member.ts';
 import type { Caller } from '../progress.ts';
 import { type OwnTrade, ownTrades } from '../trade/own-trades.ts';
-import { namesOf } from './history.ts';
 import { briefView, isReceived, listedView } from './offer-views.ts';
+import { namesOf } from './people.ts';
 
 /** An entry of a list. */
 export interface Listed {

@@ -6,7 +6,6 @@ import type { OfferView, StatedView, TradeTrustView } from '../../../operations/
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import { judgesOf } from '../../../sharing/authorities/judges.ts';
 import { contributorsOf } from '../../../sharing/ceremony.ts';
-import type { TimelineEntry } from '../../../sharing/timeline.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { saleDocument } from '../../../sharing/trade/offer-workflow.ts';
 import { boughtDocument } from '../../../sharing/trade/purchase-workflow.ts';
@@ -14,7 +13,7 @@ import { tableOfDataset } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import type { Answers, Member } from '../member.ts';
 import { type Caller, watchFor } from '../progress.ts';
-import { type OfferSeen, requests } from '../trade/buying.ts';
+import type { OfferSeen } from '../trade/buying.ts';
 import { endingBlock, endTrade, requireDone } from '../trade/ending.ts';
 import { pastTrades } from '../trade/past-trades.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
@@ -126,30 +125,4 @@ export async function trustIn({ network, documents }: Pick<Participant, 'network
     contributors: contributorsOf(network.markets.at(-1)?.ceremony),
     hasTraded: records.some((names) => names.length > 0),
   };
-}
-
-/** Lists the profile's sales and purchases. */
-export async function saleList(member: Member): Promise<OfferView[]> {
-  return (await listOffers(member, {}, {})).items;
-}
-
-/** Returns the events of this profile's trades of version 2. */
-export async function saleTimeline(member: Member, ofDataset?: Hex): Promise<TimelineEntry[]> {
-  const { participant, chain } = member;
-  const entries: TimelineEntry[] = [];
-  for (const { offerId, requestId, datasetId } of await saleList(member))
-    if (ofDataset === undefined || datasetId === ofDataset)
-      entries.push(
-        ...(await chain.once(`sale timeline ${offerId}`, () =>
-          participant.trade.timeline({ offerId: BigInt(offerId), requestId: requestId as Hex, datasetId: datasetId as Hex }),
-        )),
-      );
-  // Also add each request's own events, because the timelines of the offers miss two things. They miss requests that have no offers, and
-  // they never show that a request was closed.
-  for (const { requestId, state } of ofDataset === undefined ? await requests(participant) : []) {
-    const subject = { offerId: BigInt(requestId), requestId, datasetId: `0x${'00'.repeat(32)}` } as const;
-    if (state === 'published')
-      entries.push(...(await chain.once(`request timeline ${requestId}`, () => participant.trade.timeline(subject))));
-  }
-  return entries;
 }

@@ -13,9 +13,9 @@ import { checkBought, exportReceived, saveBought } from '../trade/buying.ts';
 import { columnNotes, originOf, type SavedFile, writeOriginNote } from '../trade/origin.ts';
 import { termsView } from './catalogue.ts';
 import { clipped, tableColumnView } from './column-view.ts';
-import { namesOf } from './history.ts';
 import { listedTrades } from './offer-list.ts';
 import { isReceived, listedView } from './offer-views.ts';
+import { namesOf } from './people.ts';
 
 export function receivedAnswers(member: Member): Answers<'received.' | 'market.origin'> {
   const { participant } = member;

@@ -38,7 +38,8 @@ interface MembershipParts {
   readonly outbox: Outbox;
   readonly clock: Clock;
   readonly keysOf: (index: number) => PseudonymKeys;
-  readonly market: { timeSeconds(): Promise<bigint>; balance(account: Hex): Promise<bigint> };
+  readonly trade: { timeSeconds(): Promise<bigint> };
+  balances(accounts: readonly Hex[]): Promise<readonly { readonly coins: bigint }[]>;
 }
 
 /** The default number of pseudonyms to enrol at once. */
@@ -146,7 +147,7 @@ export class Membership {
   /** Returns the first address, and each further one that has no more coins than the first. */
   async #poorest(pseudonyms: readonly PseudonymKeys[]): Promise<Hex[]> {
     const addresses = pseudonyms.map(({ account }) => account.address);
-    const coins = await Promise.all(addresses.map((address) => this.#parts.market.balance(address)));
+    const coins = (await this.#parts.balances(addresses)).map((held) => held.coins);
     return addresses.filter((_, position) => (coins[position] as bigint) <= (coins[0] as bigint));
   }
 
@@ -250,11 +251,11 @@ export class Membership {
    * @throws AppError `IDENTITY_NOT_LIVE`
    */
   async requireLive(pseudonymIndex: number, role: 'owner' | 'consumer'): Promise<void> {
-    const { chain, keysOf, market } = this.#parts;
+    const { chain, keysOf, trade } = this.#parts;
     const { address } = keysOf(pseudonymIndex).account;
     const entity = await chain.entity(address);
     if (entity === null || entity.revoked || (entity.roles & entityRoles[role]) === 0) throw notLive(address, role);
-    if (entity.expiry >= (await market.timeSeconds())) return;
+    if (entity.expiry >= (await trade.timeSeconds())) return;
     const renewed = await this.renew([pseudonymIndex]).catch((error: unknown) => {
       throw isAppError(error, 'IDENTITY_NOT_RENEWED') ? notLive(address, role, error) : error;
     });

@@ -3,7 +3,6 @@ import { describe, expect, test } from 'vitest';
 import type { RequirementWordsView } from '../../../../core/operations/requests.ts';
 import { coverageOf } from '../../../../core/proofs/conditions/coverage.ts';
 import { similarPrices } from '../../../../core/sharing/trade/similar-prices.ts';
-import { coinMovement, spending } from '../../../../renderer/features/activity/coin-movements.ts';
 import { startFromFile, startFromListing, startFromRequest } from '../../../../renderer/features/my-requests/draft-sources.ts';
 import { emptyDraft, emptyNumberColumn, type RequestDraft, readDraft } from '../../../../renderer/features/my-requests/request-draft.ts';
 import { askedRange } from '../../../../renderer/features/received/asked-range.ts';
@@ -105,18 +104,6 @@ test("a time axis has the user's date format, and labels each day once", () => {
   const ticks = [12, 18, 24].map((hour) => new Date(2026, 0, 31, hour).getTime() / 1000);
   expect(timeLabels(ticks, 6 * 3600, 'de-DE')).toEqual(['12:00\n31.01.2026', '18:00', '00:00\n01.02.2026']);
   expect(timeLabels(ticks.slice(1), 86_400, 'en-GB')).toEqual(['31 Jan\n2026', '1 Feb']);
-});
-
-test('the outcome of a sale decides how many coins the buyer pays or gets back', () => {
-  const trade = { side: 'consumer', price: '50', deposit: '5' } as const;
-  expect(['3', '4', '5', '6'].map((state) => coinMovement({ event: 'Ended', fields: { state } }, trade))).toEqual([
-    { how: 'paid', wei: 50n },
-    { how: 'compensated', wei: 55n },
-    { how: 'returned', wei: 50n },
-    undefined,
-  ]);
-  const bought = (['open', 'sold', 'paid', 'paid', 'at-fault'] as const).map((chainState) => ({ ...trade, chainState }));
-  expect(spending([...bought, { ...trade, side: 'owner', chainState: 'paid' }])).toEqual({ locked: 50n, spent: 100n });
 });
 
 test('conditions are split into "proved before payment" and "checked after delivery"', () => {

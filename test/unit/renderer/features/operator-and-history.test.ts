@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { ActivityView } from '../../../../core/operations/history.ts';
 import type { NetworkStatusView } from '../../../../core/operations/network.ts';
 import type { ProxyStorageView } from '../../../../electron/views.ts';
-import { accountIn, activityEntries, activityKind, activityText } from '../../../../renderer/features/activity/activity-entries.ts';
+import { accountIn, activityEntries } from '../../../../renderer/features/activity/activity-entries.ts';
 import { networkProblems } from '../../../../renderer/features/network/network-health.ts';
 import { operatorPlace } from '../../../../renderer/features/network/operator-paths.ts';
 import { seriesFacts } from '../../../../renderer/features/received/series-facts.ts';
@@ -20,17 +20,15 @@ describe('activity', () => {
     offerId: null,
     requestId: null,
     datasetId: null,
+    ...{ kind: 'offer', step: name, words: null, datasetName: null, other: null, moved: null },
     ...change,
-  });
-
-  test('is sorted newest first', () => {
-    const entries = activityEntries([event('OfferMade', 2), event('Credited', 9), event('RequirementPublished', 1)]);
-    expect(entries.map(({ newest }) => newest.event)).toEqual(['Credited', 'OfferMade', 'RequirementPublished']);
   });
 
   test('merges consecutive proof segments of the same offer into one entry', () => {
     const segments = (offerId: string, blockNumber: number) => event('SegmentProved', blockNumber, { offerId });
-    const entries = activityEntries([segments('7', 3), segments('7', 4), segments('8', 5), segments('7', 6), event('OfferVerified', 7)]);
+    const entries = activityEntries(
+      [segments('7', 3), segments('7', 4), segments('8', 5), segments('7', 6), event('OfferVerified', 7)].reverse(),
+    );
     expect(entries.map(({ newest, events }) => [newest.event, newest.offerId, events.length])).toEqual([
       ['OfferVerified', null, 1],
       ['SegmentProved', '7', 1],
@@ -40,20 +38,10 @@ describe('activity', () => {
     expect(new Set(entries.map(({ key }) => key)).size).toBe(entries.length);
   });
 
-  test('can be searched by field values and display names', () => {
-    const [entry] = activityEntries([event('OfferConfirmed', 12, { fields: { consumer: '0xabc' } })]);
-    const text = activityText(entry!, ['Waterworks North']);
-    for (const searched of ['OfferConfirmed', '12', '0xabc', 'Waterworks North']) expect(text).toContain(searched);
-  });
-
   test('recognizes an address in any letter case, but only in event fields that hold an account', () => {
     const spelt = `0x${'aB'.repeat(20)}`;
     expect(accountIn('owner', spelt)).toBe(`0x${'ab'.repeat(20)}`);
     expect([accountIn('grantHash', spelt), accountIn('owner', '7'), accountIn('owner', undefined)]).toEqual([null, null, null]);
-  });
-
-  test('classifies unknown events as trade events', () => {
-    expect([activityKind('Withdrawn'), activityKind('SomethingLater')]).toEqual(['money', 'trade']);
   });
 });
 

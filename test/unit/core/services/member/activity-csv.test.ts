@@ -1,11 +1,11 @@
 /** Tests the CSV export of the activity list. */
 import { parse } from 'csv-parse/sync';
 import { expect, test } from 'vitest';
-import type { ActivityView } from '../../../../../core/operations/history.ts';
+import type { EventView } from '../../../../../core/operations/history.ts';
 import { activityCsv } from '../../../../../core/services/member/answers/activity-csv.ts';
 
 const id = `0x${'ab'.repeat(32)}`;
-const entry: ActivityView = {
+const entry: EventView = {
   event: 'OfferMade',
   contract: 'sharingMarket',
   blockNumber: 7,

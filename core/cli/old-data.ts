@@ -1,0 +1,16 @@
+/** Warns if a command has printed data from an index that is not up to date. */
+import type { Call } from '../services/member/member.ts';
+import { formatSeconds, warn } from './output.ts';
+
+const reasons = {
+  offline: 'The chain does not answer.',
+  busy: 'The chain node is busy.',
+  reading: "The network's history is still being read.",
+};
+
+export async function warnIfOld(call: Call): Promise<void> {
+  const { state, checkedAtMs } = await call('network.freshness', {});
+  if (state === 'current') return;
+  const age = checkedAtMs === null ? 'incomplete' : `from ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
+  warn(`${reasons[state]} This output is ${age}.`);
+}

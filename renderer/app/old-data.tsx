@@ -1,0 +1,38 @@
+/** Says on every screen if the data from the network is old, how old it is, and why. */
+import { useEffect, useState } from 'react';
+import { useCall } from '../api/client.ts';
+import { formatDistance, formatTime } from '../ui/format.ts';
+import { Notice } from '../ui/index.ts';
+import { useNow } from '../ui/values.tsx';
+import styles from './shell.module.css';
+import { useLanguage, useTexts } from './texts.ts';
+
+/** The data is old for a moment at each start. The notice waits, so that it does not flash. */
+const GRACE_MS = 1500;
+
+export function OldData() {
+  const t = useTexts('app');
+  const language = useLanguage();
+  const nowMs = useNow();
+  const { state = 'current', checkedAtMs = null, fraction = null } = useCall('network.freshness', {}, { everyMs: 1000 }).data ?? {};
+  const isOld = state !== 'current';
+  const [isLasting, setLasting] = useState(false);
+  useEffect(() => {
+    setLasting(false);
+    const timer = isOld ? setTimeout(() => setLasting(true), GRACE_MS) : undefined;
+    return () => clearTimeout(timer);
+  }, [isOld]);
+  if (!isOld || !isLasting) return null;
+  const age =
+    checkedAtMs === null
+      ? t('old.never')
+      : t('old.age', { time: formatTime(checkedAtMs, language), distance: formatDistance(Math.min(checkedAtMs, nowMs), nowMs, language) });
+  return (
+    <div className={styles.failing}>
+      <Notice kind={state === 'reading' ? 'info' : 'warning'}>
+        <strong role="status">{t(`old.${state}`)}</strong> {fraction !== null && t('old.progress', { percent: Math.floor(100 * fraction) })}{' '}
+        {age}
+      </Notice>
+    </div>
+  );
+}
