@@ -37,7 +37,6 @@ beforeAll(async () => {
     applied: { roles: 1 },
     documents: new MemoryDocuments(),
     records: async () => [],
-    version1: { trades: async () => [] },
   };
   answers = historyAnswers({ participant, changed: () => undefined } as unknown as Member);
   for (const place of [0, 1, 2, 3]) await chain.enrol(place);

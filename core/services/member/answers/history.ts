@@ -13,7 +13,6 @@ import { depositOf } from '../../../sharing/trade/market.ts';
 import { type Answers, isOwn, type Member } from '../member.ts';
 import { pricedOffer } from '../trade/own-trades.ts';
 import { orStored } from '../trade/requests-seen.ts';
-import { offerList } from '../version-1/trades.ts';
 import { activityCsv } from './activity-csv.ts';
 import { coinMovement, movingEvents, stepName } from './coin-movements.ts';
 import { clipped } from './column-view.ts';
@@ -45,7 +44,8 @@ async function activityList(member: Member, asked: RequestOf<'activity.list'>): 
   // The index cannot tell which events match a search, or which ones moved this member's coins.
   const needsAll = Boolean(search) || kind === 'money';
   const { items, total } = await member.participant.index.events(filterOf(member, asked), needsAll ? {} : { offset, limit });
-  const older = items.some(({ contract }) => contract === 'sharingMarket') ? await offerList(member) : [];
+  const hasOlder = items.some(({ contract }) => contract === 'sharingMarket');
+  const older = (hasOlder && (await (await member.participant.version1)?.views.trades())) || [];
   const views = await mapInTurns(items, 1, (event) => activityView(member, eventView(event), older));
   if (!needsAll) return { items: views, total };
   const names = await namesOf(member);

@@ -8,7 +8,6 @@ import type { RoleName } from '../../../operations/shapes.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Answers, isOwn, type Member, whileOnline } from '../member.ts';
 import { orStored } from '../trade/requests-seen.ts';
-import { offerList } from '../version-1/trades.ts';
 import { roleNames } from './identity.ts';
 
 const peopleDocument = 'people';
@@ -43,6 +42,7 @@ async function everybody(member: Member): Promise<PersonView[]> {
 async function meetingsOnChain(member: Member): Promise<Meeting[]> {
   const { index, pseudonyms, trade } = member.participant;
   const own = pseudonyms.map(({ address }) => address);
+  const older = (await (await member.participant.version1)?.views.trades()) ?? [];
   const count = (role: RoleName, addresses: readonly string[]) =>
     [...Map.groupBy(addresses, String)].map(([address, all]): Meeting => [address, role, all.length]);
   const partiesOf = (trades: readonly { owner: string; buyer: string }[]) => [
@@ -64,7 +64,7 @@ async function meetingsOnChain(member: Member): Promise<Meeting[]> {
   );
   return [
     ...(await Promise.all(counted)).flat(),
-    ...partiesOf((await offerList(member)).map(({ owner, consumer }) => ({ owner, buyer: consumer }))),
+    ...partiesOf(older.map(({ owner, consumer }) => ({ owner, buyer: consumer }))),
     ...(await index.requests({ openAt: await trade.timeSeconds() })).items.map(({ buyer }): Meeting => [buyer, 'consumer', 0]),
   ];
 }

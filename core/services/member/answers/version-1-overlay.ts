@@ -1,0 +1,155 @@
+/** Lays version 1 over the answers of version 2. It answers for its own requests and offers, and adds its entries to the lists. */
+
+import { isAppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import type { OfferView } from '../../../operations/offers.ts';
+import { pageOf } from '../../../operations/page.ts';
+import { type RequirementView, requestTexts } from '../../../operations/requests.ts';
+import type { OperationName, RequestOf, ResponseOf } from '../../../operations/table.ts';
+import { version1Operations } from '../../../operations/version-1.ts';
+import type { Version1 } from '../../../version-1/door.ts';
+import type { CallContext } from '../../hosting/link.ts';
+import { type Answers, type Member, obstacleOf } from '../member.ts';
+import { watchFor } from '../progress.ts';
+import { askFor } from '../trade/buying.ts';
+import { requireUpgraded } from '../trade/tools.ts';
+import { listOffers } from './offer-list.ts';
+import { unknownOffer } from './offer-views.ts';
+import { listEarnings, listPayments } from './payments.ts';
+import { listReceived, withNote } from './received.ts';
+import { unknownRequirement } from './request-answers.ts';
+import { isAskedFor } from './requests.ts';
+
+type Newer = Omit<Answers, keyof typeof version1Operations | 'requirement.reclaim'>;
+type Answer = (request: never, context: CallContext) => unknown;
+
+/** The answers of a network that never had version 1. No command calls the other operations of version 1 there. */
+const withoutVersion1: Partial<Answers> = {
+  'version1.owns': () => false,
+  'version1.listed': () => ({ version1: false, version2: true }),
+  'requirement.reclaim': ({ requestId }) => Promise.reject(unknownRequirement(requestId as Hex)),
+};
+
+export async function withVersion1(member: Member, newer: Newer): Promise<Answers> {
+  const first = await member.participant.version1;
+  const below = { ...newer, ...withoutVersion1 } as Answers;
+  if (first === undefined) return below;
+  const own = ownAnswers(member, first);
+  const byOwner = Object.entries({ ...own, ...changedAnswers(member, first, own, newer) }).map(([name, answer]: [string, Answer]) => [
+    name,
+    async (asked: never, context: CallContext) =>
+      (name in version1Operations || (await first.owns(asked)) ? answer : below[name as OperationName])(asked, context),
+  ]);
+  return {
+    ...below,
+    ...Object.fromEntries(byOwner),
+    ...lookups(member, first, newer),
+    ...longerLists(member, first, newer),
+  } satisfies Answers;
+}
+
+type Own = Pick<Answers, keyof Version1['answers']>;
+
+/** Lets the answers of version 1 use the agenda and report progress. */
+function ownAnswers(member: Member, first: Version1): Own {
+  const callOf = (context: CallContext): Parameters<Version1['answers']['offer.step']>[1] => ({
+    attend: (job, decided) => member.agenda.attend(job, context, decided),
+    watch: (step) => watchFor(context, step),
+    withObstacle: (view) => withObstacle(member, view),
+  });
+  const answers = Object.entries(first.answers).map(([name, answer]) => [
+    name,
+    (asked: never, context: CallContext) => answer(asked, callOf(context)),
+  ]);
+  return Object.fromEntries(answers);
+}
+
+/** The answers for a trade of version 1 that also need version 2. */
+function changedAnswers(member: Member, first: Version1, own: Own, newer: Newer): Partial<Answers> {
+  const { participant } = member;
+  const discard: Own['requirement.discard'] = async (asked, context) => {
+    await own['requirement.discard'](asked, context);
+    member.changed('requirements');
+    return {};
+  };
+  return {
+    'received.save': async (asked, context) =>
+      withNote(member, asked, { ...(await own['received.save'](asked, context)), path: asked.path }),
+    'requirement.discard': discard,
+    // A draft of version 1 is published as a request of version 2.
+    'requirement.continue': async (asked, context) => {
+      requireUpgraded(participant);
+      const draft = await first.views.request(asked.requestId as Hex);
+      assert(draft !== undefined, 'version 1 knows its own requests');
+      const { state, words, terms, publisher } = draft;
+      const pseudonym = participant.pseudonyms.find(({ address }) => address === publisher);
+      if (state === 'open' || state === 'closed' || words === null || pseudonym === undefined) return draft;
+      const { price, deadline } = terms;
+      const { requestId } = await askFor(participant, words, { price, deadline, exclusiveUntil: 0, everyReading: true }, pseudonym.index);
+      await discard(asked, context);
+      return newer['requirement.continue']({ requestId }, context);
+    },
+  };
+}
+
+/** A link can name a request or an offer of which the home has no record, so these answers try both versions. */
+function lookups(member: Member, first: Version1, newer: Newer): Partial<Answers> {
+  const unless = async <View>(code: string, find: () => View | Promise<View>): Promise<View | undefined> => {
+    try {
+      return await find();
+    } catch (error) {
+      if (isAppError(error, code)) return undefined;
+      throw error;
+    }
+  };
+  return {
+    'version1.owns': (asked) => first.owns(asked),
+    'version1.listed': () => first.views.listed(),
+    'requirement.get': async (asked, context) => {
+      const found = (await first.owns(asked))
+        ? undefined
+        : await unless('REQUIREMENT_UNKNOWN', () => newer['requirement.get'](asked, context));
+      const view = found ?? (await first.views.request(asked.requestId as Hex));
+      if (view === undefined) throw unknownRequirement(asked.requestId as Hex);
+      return view;
+    },
+    'offer.get': async (asked, context) => {
+      const found = (await first.owns(asked)) ? undefined : await unless('OFFER_UNKNOWN', () => newer['offer.get'](asked, context));
+      if (found !== undefined) return found;
+      const view = await first.views.trade(asked.offerId);
+      if (view === undefined) throw unknownOffer(asked.offerId);
+      return withObstacle(member, view);
+    },
+  };
+}
+
+/** The lists of version 2, with the entries of version 1. */
+function longerLists(member: Member, { views }: Version1, newer: Newer): Partial<Answers> {
+  const trades = async () => (await views.trades()).map((view) => withObstacle(member, view));
+  return {
+    'requirement.mine': async (asked, context) => {
+      const page = await newer['requirement.mine'](asked, context);
+      return asked.stored ? page : followedBy(page, await views.requests(), asked);
+    },
+    'offer.list': async (asked, context) => listOffers(member, asked, context, asked.records ? [] : await trades()),
+    'offer.payments': async (asked) => listPayments(member, asked, await views.payments()),
+    'offer.earnings': async (asked) => listEarnings(member, asked, await views.payments()),
+    'received.list': async (asked) => listReceived(member, asked, await views.received()),
+  };
+}
+
+function followedBy(page: ResponseOf<'requirement.mine'>, all: readonly RequirementView[], asked: RequestOf<'requirement.mine'>) {
+  const found = all.filter((view) => isAskedFor(asked, view, () => requestTexts(view.requestId, view.words)));
+  const rest = { offset: Math.max(0, (asked.offset ?? 0) - page.total), limit: (asked.limit ?? Infinity) - page.items.length };
+  return {
+    items: [...page.items, ...pageOf(found, rest).items],
+    total: page.total + found.length,
+    all: page.all + all.length,
+    open: page.open + all.filter(({ state }) => state === 'open').length,
+  };
+}
+
+function withObstacle(member: Member, view: OfferView): OfferView {
+  return { ...view, obstacle: obstacleOf(member, { kind: view.side === 'owner' ? 'offer' : 'purchase', id: view.offerId }) };
+}
