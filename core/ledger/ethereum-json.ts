@@ -114,6 +114,7 @@ export function logJson(placed: PlacedLog): Record<string, unknown> {
     data: toHex(placed.log.data),
     blockHash: placed.blockHash,
     blockNumber: quantity(placed.height),
+    blockTimestamp: quantity(placed.timestampSeconds),
     transactionHash: placed.transactionHash,
     transactionIndex: quantity(placed.transactionIndex),
     logIndex: quantity(placed.logIndex),

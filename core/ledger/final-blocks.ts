@@ -25,6 +25,7 @@ export interface PlacedLog {
   readonly log: Log;
   readonly blockHash: Hex;
   readonly height: number;
+  readonly timestampSeconds: number;
   readonly transactionHash: Hex;
   readonly transactionIndex: number;
   /** Index among all logs of the block. */
@@ -135,7 +136,7 @@ export class FinalBlocks {
     return found.map((numbered) => {
       const index = numbered.transactionIndex;
       hashes[index] ??= this.#hashOf(transactions[index] as Uint8Array, height, index);
-      return { ...numbered, blockHash: hash, height, transactionHash: hashes[index] };
+      return { ...numbered, blockHash: hash, height, timestampSeconds: header.timestampSeconds, transactionHash: hashes[index] };
     });
   }
 
@@ -152,6 +153,7 @@ export function placedLogs({ hash, block, transactions, receipts }: FinalBlock):
     ...numbered,
     blockHash: hash,
     height: block.header.height,
+    timestampSeconds: block.header.timestampSeconds,
     transactionHash: (transactions[numbered.transactionIndex] as SignedTransaction).hash,
   }));
 }

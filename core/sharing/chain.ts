@@ -51,16 +51,8 @@ export type MethodCall<Name extends ContractName> = {
   [Method in MethodOf<Name>]: { readonly method: Method; readonly arguments: ArgumentsOf<Name, Method>; readonly value?: bigint };
 }[MethodOf<Name>];
 
-/** A call to a contract. `method` is the function's name in the ABI. */
-export interface ContractCall {
-  readonly contract: ContractName;
-  /** The address to call, if the contract was deployed several times. Defaults to the newest deployment. */
-  readonly address?: Hex;
-  readonly method: string;
-  readonly arguments: readonly unknown[];
-  /** The amount to send with the call, in wei. */
-  readonly value?: bigint;
-}
+/** A call to a contract. `address` chooses among several deployments of the contract, and defaults to the newest one. */
+export type ContractCall = { [Name in ContractName]: { readonly contract: Name; readonly address?: Hex } & MethodCall<Name> }[ContractName];
 
 export interface FinalTransaction {
   readonly hash: Hex;

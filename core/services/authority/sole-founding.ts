@@ -1,6 +1,6 @@
 /** Generates the secret of a new network that has one authority. The authority stores only its share, not the master secret. */
 import { Wallet, ZeroHash } from 'ethers';
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import { deployAuthorities } from '../../adapters/chain/contract-deployment.ts';
 import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
@@ -26,12 +26,11 @@ export async function foundAlone(deployer: Parameters<typeof deployAuthorities>[
   const contract = await deployAuthorities(deployer, [account.address]);
   const { published, ...secret } = await keeper.foundAlone();
 
-  const { abi } = loadContractArtifact('authorities');
-  const change = abi.encodeFunctionData('change', [1, [account.address], published, ZeroHash, ZeroHash]) as Hex;
+  const change = encodeCall('authorities', 'change', [1, [account.address], published, ZeroHash as Hex, ZeroHash as Hex]);
   // The call needs no deadline, because the contract accepts change number 1 only once.
   const call = { target: contract, value: '0', data: change, until: Number.MAX_SAFE_INTEGER };
   const signature = signCall(account, { chainId: (await provider.getNetwork()).chainId, contract }, call);
-  const data = abi.encodeFunctionData('make', [call, [signature]]);
+  const data = encodeCall('authorities', 'make', [call, [signature]]);
   await sendAndWait(provider, new Wallet(toHex(deployerKey), provider), { to: contract, data }, 0);
   return { contract, ...secret };
 }

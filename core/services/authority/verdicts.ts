@@ -5,6 +5,7 @@
  * Verdicts are stored by offer id. That id identifies the sale, because an offer is sold only once.
  */
 import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import { asking } from '../../adapters/chain/contract-events.ts';
 import { authorityConnection } from '../../adapters/http/clients/authority.ts';
 import { PanelClient } from '../../adapters/http/clients/panel.ts';
@@ -38,7 +39,7 @@ const documentOf = (offerId: bigint) => `verdict-${offerId.toString(16)}`;
 
 /** Returns the contract call that records a verdict. All judges build the same call, so their signatures can be combined. */
 export function verdictCall({ market, offerId, dueAt }: TradeOffer, atFault: boolean): AuthoritiesCall {
-  const data = loadContractArtifact('tradeMarket').abi.encodeFunctionData('decide', [offerId, atFault]) as Hex;
+  const data = encodeCall('tradeMarket', 'decide', [offerId, atFault]);
   return { target: market, value: '0', data, until: Number(dueAt) };
 }
 

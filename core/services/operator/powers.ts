@@ -5,7 +5,7 @@
  */
 import { type TransactionRequest, Wallet } from 'ethers';
 import { orderEffect, paymentEffect, revocationEffect } from '../../adapters/chain/call-effects.ts';
-import { loadContractArtifact } from '../../adapters/chain/contract-artifacts.ts';
+import { encodeCall } from '../../adapters/chain/contract-calls.ts';
 import type { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../adapters/chain/ethers-transaction-sender.ts';
 import { sendOrder } from '../../adapters/chain/membership-orders.ts';
@@ -72,9 +72,8 @@ export class OperatorPowers {
     const isRevoked = (pseudonym: Hex) => isRevokedIn(provider, registry, pseudonym);
     const majority = await majorityOf(provider, network, authority);
     if (majority === null) {
-      const { abi } = loadContractArtifact('entityRegistry');
       for (const { pseudonym, signature } of await pkg.revocations(authority.signer)) {
-        const data = abi.encodeFunctionData('revoke(address,bytes)', [pseudonym, signature]);
+        const data = encodeCall('entityRegistry', 'revoke(address,bytes)', [pseudonym, signature]);
         if (!(await isRevoked(pseudonym))) await this.inTurn(() => this.#send({ to: registry, data }));
       }
       return;

@@ -3,7 +3,7 @@
  * The proposal either founds a network or changes a network's list of authorities.
  */
 import { Wallet } from 'ethers';
-import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
 import { providerOf } from '../../../adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../../adapters/chain/ethers-transaction-sender.ts';
 import { systemRandom } from '../../../adapters/system/system-random.ts';
@@ -48,7 +48,7 @@ async function send(proposal: Proposal, { call, signatures }: Extract<ChangeProg
   const { network, contract } = termsOf(proposal);
   const provider = providerOf(network);
   try {
-    const data = loadContractArtifact('authorities').abi.encodeFunctionData('make', [call, signatures]);
+    const data = encodeCall('authorities', 'make', [call, signatures]);
     await sendAndWait(provider, new Wallet(key, provider), { to: contract, data }, network.chain.confirmations);
   } finally {
     provider.destroy();

@@ -187,7 +187,10 @@ async function sendReadings(
   from: number,
   proved: readonly ProvedStatement[],
 ): Promise<void> {
-  const shown = proved.map(({ publicSignals: [summary, before, next], proof }) => ({ summary, before, next, proof }));
+  const shown = proved.map(({ publicSignals, proof }) => {
+    const [summary, before, next] = publicSignals as [string, string, string];
+    return { summary, before, next, proof };
+  });
   await outbox.perform(
     `readings-${place.market.address.slice(-16)}-${dataset.datasetId.slice(-40)}-${position}-${from}`,
     keysOf(dataset.pseudonymIndex).account,

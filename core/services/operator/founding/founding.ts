@@ -6,7 +6,7 @@
 
 import { Wallet } from 'ethers';
 import { z } from 'zod';
-import { loadContractArtifact } from '../../../adapters/chain/contract-artifacts.ts';
+import { encodeCall } from '../../../adapters/chain/contract-calls.ts';
 import { deployAuthorities } from '../../../adapters/chain/contract-deployment.ts';
 import { asking } from '../../../adapters/chain/contract-events.ts';
 import { createAuthoritiesReader } from '../../../adapters/chain/ethers-authorities.ts';
@@ -177,7 +177,7 @@ async function recordFile(site: NetworkSite, proposal: FoundingProposal, file: s
     if (signerOf(digest, signature) !== card.account) throw connection.malformed(say`its signature is invalid`);
     signatures.push(signature);
   }
-  const data = loadContractArtifact('authorities').abi.encodeFunctionData('make', [call, orderedSignatures(digest, signatures, accounts)]);
+  const data = encodeCall('authorities', 'make', [call, orderedSignatures(digest, signatures, accounts)]);
   await sendAndWait(provider, new Wallet(keys.treasuryKey, provider), { to: contract, data }, network.chain.confirmations);
 }
 
