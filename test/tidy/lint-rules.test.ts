@@ -9,7 +9,7 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { layers, projectRoot } from './project.ts';
+import { layers, projectFiles, projectRoot, readProjectFile } from './project.ts';
 
 interface Planted {
   readonly file: string;
@@ -25,7 +25,7 @@ const layerPairs: Planted[] = layers.flatMap((from) =>
     .filter((to) => to.folder !== from.folder)
     .map((to) => ({
       file: `core/${from.folder}/deeper/imports-${to.folder}.ts`,
-      source: `export { name } from '../../${to.folder}/some-file.ts';\n`,
+      source: `export { name } from '../../${to.folder}/door.ts';\n`,
       rule: to.layer < from.layer ? null : 'lint/style/noRestrictedImports',
     })),
 );
@@ -36,6 +36,16 @@ const waysToImport: Planted[] = [
   ['dynamic', "export const load = () => import('../ledger/block.ts');\n"],
   ['nested', "export { step } from '../ledger/execution/step.ts';\n"],
 ].map(([way, source]) => ({ file: `core/crypto/${way}-import.ts`, source: source!, rule: 'lint/style/noRestrictedImports' }));
+
+const intoVersion1: Planted[] = ['core/services', 'core/demo', 'core/cli', 'electron/main', 'scripts/dev'].flatMap((folder) => {
+  const from = folder.startsWith('core') ? '../version-1' : '../../core/version-1';
+  const rule = 'lint/style/noRestrictedImports';
+  return [
+    { file: `${folder}/through-the-door.ts`, source: `export { name } from '${from}/door.ts';\n`, rule: null },
+    { file: `${folder}/past-the-door.ts`, source: `export type { Name } from '${from}/market.ts';\n`, rule },
+    { file: `${folder}/past-the-door-later.ts`, source: `export const load = () => import('${from}/market.ts');\n`, rule },
+  ];
+});
 
 const forbiddenToPure: readonly (readonly [name: string, source: string, rule: string])[] = [
   ['node-module', "export { readFileSync } from 'node:fs';\n", 'lint/correctness/noNodejsModules'],
@@ -124,7 +134,15 @@ const allowedInElectron: Planted[] = [
   },
 ];
 
-const planted = [...layerPairs, ...waysToImport, ...plantedInPure, ...plantedInElectron, ...allowedInElectron, ...elsewhere];
+const planted = [
+  ...layerPairs,
+  ...waysToImport,
+  ...intoVersion1,
+  ...plantedInPure,
+  ...plantedInElectron,
+  ...allowedInElectron,
+  ...elsewhere,
+];
 
 describe('lint rules', () => {
   let folder: string;
@@ -167,4 +185,18 @@ describe('lint rules', () => {
 test('every folder of core has a layer', () => {
   const known = new Set<string>(layers.map(({ folder }) => folder));
   expect(readdirSync(path.join(projectRoot, 'core')).filter((name) => !known.has(name))).toEqual([]);
+});
+
+test('few modules use the door of version 1', () => {
+  const users = projectFiles().filter(
+    (file) => /^(core|electron)\/.*\.ts$/.test(file) && readProjectFile(file).includes("/version-1/door.ts'"),
+  );
+  expect(users).toEqual([
+    'core/cli/requirement-options.ts',
+    'core/services/data/file-work.ts',
+    'core/services/data/files.ts',
+    'core/services/data/table.ts',
+    'core/services/member/answers/version-1-overlay.ts',
+    'core/services/member/home/participant.ts',
+  ]);
 });

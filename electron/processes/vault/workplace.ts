@@ -9,7 +9,8 @@ import { givenToTable, tableWork } from '../../../core/services/data/table-work.
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workplace } from '../../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
-import type { FirstWorkshop } from '../../../core/version-1/door.ts';
+
+type FirstFiles = Awaited<ReturnType<Workplace['openFirstFiles']>>;
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {
@@ -23,7 +24,7 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
       await (await peer('data')).call('files.settle', { home, datasetIds: [...datasetIds] });
       return remoteTables(home, () => peer('data'));
     },
-    openFirstFiles: async (home) => remoteFirstFiles(home, () => peer('data')),
+    openFirstFiles: async (home) => remoteMethods('files.work', home, fileWork, givenTo, () => peer('data')) as unknown as FirstFiles,
   };
 }
 
@@ -58,11 +59,6 @@ function remoteTables(home: string, data: () => Promise<Link>): TableWorkshop {
     receivedFolder: (offerId) => datasetPaths.received(home, offerId),
     ciphertextPath: (datasetId) => datasetPaths.ciphertext(home, datasetId),
   };
-}
-
-/** Returns the client for a home's version 1 datasets. */
-function remoteFirstFiles(home: string, data: () => Promise<Link>): FirstWorkshop {
-  return remoteMethods('files.work', home, fileWork, givenTo, data) as unknown as FirstWorkshop;
 }
 
 /** Forwards the data process's progress to the caller. */
