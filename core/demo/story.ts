@@ -56,7 +56,7 @@ async function person(plan: StoryPlan, folder: string, name: string, roles: numb
   try {
     const { address } = participant.keysOf(0).account;
     // Fund the account first, because enrolment costs coins on a chain with fees.
-    if ((await participant.market.balance(address)) < FUNDS / 4n) {
+    if ((await participant.coins(address)) < FUNDS / 4n) {
       await asOperator({ networkHome, lock: plan.lock }, (operator) => operator.fund(address, FUNDS));
     }
     if (participant.pseudonyms.length === 0) {

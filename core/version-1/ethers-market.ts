@@ -72,7 +72,6 @@ export function createEthersMarket(index: ChainIndex): MarketReader {
     recordHash: asking(async (datasetId) => records('recordHash', [datasetId], await stateTag())),
     postedDeliveries: (offerId) => index.read((tables) => tables.named('DeliveryPosted', offerId).map(({ args }) => args.delivery)),
     credit: (account) => index.remembered(account, 'credit', () => creditOf(account)),
-    balance: asking((account) => provider.getBalance(account)),
     timeSeconds: () => index.timeSeconds(),
     timeline: (offer) => index.read((tables) => tables.timeline('sharingMarket', offer).map(timelineEntry)),
   };

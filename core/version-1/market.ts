@@ -71,8 +71,6 @@ export interface MarketReader {
   postedDeliveries(offerId: bigint): Promise<PostedDelivery[]>;
   /** Returns the amount in wei that the account can withdraw from the market. */
   credit(account: Hex): Promise<bigint>;
-  /** Returns the account's balance outside the market, in wei. */
-  balance(account: Hex): Promise<bigint>;
   /** Estimates the block time of a transaction sent now. Uses the newest block, or this machine's clock if the chain is idle. */
   timeSeconds(): Promise<bigint>;
   /** Returns every event that concerns the offer, its requirement or its dataset, in order. */

@@ -100,7 +100,7 @@ describe('an operator', () => {
     await hands.press('Approve');
     await running.window.getByText('The member’s program finishes joining').waitFor();
     await participant.membership.enrol(1);
-    const balance = () => participant.market.balance(participant.keysOf(0).account.address);
+    const balance = () => participant.coins(participant.keysOf(0).account.address);
     await expect.poll(balance, { timeout: 120_000, interval: 1_000 }).toBe(100n * 10n ** 18n);
   });
 

@@ -52,7 +52,7 @@ async function drafted(): Promise<Hex> {
 /** Adds a false contributor to the member's network file, and expects `step` to fail. Then removes that entry and runs `step` again. */
 async function onlyWithValidKeys<Result>(member: Participant, step: () => Promise<Result>): Promise<Result> {
   const contributors = member.network.markets.at(-1)?.ceremony?.contributors ?? [];
-  const coins = () => member.market.balance(member.keysOf(0).account.address);
+  const coins = () => member.coins(member.keysOf(0).account.address);
   const before = await coins();
   contributors.push(...contributors.slice(-1));
   await expect(step()).rejects.toMatchObject({ code: 'CEREMONY_INVALID' });

@@ -200,5 +200,5 @@ test('the balances of both markets are paid out', async () => {
   const earned = 3n * PRICE + 4n * DEPOSIT;
   expect(await owner.credit(account.address)).toBe(earned);
   await owner.withdraw(account, receiver);
-  expect([await owner.credit(account.address), await owner.market.balance(receiver)]).toEqual([0n, earned]);
+  expect([await owner.credit(account.address), await owner.coins(receiver)]).toEqual([0n, earned]);
 });

@@ -8,7 +8,6 @@ import type { OperationName, RequestOf, ResponseOf } from '../../operations/tabl
 import { type CallContext, viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
-import type { ChainMemory } from './chain-memory.ts';
 import type { Participant } from './home/participant.ts';
 import type { Caller, Progress } from './progress.ts';
 import type { Matcher } from './trade/matcher.ts';
@@ -63,7 +62,6 @@ export interface Member {
   readonly participant: Participant;
   readonly agenda: Agenda;
   readonly matcher: Matcher;
-  readonly chain: ChainMemory;
   /** The latest warning about each company's authority. */
   readonly warnings: Map<string, NetworkStatusView['warnings'][number]>;
   /** Aborts when the program stops. */

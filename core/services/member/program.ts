@@ -25,7 +25,6 @@ import { receivedAnswers } from './answers/received.ts';
 import { requestAnswers } from './answers/request-answers.ts';
 import { withVersion1 } from './answers/version-1-overlay.ts';
 import { openWatched, type WatchedFiles } from './answers/watched-folder.ts';
-import { ChainMemory } from './chain-memory.ts';
 import { ChainWatch, ownTopics, POLL_MS } from './chain-watch.ts';
 import type { Participant } from './home/participant.ts';
 import type { Call, Member, MemberHost } from './member.ts';
@@ -53,11 +52,7 @@ export async function openProgram(
   warnings: Member['warnings'] = new Map(),
 ): Promise<MemberProgram> {
   const { log } = host;
-  const chain = new ChainMemory(participant);
-  const changed = (...topics: Topic[]) => {
-    chain.forget();
-    host.tell('changed', { topics });
-  };
+  const changed = (...topics: Topic[]) => host.tell('changed', { topics });
   const fault = (error: unknown) => log(isAppError(error) ? `${error.code} ${error.text.what}` : faultText(error));
   const closing = new AbortController();
   const agenda: Agenda = await Agenda.open({
@@ -76,7 +71,7 @@ export async function openProgram(
     participant,
     agenda,
     matcher: new Matcher(participant),
-    ...{ host, chain, changed, warnings, closing: closing.signal },
+    ...{ host, changed, warnings, closing: closing.signal },
   };
   const watched = await openWatched(member, fault);
   const chainWatch = new ChainWatch(member, fault);

@@ -216,7 +216,7 @@ describe('a network hosted in the app', () => {
     const amount = 10n ** 18n;
     // The test requests two transfers at the same time. The treasury must send them one after the other.
     await Promise.all([1, 2].map(() => operator.ask('ownNetwork.fund', { networkId, address, amount: amount.toString() })));
-    expect(await person.market.balance(address)).toBe(2n * amount);
+    expect(await person.coins(address)).toBe(2n * amount);
     await person.membership.enrol(1);
     expect(await person.chain.entity(address)).toMatchObject({ revoked: false });
   });
@@ -349,9 +349,9 @@ describe('a network hosted in the app', () => {
     const again = await new Supervised().start((surroundings) => startOperator(place, surroundings));
     services.push(again);
     const { address } = person.keysOf(0).account;
-    const coins = await person.market.balance(address);
+    const coins = await person.coins(address);
     await again.ask('ownNetwork.fund', { networkId, address, amount: '1' });
-    expect(await person.market.balance(address)).toBe(coins + 1n);
+    expect(await person.coins(address)).toBe(coins + 1n);
     expect(await person.chain.entity(address)).toEqual(before);
     const [application] = await again.ask('ownNetwork.applications', { networkId });
     expect(application).toMatchObject({ state: 'revoked', name: 'Ada Beispiel', pseudonyms: 1 });

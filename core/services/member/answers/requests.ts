@@ -11,9 +11,7 @@ import { isPast } from '../../../sharing/terms.ts';
 import { depositOf } from '../../../sharing/trade/market.ts';
 import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { CallContext } from '../../hosting/link.ts';
-import { secondsView } from '../member.ts';
-import { whileOnline } from '../member.ts';
-import { isOwn,type Member,obstacleOf } from '../member.ts';
+import { isOwn, type Member, obstacleOf, secondsView, whileOnline } from '../member.ts';
 import { remembered, revisionsOf } from '../remembered.ts';
 import { askFor, isMarketClosed, requests, requirementProblem } from '../trade/buying.ts';
 import { closeRequest } from '../trade/request-closing.ts';
@@ -139,7 +137,7 @@ export async function requestPublish(
 
 async function balanceOf({ participant }: Member, pseudonymIndex: number): Promise<bigint> {
   const { address } = participant.keysOf(pseudonymIndex).account;
-  return (await participant.market.balance(address)) + (await participant.trade.balanceOf(address));
+  return (await participant.coins(address)) + (await participant.trade.balanceOf(address));
 }
 
 /** Resumes publishing a request. @throws AppError `REQUIREMENT_UNKNOWN` */

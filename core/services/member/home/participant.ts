@@ -53,8 +53,6 @@ import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
 import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
-import { createEthersMarket } from '../../../version-1/ethers-market.ts';
-import type { MarketReader } from '../../../version-1/market.ts';
 import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
 import { Workspace } from '../../ceremony/workspace.ts';
@@ -111,10 +109,9 @@ export class Participant {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly documents: Documents;
-  /** The index of the chain. `chain`, `market`, `trade` and `blockClock` answer from it. */
+  /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
   readonly chain: ChainReader;
-  readonly market: MarketReader;
   /** The markets of version 2. */
   readonly trade: Markets;
   readonly blockClock: BlockClock;
@@ -172,7 +169,6 @@ export class Participant {
     });
     this.index = new ChainIndex(provider, { network }, parts.store.folder);
     this.chain = indexedChainReader(this.index);
-    this.market = createEthersMarket(this.index);
     this.trade = indexedMarkets(this.index);
     this.blockClock = new BlockClock(this.index);
     this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
@@ -349,6 +345,11 @@ export class Participant {
   /** Returns the coins and the market balance of each account. One call to the chain covers many accounts. */
   balances(accounts: readonly Hex[]): Promise<AccountBalances[]> {
     return accountBalances(this.#provider, this.network, accounts);
+  }
+
+  /** Returns the coins that an account holds outside the markets, in wei. */
+  async coins(account: Hex): Promise<bigint> {
+    return ((await this.balances([account]))[0] as AccountBalances).coins;
   }
 
   /** Returns an account's total balance on all markets, in wei. */
