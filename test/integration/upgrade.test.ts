@@ -9,14 +9,17 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { english } from '../../core/base/sentence.ts';
 import { operations } from '../../core/operations/table.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { DataTable } from '../../core/services/data/table.ts';
 import { advanceTable, tableOfDataset } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import type { Call } from '../../core/services/member/member.ts';
 import { openProgram } from '../../core/services/member/program.ts';
+import { restoreParticipant } from '../../core/services/member/restore/restore.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { requireUpgraded } from '../../core/services/member/trade/tools.ts';
 import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.ts';
+import { offerDocument } from '../../core/version-1/offer-workflow.ts';
 import { advanceOffer } from '../../core/version-1/offers.ts';
 import { purchaseDocument } from '../../core/version-1/purchase-workflow.ts';
 import { reclaimEscrow } from '../../core/version-1/trade-steps.ts';
@@ -26,6 +29,7 @@ import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../kit/firs
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
 const BOND = PRICE / 100n;
+const host = { tell: () => undefined, log: () => undefined, translate: english };
 
 let net: FirstNetwork;
 let owner: Participant;
@@ -122,7 +126,6 @@ test('version 1 data can be sold on the new market', async () => {
 });
 
 test('the lists hold the entries of both versions, and each entry opens', async () => {
-  const host = { tell: () => undefined, log: () => undefined, translate: english };
   const program = await openProgram(buyer, host);
   const call: Call = async (name, request) => operations[name].response.parse(await program.call(name, request)) as never;
   const { paid } = net.contents.offers;
@@ -141,6 +144,20 @@ test('the lists hold the entries of both versions, and each entry opens', async 
   await expect(call('offer.get', { offerId: '1' })).rejects.toMatchObject({ code: 'OFFER_UNKNOWN' });
   await program.close();
   buyer = await net.open('buyer');
+});
+
+test('the owner sees a dataset of version 1 with its rows, and a restore finds its trades', async () => {
+  const { datasetId, offers } = net.contents;
+  const program = await openProgram(owner, host);
+  const dataset = await program.call('dataset.get', { datasetId });
+  expect(dataset).toMatchObject({ fileName: 'readings.csv', obstacle: null, offers: Object.keys(offers).length });
+  const table = await DataTable.open((await owner.tables).ownFolder(datasetId));
+  const page = await table.rows(0, 2, {}).finally(() => table.close());
+  expect(page).toMatchObject({ totalRows: dataset.rows, columns: dataset.columns, rows: { length: 2 } });
+  await owner.documents.remove(offerDocument(offers.paid));
+  const { restored } = await restoreParticipant(owner);
+  expect(restored).toContainEqual({ kind: 'offer', id: offers.paid, state: 'ended', known: false });
+  await program.close();
 });
 
 test('the buyer reclaims the money locked for a requirement without offers', async () => {
