@@ -22,7 +22,7 @@ const folders = {
 } as const;
 const dayMs = 86_400_000;
 /** The main process loads the command line, the prover, the ceremony and the share keeper from source, on demand. */
-const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|\w+[\\/]\w+[\\/](?:prover|ceremony|keeper)-process)\.ts$/;
+const runFromSource = /[\\/]core[\\/](?:cli[\\/]command-line|(?:\w+[\\/])+(?:prover|ceremony|keeper)-process)\.ts$/;
 
 if (import.meta.main) {
   await requireKnownInputs(await buildMain());
