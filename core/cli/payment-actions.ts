@@ -10,6 +10,7 @@ import { addEntries, formatSeconds, print } from './output.ts';
 import { type HomeOptions, withMember } from './unlock.ts';
 
 const coins = (wei: string) => formatCoins(BigInt(wei));
+const inWords = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
 const trades = (count: number) => `${count} paid ${count === 1 ? 'trade' : 'trades'}`;
 
 /** Shows the sum of each month and year, or the paid trades of `period`. */
@@ -22,7 +23,7 @@ async function printSums(call: Call, side: RoleName): Promise<void> {
   const sums = await call('offer.earnings', { side });
   addEntries(sums.map(({ period, count, wei }) => ({ period, trades: count, sum: coins(wei) })));
   if (sums.length === 0) print('No paid trade yet.');
-  for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${coins(wei)} coins, ${trades(count)}`);
+  for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${inWords(coins(wei))}, ${trades(count)}`);
 }
 
 async function printStatement(call: Call, side: RoleName, period: string): Promise<void> {
@@ -31,11 +32,11 @@ async function printStatement(call: Call, side: RoleName, period: string): Promi
     const { offerId, requestId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
     const [price, subject] = [coins(offer.price), datasetName ?? words?.title ?? `dataset ${datasetId}`];
     print(
-      `${formatSeconds(BigInt(atSeconds))}  ${price} coins  ${subject}`,
+      `${formatSeconds(BigInt(atSeconds))}  ${inWords(price)}  ${subject}`,
       `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}`,
     );
     return { offerId, requestId, datasetId, owner, buyer, price, paidAt: isoTime(atSeconds) };
   });
   addEntries(entries);
-  print(`${period}: ${coins(wei)} coins, ${trades(total)}`);
+  print(`${period}: ${inWords(coins(wei))}, ${trades(total)}`);
 }
