@@ -308,9 +308,14 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
   };
   const shutDown = async (running: RunningService): Promise<void> => {
     await followed.stop();
+    index.close(); // first, because the service would wait for an index that is being built
     await running.stop();
+    provider.destroy();
+  };
+  const abandon = (error: unknown): never => {
     index.close();
     provider.destroy();
+    throw error;
   };
   const onRenewed = () => {
     if (rpcUrl === undefined) provider.setNodes(followed.network.chain.rpcUrls);
@@ -330,7 +335,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
       card: description.card,
       keeper: description.keeper,
       rpcUrl,
-    });
+    }).catch(abandon);
     followed.start('pkg', log, onRenewed);
     return { name: 'pkg', url: pkg.url, stop: () => shutDown(pkg) };
   }
@@ -348,7 +353,7 @@ async function startInNetwork(description: PkgOrProxy, store: HomeStore, log: Se
     artifactsFolder,
     ...(hasMarket && { sales: { trade, index } }),
     parameters: decodePublicParameters(engine, fromHex(network.pkg.parameters)),
-  });
+  }).catch(abandon);
   followed.start('proxy', log, onRenewed);
   const stopCopying = copyCeremonyFiles(artifactsFolder, followed, log);
   return { name: 'proxy', url: proxy.url, storage: () => proxy.storage(), stop: () => stopCopying().then(() => shutDown(proxy)) };

@@ -8,7 +8,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { bodyBytes, readJsonBody, type ServiceLog } from '../../adapters/http/server/http-service.ts';
-import { AppError, isAppError } from '../../base/app-error.ts';
+import { AppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
 import type { Clock } from '../../base/ports.ts';
 import { type Sentence, say } from '../../base/sentence.ts';
@@ -120,20 +120,10 @@ export class ProxyGrants {
     return { headers: this.#options.headers.count, grants };
   }
 
-  /** Deletes the shares of grants that have expired or ended on the chain. Stops if the chain is unreachable. */
+  /** Deletes the shares of grants that have expired or ended on the chain. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
-    const { database, log } = this.#options;
-    const rows = database.prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL').all() as unknown as GrantRow[];
-    for (const row of rows) {
-      try {
-        const { ended } = await this.#standing(row);
-        if (ended) this.#deleteShare(row);
-      } catch (error) {
-        if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-        log({ event: 'chain-unreachable', data: { service: 'proxy' } });
-        return;
-      }
-    }
+    const rows = this.#options.database.prepare('SELECT * FROM share_grant WHERE share_box IS NOT NULL').all() as unknown as GrantRow[];
+    for (const row of rows) if ((await this.#standing(row)).ended) this.#deleteShare(row);
   }
 
   /** Deletes expired shares, so they do not pile up in a long-running proxy. Uses the local clock and does not ask the chain. */

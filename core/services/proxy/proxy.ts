@@ -23,6 +23,7 @@ import { type RateLimit, RateLimiter } from '../../adapters/http/server/rate-lim
 import { createReplayStore, replayStoreSchema } from '../../adapters/http/server/replay-store.ts';
 import { isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
+import { mapInTurns } from '../../base/in-turn.ts';
 import type { Clock, Random } from '../../base/ports.ts';
 import { say } from '../../base/sentence.ts';
 import type { PairingEngine } from '../../crypto/pairing-engine.ts';
@@ -160,11 +161,11 @@ export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
   }
 }
 
-/** The start does not wait for the first deletion, because the index of the chain may have to be built first. */
-function deleteEndedDaily(app: FastifyInstance, sales: ProxySales, log: ServiceLog): void {
+/** The start does not wait for the first deletion, because its duration grows with the number of trades. */
+function deleteEndedDaily(app: FastifyInstance, holders: readonly (ProxyGrants | ProxySales)[], log: ServiceLog): void {
   let isStopped = false;
   const deleteEnded = () =>
-    sales.deleteEnded().catch((error: unknown) => {
+    mapInTurns(holders, 1, (holder) => holder.deleteEnded()).catch((error: unknown) => {
       if (isStopped) return;
       if (isAppError(error, 'CHAIN_UNREACHABLE')) log({ event: 'chain-unreachable', data: { service: 'proxy' } });
       else log({ event: 'request-failed', data: { service: 'proxy', reason: String(error) } });
@@ -208,7 +209,6 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
   const shares = new ProxyShares({ engine, parameters: config.parameters, keys, random, headers });
   const kept = { database, log, engine, headers, shares, chain, network, keys };
   const grants = new ProxyGrants({ ...kept, clock, authenticateParty });
-  await grants.deleteEnded();
   if (config.sales !== undefined) {
     sales = new ProxySales({
       ...kept,
@@ -219,8 +219,8 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
       authenticateBuyer: authenticateParty,
     });
     sales.addRoutes(app);
-    deleteEndedDaily(app, sales, log);
   }
+  deleteEndedDaily(app, sales === undefined ? [grants] : [grants, sales], log);
 
   const info: ProxyInfo = {
     version: proxyMessagesVersion,

@@ -101,9 +101,10 @@ export class ProxySales {
 
   /** Deletes the shares of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
-    const { database, index, log } = this.#options;
+    const { database, index, trade, log } = this.#options;
     const ended: string[] = [];
     await index.reading(async () => {
+      await trade.blockSeconds(); // builds the index even without offers, so the first owner need not wait for it
       for (const row of database.prepare('SELECT offer_id, request_id FROM sale_grant').all() as unknown as SaleIds[])
         if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
     });

@@ -1,5 +1,5 @@
 /** Fetches the final events of a network's contracts, one bounded batch of blocks at a time. */
-import { makeError, toQuantity } from 'ethers';
+import { isError, makeError, toQuantity } from 'ethers';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapInTurns } from '../../../base/in-turn.ts';
@@ -59,6 +59,8 @@ export class NodeBehind extends Error {}
 /** A batch doubles while it has fewer than half this many events, and halves when it has more. */
 const BATCH_EVENTS = 1000;
 const FIRST_BATCH_BLOCKS = 256;
+/** A timeout halves a batch of more than this many blocks. With fewer blocks, it means that the node does not answer. */
+const SLOW_BLOCKS_MIN = 64;
 /** After a refusal, this many batches pass before a larger one is tried. */
 const BATCHES_AFTER_REFUSAL = 16;
 const HEADERS_AT_ONCE = 4;
@@ -132,7 +134,8 @@ export class FinalEvents {
     try {
       logs = await logsOf(from >= head.number ? { blockHash: head.hash } : { fromBlock: toQuantity(from), toBlock: toQuantity(to) });
     } catch (error) {
-      if (from >= to || !isTooWide(error)) throw error;
+      const isTooSlow = isError(error, 'TIMEOUT') && to - from >= SLOW_BLOCKS_MIN;
+      if (from >= to || !(isTooSlow || isTooWide(error))) throw error;
       [this.#blocks, this.#batchesUntilGrowth] = [Math.ceil((to - from + 1) / 2), BATCHES_AFTER_REFUSAL];
       return this.batch(network, from, head);
     }

@@ -21,7 +21,7 @@ import type { BlockMark, StoredEvent } from './final-events.ts';
 import { IndexFile, pack } from './index-file.ts';
 
 /** Raise this number after any change of the tables or of their content. */
-const FORMAT = 1;
+const FORMAT = 2;
 
 /** `body` holds the whole item. The other columns serve lookups, and `seq` orders the items as the chain does. */
 const schema = `
@@ -38,7 +38,7 @@ CREATE INDEX offer_request ON offer (request, state);
 CREATE INDEX offer_dataset ON offer (dataset, state);
 CREATE INDEX offer_owner ON offer (owner, state);
 CREATE INDEX offer_buyer ON offer (buyer, state);
-CREATE INDEX offer_state ON offer (state);
+CREATE INDEX offer_state ON offer (lower(state));
 CREATE TABLE payment (seq INTEGER PRIMARY KEY, payer TEXT, payee TEXT, kind TEXT, seconds INTEGER, body BLOB) STRICT;
 CREATE INDEX payment_payer ON payment (payer, kind, seconds);
 CREATE INDEX payment_payee ON payment (payee, kind, seconds);
@@ -226,8 +226,8 @@ export class IndexTables {
   /** Finds the matching positions in `searched`, and reads only one page of them from `table`. */
   #found<Item>(table: string, searched: string, conditions: readonly Condition[], { offset = 0, limit }: IndexPage = {}): Found<Item> {
     const { where, values } = whereOf(conditions);
-    // The plus sign keeps SQLite from walking the whole table in the order of `seq`.
-    const matching = `SELECT DISTINCT +seq AS position FROM ${searched} WHERE ${where}`;
+    // The plus sign keeps SQLite from walking the whole table in the order of `seq` instead of using an index.
+    const matching = `SELECT ${values.length === 0 ? 'seq' : 'DISTINCT +seq'} AS position FROM ${searched} WHERE ${where}`;
     const sql = `SELECT body FROM ${table} WHERE seq IN (${matching} ORDER BY position DESC LIMIT ? OFFSET ?) ORDER BY seq DESC`;
     const items = this.file.bodies<Item>(sql, ...values, limit ?? -1, offset);
     if (offset === 0 && items.length < (limit ?? Number.POSITIVE_INFINITY)) return { items, total: items.length };
@@ -236,13 +236,15 @@ export class IndexTables {
 }
 
 function offerConditions({ owners, buyers, parties, requestId, datasetId, states, markets }: OfferFilter): Condition[] {
+  // The index `offer_state` covers the whole network. Its expression keeps SQLite from preferring it to a narrower index.
+  const state = (owners ?? buyers ?? parties ?? requestId ?? datasetId) === undefined ? 'lower(state)' : 'state';
   return [
     [`owner ${among}`, owners],
     [`buyer ${among}`, buyers],
     [`(owner ${among} OR buyer ${among})`, parties],
     ['request = ?', requestId && subjectOf(requestId)],
     ['dataset = ?', datasetId && subjectOf(datasetId)],
-    [`state ${among}`, states],
+    [`${state} ${among}`, states],
     [`market ${among}`, markets],
   ];
 }
