@@ -159,7 +159,7 @@ describe('two profiles of the app', () => {
       words,
       terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0 },
     });
-    expect(await consumer.ask('requirement.mine', {})).toHaveLength(1);
+    expect((await consumer.ask('requirement.mine', {})).items).toHaveLength(1);
 
     // Import a dataset.
     const chosen = { columns: [0, 1], answers: { units: { value: { unit: '°F' } } } };
@@ -187,9 +187,9 @@ describe('two profiles of the app', () => {
 
     // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.
     const { requestId } = requirement;
-    const [open] = await owner.ask('requirement.open', {});
+    const [open] = (await owner.ask('requirement.open', {})).items;
     expect(open?.requirement).toMatchObject({ requestId, mine: false });
-    expect(open?.matches).toEqual([{ datasetId, datasetName: 'Machine', verdict: 'other-names', columns: [1], ready: true }]);
+    expect(open?.best).toEqual({ datasetId, datasetName: 'Machine', verdict: 'other-names', columns: [1], ready: true });
     expect(await owner.ask('offer.dryRun', { requestId, datasetId, columns: null })).toMatchObject({
       holds: false,
       slots: [{ column: null }],
@@ -208,7 +208,7 @@ describe('two profiles of the app', () => {
       { signal: stop.signal, onProgress: (progress) => (progress as { step: string }).step === 'proved' && stop.abort() },
     );
     await expect(cancelled).rejects.toMatchObject({ name: 'AbortError' });
-    const [begun] = await owner.ask('offer.list', {});
+    const [begun] = (await owner.ask('offer.list', {})).items;
     expect(begun).toMatchObject({
       side: 'owner',
       workState: expect.stringMatching(/^(proved|granted)$/),
@@ -232,11 +232,11 @@ describe('two profiles of the app', () => {
     await owner.service.stop();
     expect(await consumer.ask('purchase.fetch', { offerId })).toMatchObject({ workState: 'fetched', chainState: 'open', waitsFor: 'me' });
     expect(await consumer.ask('purchase.accept', { offerId })).toMatchObject({ workState: 'ended', chainState: 'paid', received: true });
-    expect(await consumer.ask('received.list', {})).toMatchObject([{ offerId, rows: ROWS, fileName: 'data.csv' }]);
+    expect((await consumer.ask('received.list', {})).items).toMatchObject([{ offerId, rows: ROWS, fileName: 'data.csv' }]);
     const { checks } = await consumer.ask('received.check', { offerId });
     expect(checks.filter(({ holds }) => !holds)).toEqual([]);
     expect(checks.map(({ what }) => what)).toEqual(['dataset-root', 'file-sha256']);
-    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toEqual({ path: at('copy.csv') });
+    expect(await consumer.ask('received.save', { offerId, path: at('copy.csv') })).toMatchObject({ path: at('copy.csv') });
     expect(readFileSync(at('copy.csv'))).toEqual(readFileSync(at('data.csv')));
     const copy = await data.ask('table.rows', { home: at('Carl'), place: { kind: 'received', offerId }, offset: 290, count: 100 });
     expect(copy.rows).toEqual(page.rows);
@@ -246,7 +246,7 @@ describe('two profiles of the app', () => {
       timeout: 60_000,
       interval: 500,
     });
-    const [payment] = await owner.ask('offer.payments', {});
+    const [payment] = (await owner.ask('offer.payments', {})).items;
     const ended = (await owner.ask('activity.list', {})).find(({ event }) => event === 'Ended');
     expect(payment).toMatchObject({ offer: { offerId, price, side: 'owner' }, atSeconds: ended?.atSeconds });
     const identity = await owner.ask('identity.get', {});
@@ -279,7 +279,7 @@ describe('two profiles of the app', () => {
     expect(waiting).toMatchObject({ state: 'encrypted', publishing: true, obstacle: { code: 'SERVICE_UNREACHABLE' } });
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
     expect(await owner.ask('network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
-    await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
+    expect(JSON.stringify(await owner.ask('offer.payments', {}))).toContain(`"wei":"${5n * ether}"`);
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();

@@ -1,14 +1,13 @@
 /** Builds Home's two lists: items waiting for the user, and items waiting for others. */
 
-import { type DatasetView, goesOnByItself, type WatchedFolderView } from '../../../core/operations/datasets.ts';
+import type { WatchedFolderView } from '../../../core/operations/datasets.ts';
 import type { IdentityView } from '../../../core/operations/identity.ts';
+import { isMyTurn, isOver } from '../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../core/operations/offers.ts';
-import type { RequirementView } from '../../../core/operations/requests.ts';
 import type { ResponseOf } from '../../../electron/ipc-contract.ts';
 import type { AppView } from '../../../electron/views.ts';
-import { isMyTurn, isOver, turnKey } from '../my-offers/offer-turn.ts';
+import { turnKey } from '../my-offers/offer-turn.ts';
 import { buyerTurn } from '../my-requests/buyer-turn.ts';
-import { matchingRequests, rankedMatches } from '../open-requests/matching.ts';
 
 /** One item in a list on Home. */
 export interface WaitingItem {
@@ -20,16 +19,23 @@ export interface WaitingItem {
   readonly subject: string | null;
   readonly to: string;
   readonly dueAt: number | null;
+  /** Set if the item stands for several things. */
+  readonly count?: number;
 }
 
 /** The data from which the lists are built. While loading, arrays are empty and `identity` is null. */
 export interface UnderWay {
   readonly app: AppView;
+  /** The most urgent trades that are under way, and the number of the others. */
   readonly offers: readonly OfferView[];
-  readonly datasets: readonly DatasetView[];
+  readonly moreOffers: number;
+  /** Whether any trade has been paid. */
+  readonly isPaid: boolean;
+  readonly datasets: ResponseOf<'dataset.summary'>;
   readonly watched: WatchedFolderView['files'];
+  /** The first requests that the user can meet, and the first of the user's own requests that wait. */
   readonly open: ResponseOf<'requirement.open'>;
-  readonly mine: readonly RequirementView[];
+  readonly mine: ResponseOf<'requirement.mine'>;
   readonly outbox: ResponseOf<'outbox.list'>;
   readonly identity: IdentityView | null;
   readonly nowSeconds: number;
@@ -48,7 +54,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       (isMyTurn(offer) ? forMe : forOthers).push({
         id: `offer-${offer.offerId}`,
         kind: 'offer',
-        text: { area: 'grants', key: `turn.${turnKey(offer)}` },
+        text: { area: 'my-offers', key: `turn.${turnKey(offer)}` },
         subject: offer.datasetName,
         to: `/grants/${offer.offerId}`,
         dueAt: offer.dueAt,
@@ -66,6 +72,11 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
       });
     }
   }
+  if (world.moreOffers > 0) {
+    const kind = world.offers.at(-1)?.side === 'owner' ? 'offer' : 'purchase';
+    const to = kind === 'offer' ? '/grants' : '/requirements';
+    forOthers.push({ id: 'more-trades', kind, text: home('more-trades', { count: world.moreOffers }), subject: null, to, dueAt: null });
+  }
   const count = world.watched.filter(({ state }) => state === 'waiting' || state === 'failed').length;
   if (count > 0)
     forMe.push({ id: 'folder', kind: 'folder', text: home('folder', { count }), subject: null, to: '/datasets/watched', dueAt: null });
@@ -76,7 +87,7 @@ export function waitingItems(world: UnderWay): { readonly forMe: readonly Waitin
 }
 
 /** Fills the two lists with everything except offers: items about membership, datasets, requests, the outbox and backups. */
-function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
+function addOwn({ app, datasets, open, mine, outbox, identity }: UnderWay, forMe: WaitingItem[], forOthers: WaitingItem[]): void {
   if (identity !== null && identity.state !== 'enrolled') {
     (identity.state === 'pending' ? forOthers : forMe).push({
       id: 'identity',
@@ -87,8 +98,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  for (const dataset of datasets) {
-    if (dataset.obstacle === null || dataset.state === 'ready' || goesOnByItself(dataset)) continue;
+  for (const dataset of datasets.stopped) {
     forMe.push({
       id: `dataset-${dataset.datasetId}`,
       kind: 'dataset',
@@ -98,21 +108,22 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
       dueAt: null,
     });
   }
-  for (const { requirement, matches } of matchingRequests(open, offers)) {
-    const [best] = rankedMatches(matches);
+  for (const { requirement, fit, best } of open.items) {
     forMe.push({
       id: `match-${requirement.requestId}`,
       kind: 'match',
-      text: home(`match.${best?.fit}`, { dataset: best?.datasetName ?? '' }),
+      text: home(`match.${fit}`, { dataset: best?.datasetName ?? '' }),
       subject: requirement.words?.title ?? null,
       to: `/open-requirements/${requirement.requestId}`,
       dueAt: requirement.terms.deadline,
     });
   }
-  for (const requirement of mine) {
-    if (requirement.state === 'closed') continue;
+  const more = (kind: 'match' | 'requirement', count: number, to: string): WaitingItem[] =>
+    count === 0 ? [] : [{ id: `more-${kind}`, kind, text: home(`more-${kind}`, { count }), subject: null, to, dueAt: null, count }];
+  forMe.push(...more('match', open.total - open.items.length, '/open-requirements'));
+  forOthers.push(...more('requirement', mine.total - mine.items.length, '/requirements'));
+  for (const requirement of mine.items) {
     const unfinished = requirement.state !== 'open';
-    if (!unfinished && requirement.offers > 0) continue;
     (unfinished ? forMe : forOthers).push({
       id: `requirement-${requirement.requestId}`,
       kind: 'requirement',
@@ -135,7 +146,7 @@ function addOwn({ app, offers, datasets, open, mine, outbox, identity }: UnderWa
   const profile = app.profiles.find(({ id }) => id === app.activeProfile);
   if (profile?.phraseUnseen === true) {
     forMe.push({ id: 'phrase', kind: 'phrase', text: home('phrase'), subject: null, to: '/settings/profile', dueAt: null });
-  } else if (profile !== undefined && datasets.length > 0) {
+  } else if (profile !== undefined && datasets.total > 0) {
     if (app.lastBackupAtMs === null)
       forMe.push({ id: 'backup', kind: 'backup', text: home('backup'), subject: null, to: '/settings/backup', dueAt: null });
     const network = app.networks.find(({ id }) => id === profile.networkId);

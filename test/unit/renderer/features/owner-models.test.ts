@@ -1,24 +1,17 @@
 /** Tests the logic behind the owner's screens: dataset steps, matching requests, offer states and money. */
 import { describe, expect, test } from 'vitest';
-import type { DatasetView } from '../../../../core/operations/datasets.ts';
 import { goesOnByItself } from '../../../../core/operations/datasets.ts';
+import { isMyTurn } from '../../../../core/operations/offer-states.ts';
 import type { OfferView } from '../../../../core/operations/offers.ts';
-import type { MatchView, RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
+import type { RequirementView, RequirementWordsView } from '../../../../core/operations/requests.ts';
 import type { ErrorView } from '../../../../core/operations/shapes.ts';
 import type { AppView, ProfileView } from '../../../../electron/views.ts';
 import { datasetSteps, nextAction } from '../../../../renderer/features/datasets/dataset-progress.ts';
-import { balanceOf, paidIn, periodsOf, totalOf } from '../../../../renderer/features/earnings/money.ts';
+import { balanceOf } from '../../../../renderer/features/earnings/money.ts';
 import { firstTrade } from '../../../../renderer/features/home/first-trade.ts';
 import type { UnderWay } from '../../../../renderer/features/home/waiting.ts';
-import { canContinue, isMyTurn, listedOffers, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
-import {
-  bestFit,
-  closedBecause,
-  fitOf,
-  listed,
-  matchingRequests,
-  rankedMatches,
-} from '../../../../renderer/features/open-requests/matching.ts';
+import { canContinue, stagesOf, stepKey, turnKey } from '../../../../renderer/features/my-offers/offer-turn.ts';
+import { closedBecause } from '../../../../renderer/features/open-requests/matching.ts';
 import { keywordsOf } from '../../../../renderer/model/keywords.ts';
 
 const obstacle = (code: string): ErrorView => ({ code, what: 'w', consequence: 'c', remedy: 'r', data: {} });
@@ -66,19 +59,12 @@ test('keywords are normalized and deduplicated', () => {
   expect(keywordsOf(' Pump, steel ;PUMP,, ')).toEqual(['pump', 'steel']);
 });
 
-const match = (over: Partial<MatchView> = {}): MatchView => ({
-  datasetId: id32('1'),
-  datasetName: 'A',
-  verdict: 'meets',
-  columns: [1],
-  ready: true,
-  ...over,
-});
 const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
   requestId: id32('5'),
   state: 'open',
   mine: false,
   closable: false,
+  marketClosed: false,
   publisher: address('b'),
   words: asked,
   terms: { price: '5', deposit: '1', deadline: 1000, exclusiveUntil: 0 },
@@ -91,50 +77,13 @@ const requirement = (over: Partial<RequirementView> = {}): RequirementView => ({
 });
 
 describe('open requirements', () => {
-  test('are rated "nearly" if a dataset does not match yet but the owner can fix that', () => {
-    expect(fitOf(match())).toBe('fits');
-    expect(fitOf(match({ ready: false }))).toBe('nearly');
-    expect(fitOf(match({ verdict: 'fails' }))).toBe('no');
-    expect(fitOf(match({ verdict: 'no-column' }))).toBe('no');
-    expect(bestFit([])).toBe('no');
-    expect(
-      rankedMatches([match({ verdict: 'other-names' }), match({ datasetName: 'B' }), match()]).map(({ datasetName, fit }) => [
-        datasetName,
-        fit,
-      ]),
-    ).toEqual([
-      ['A', 'fits'],
-      ['B', 'fits'],
-      ['A', 'nearly'],
-    ]);
-  });
-
-  test("are sorted by how well the owner's datasets match, then by deadline", () => {
-    const all = [
-      { requirement: requirement({ requestId: id32('7'), terms: { ...requirement().terms, deadline: 10 } }), matches: [] },
-      { requirement: requirement({ requestId: id32('8') }), matches: [match()] },
-      { requirement: requirement({ requestId: id32('9'), terms: { ...requirement().terms, deadline: 20 } }), matches: [match()] },
-    ];
-    const ids = (filter: Parameters<typeof listed>[1]) =>
-      listed(all, filter, new Set([id32('7')])).map((entry) => entry.requirement.requestId.at(-1));
-    expect(ids('all')).toEqual(['9', '8', '7']);
-    expect(ids('can-meet')).toEqual(['9', '8']);
-    expect(ids('offered')).toEqual(['7']);
-  });
-
-  test('still match a new dataset after another dataset was offered for them', () => {
-    const [sold, fresh] = [match({ verdict: 'answered' }), match({ datasetId: id32('c') })];
-    const drafted = [{ side: 'owner', chainState: 'none', requestId: requirement().requestId, datasetId: sold.datasetId } as OfferView];
-    const count = (...matches: MatchView[]) => matchingRequests([{ requirement: requirement(), matches }], drafted).length;
-    expect([count(sold), count(match()), count(sold, fresh), fitOf(sold)]).toEqual([0, 0, 1, 'no']);
-  });
-
   test('give the reason if the owner cannot make an offer', () => {
     expect(closedBecause(requirement(), 999)).toBeNull();
     expect(closedBecause(requirement({ mine: true }), 999)).toBe('mine');
     expect(closedBecause(requirement({ state: 'closed' }), 999)).toBe('closed');
     expect(closedBecause(requirement(), 1000)).toBeNull();
     expect(closedBecause(requirement(), 1001)).toBe('over');
+    expect(closedBecause(requirement({ marketClosed: true }), 999)).toBe('no-words');
     expect(closedBecause(requirement({ words: null }), 999)).toBe('no-words');
   });
 });
@@ -205,20 +154,6 @@ describe('an offer of the owner', () => {
       ['verified', 'accepted', 'granted', 'delivered', 'paid'].map((chainState) => stepKey('revoke', { chainState } as OfferView)),
     ).toEqual(['revoke.offer', 'revoke.promised', 'revoke.promised', 'revoke.grant', 'revoke.grant']);
   });
-
-  test('is listed first if it waits for the owner', () => {
-    const all = [
-      offer({ offerId: '1', chainState: 'paid', dueAt: null, waitsFor: 'nobody' }),
-      offer({ offerId: '2', dueAt: 5 }),
-      offer({ offerId: '3', chainState: 'accepted', waitsFor: 'me', dueAt: 50 }),
-      offer({ offerId: '4', side: 'consumer' }),
-    ];
-    const ids = (filter: Parameters<typeof listedOffers>[1]) => listedOffers(all, filter).map(({ offerId }) => offerId);
-    expect(ids('all')).toEqual(['3', '2', '1']);
-    expect(ids('my-turn')).toEqual(['3']);
-    expect(ids('running')).toEqual(['3', '2']);
-    expect(ids('ended')).toEqual(['1']);
-  });
 });
 
 describe('money', () => {
@@ -227,48 +162,49 @@ describe('money', () => {
     expect(balanceOf([pseudonym, pseudonym])).toBe('24');
     expect(balanceOf([{ ...pseudonym, credit: null }])).toBeNull();
   });
-
-  test('sales are summed by local month and year', () => {
-    const sales = ['2025-12-31T23:59', '2026-01-01T00:00', '2026-01-31T23:59', '2026-10-01T00:00'].map((time) => ({
-      offer: offer(),
-      atSeconds: Date.parse(time) / 1000,
-    }));
-    expect(periodsOf(sales).map((period) => `${period}: ${totalOf(paidIn(period, sales))}`)).toEqual([
-      '2026-10: 5',
-      '2026-01: 10',
-      '2026: 15',
-      '2025-12: 5',
-    ]);
-  });
 });
 
 describe('outside the sample network, the first-trade guide', () => {
+  const none = { total: 0, hasReady: false, newestId: null, stopped: [] };
   const next = (role: 'owner' | 'consumer', over: Partial<UnderWay>) => {
     const profile = { roles: [role], networkId: null } as ProfileView;
     const app = { profiles: [profile] } as AppView;
     return firstTrade(
-      { app, offers: [], datasets: [], watched: [], open: [], mine: [], outbox: [], identity: null, nowSeconds: 0, ...over },
+      {
+        app,
+        offers: [],
+        moreOffers: 0,
+        isPaid: false,
+        datasets: none,
+        watched: [],
+        open: { items: [], total: 0, open: 0 },
+        mine: { items: [], total: 0, all: 0, open: 0 },
+        outbox: [],
+        identity: null,
+        nowSeconds: 0,
+        ...over,
+      },
       profile,
     ).next?.id;
   };
 
   test('leads an owner from joining to the payment, and returns to the offer step if an offer is not sold', () => {
-    const datasets = [{ state: 'ready' } as DatasetView];
+    const datasets = { ...none, total: 1, hasReady: true };
     expect(
       next('owner', {
         identity: { state: 'pending', reason: '', roles: [], pseudonyms: [], isRestorable: false, isRenewalDue: false, problem: null },
       }),
     ).toBe('join');
     expect(next('owner', {})).toBe('import');
-    expect(next('owner', { datasets: [{ state: 'imported' } as DatasetView] })).toBe('record');
+    expect(next('owner', { datasets: { ...none, total: 1 } })).toBe('record');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'unsold' })] })).toBe('offer');
     expect(next('owner', { datasets, offers: [offer({ chainState: 'open' })] })).toBe('paid');
-    expect(next('owner', { datasets, offers: [offer({ chainState: 'none', outcome: 'paid' })] })).toBeUndefined();
+    expect(next('owner', { datasets, isPaid: true })).toBeUndefined();
   });
 
   test('leads a buyer from the request to the data', () => {
     expect(next('consumer', {})).toBe('ask');
-    expect(next('consumer', { mine: [requirement()] })).toBe('wait');
+    expect(next('consumer', { mine: { items: [requirement()], total: 1, all: 1, open: 1 } })).toBe('wait');
     expect(next('consumer', { offers: [offer({ chainState: 'open' })] })).toBe('buy');
     expect(next('consumer', { offers: [offer({ chainState: 'sold' })] })).toBe('receive');
   });
