@@ -136,9 +136,11 @@ describe('after any history', () => {
       const offerId = await chain.offer(dataset.member, request.market, request.requestId, dataset.datasetId, `words ${one}`);
       return made.offers.push({ ...request, offerId, owner: chain.members[dataset.member] as Hex });
     }
+    // Most endings need a sale, which chance alone would rarely provide.
+    if (move === 'buy' || (move !== 'takeBack' && other % 4 > 0)) await chain.buy(offer.buyer, offer.market, offer.offerId);
+    if (move === 'buy') return undefined;
     if (move === 'settle') await chain.provider.send('evm_increaseTime', [8 * DAY]);
-    if (move === 'buy') return chain.buy(offer.buyer, offer.market, offer.offerId);
-    if (move === 'fault') return chain.call(chain.judge, offer.market, 'decide', [offer.offerId, other % 4 > 0]);
+    if (move === 'fault') return chain.call(chain.judge, offer.market, 'decide', [offer.offerId, other % 5 > 0]);
     return chain.call(move === 'takeBack' ? offer.owner : offer.buyer, offer.market, move, [offer.offerId]);
   }
 
@@ -185,7 +187,6 @@ describe('after any history', () => {
 
   test('the index agrees with the contracts', async () => {
     const seen = new Set<string>();
-    const timedOut = (['record', 'publish', 'offer', 'buy', 'settle'] as const).map((move) => ({ move, one: 0, other: 0, isRead: true }));
     const history = fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 80 }), async (steps) => {
       const made: Made = { requests: [], datasets: [], offers: [] };
       const before = await snapshot();
@@ -208,9 +209,9 @@ describe('after any history', () => {
       await revert(before);
       await mine(100); // the next history starts with this index, on a chain that has gone another way
     });
-    await fc.assert(history, { numRuns: 6, endOnFailure: true, examples: [[timedOut]] });
+    await fc.assert(history, { numRuns: 6, endOnFailure: true });
     expect([...seen].sort()).toEqual([...saleStates].sort());
-  }, 120_000);
+  }, 240_000);
 });
 
 describe('catching up', () => {

@@ -54,7 +54,10 @@ export function decodeEvent<Contract extends Name>(
 ): EventOf<Contract> | null {
   const event = eventsOf(contract).get(log.topics[0] ?? '');
   if (event === undefined) return null;
-  return { event: event.name, args: fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)) } as EventOf<Contract>;
+  return {
+    event: event.name,
+    args: fields(event.inputs, abiOf(contract).decodeEventLog(event, log.data, log.topics)),
+  } as EventOf<Contract>;
 }
 
 const eventsByTopic = new Map<Name, Map<string, EventFragment>>();

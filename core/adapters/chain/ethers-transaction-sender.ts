@@ -112,7 +112,11 @@ export class EthersTransactionSender implements TransactionSender {
 
   async deliver(transaction: SignedTransaction, signal?: AbortSignal, replacing?: Replacing): Promise<TransactionFate> {
     try {
-      const receipt = await finalReceipt(this.provider, transaction, { confirmations: this.#confirmations, signal, replacing: replacing && { ...replacing, limit: this.#feeLimit } });
+      const receipt = await finalReceipt(this.provider, transaction, {
+        confirmations: this.#confirmations,
+        signal,
+        replacing: replacing && { ...replacing, limit: this.#feeLimit },
+      });
       return receipt === null ? { kind: 'replaced' } : await this.#fateOf(receipt, transaction);
     } catch (error) {
       if (isError(error, 'INSUFFICIENT_FUNDS'))

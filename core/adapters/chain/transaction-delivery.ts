@@ -46,7 +46,11 @@ export function signed(fields: TransactionLike<string>, privateKey: Uint8Array |
  * Returns the receipt of the version that became final, or null if another transaction has used the nonce.
  * This function polls, because the `wait()` method of ethers waits for the next block. An idle chain may never make that block.
  */
-export async function finalReceipt(provider: ChainProvider, first: SignedTransaction, delivery: Delivery): Promise<TransactionReceipt | null> {
+export async function finalReceipt(
+  provider: ChainProvider,
+  first: SignedTransaction,
+  delivery: Delivery,
+): Promise<TransactionReceipt | null> {
   const { confirmations, signal } = delivery;
   const { from, nonce } = first;
   let transaction = first;
