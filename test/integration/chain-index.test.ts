@@ -119,8 +119,8 @@ describe('after any history', () => {
   async function play(made: Made, move: string, one: number, other: number): Promise<unknown> {
     const [member, market] = [one % 4, chain.markets[other % 2] as Hex];
     const account = chain.members[member] as Hex;
-    const request = made.requests[one % made.requests.length];
-    const dataset = made.datasets[other % made.datasets.length];
+    const request = made.requests.at(-1 - (one % Math.min(3, made.requests.length)));
+    const dataset = made.datasets.at(-1 - (one % made.datasets.length));
     const offer = made.offers.at(-1 - (one % Math.min(3, made.offers.length)));
     if (move === 'record' || dataset === undefined) return made.datasets.push({ datasetId: await chain.record(member, other), member });
     if (move === 'publish' || request === undefined) {
@@ -187,6 +187,9 @@ describe('after any history', () => {
 
   test('the index agrees with the contracts', async () => {
     const seen = new Set<string>();
+    const everyEnding = (['takeBack', 'confirm', 'fault', 'settle', 'buy', 'offer'] as const).flatMap((ending, round) =>
+      (['record', 'publish', 'offer', ending] as const).map((move) => ({ move, one: 0, other: 1 + 20 * round, isRead: true })),
+    );
     const history = fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 80 }), async (steps) => {
       const made: Made = { requests: [], datasets: [], offers: [] };
       const before = await snapshot();
@@ -196,6 +199,7 @@ describe('after any history', () => {
           index.close();
           index = open();
         } else if (move === 'fork') {
+          await index.reading(() => compare(index, made, seen));
           const height = await chain.provider.getBlockNumber();
           await revert(mark);
           await chain.provider.send('evm_increaseTime', [1000]);
@@ -209,7 +213,7 @@ describe('after any history', () => {
       await revert(before);
       await mine(100); // the next history starts with this index, on a chain that has gone another way
     });
-    await fc.assert(history, { numRuns: 6, endOnFailure: true });
+    await fc.assert(history, { numRuns: 5, unbiased: true, endOnFailure: true, examples: [[everyEnding]] });
     expect([...seen].sort()).toEqual([...saleStates].sort());
   }, 240_000);
 });
