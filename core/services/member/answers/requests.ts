@@ -137,7 +137,7 @@ export async function requestPublish(
 
 async function balanceOf({ participant }: Member, pseudonymIndex: number): Promise<bigint> {
   const { address } = participant.keysOf(pseudonymIndex).account;
-  return (await participant.market.balance(address)) + (await participant.trade.balanceOf(address));
+  return (await participant.coins(address)) + (await participant.trade.balanceOf(address));
 }
 
 /** Resumes publishing a request. @throws AppError `REQUIREMENT_UNKNOWN` */
@@ -163,12 +163,12 @@ export async function requireOwn(member: Member, requestId: Hex): Promise<Reques
 }
 
 /** Deletes a draft. @throws AppError `REQUIREMENT_NOT_A_DRAFT` */
-export async function requestDiscard(member: Member, requestId: Hex, document = requestDocument(requestId)): Promise<void> {
+export async function requestDiscard(member: Member, requestId: Hex): Promise<void> {
   // A refusal must not stop the publication. The second check finds a request that was sent while its job was stopping.
   await requireDraft(member, requestId);
   await member.agenda.remove(entryOf(requestId));
   await requireDraft(member, requestId);
-  await member.participant.removeDocument(document);
+  await member.participant.removeDocument(requestDocument(requestId));
   member.changed('requirements');
 }
 

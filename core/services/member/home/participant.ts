@@ -43,7 +43,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import { type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
+import type { FinalTransaction, TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -52,10 +52,7 @@ import { Outbox } from '../../../sharing/outbox.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
-import { FirstDatasets } from '../../../version-1/dataset-files.ts';
-import type { FirstWorkshop } from '../../../version-1/dataset-work.ts';
-import { createEthersMarket } from '../../../version-1/ethers-market.ts';
-import type { MarketReader } from '../../../version-1/market.ts';
+import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
 import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
 import { keySources } from '../../ceremony/hosts.ts';
 import { Workspace } from '../../ceremony/workspace.ts';
@@ -112,10 +109,9 @@ export class Participant {
   readonly engine: PairingEngine;
   readonly parameters: PublicParameters;
   readonly documents: Documents;
-  /** The index of the chain. `chain`, `market`, `trade` and `blockClock` answer from it. */
+  /** The index of the chain. `chain`, `trade` and `blockClock` answer from it. */
   readonly index: ChainIndex;
   readonly chain: ChainReader;
-  readonly market: MarketReader;
   /** The markets of version 2. */
   readonly trade: Markets;
   readonly blockClock: BlockClock;
@@ -139,7 +135,7 @@ export class Participant {
   readonly #filesOf: FilesOfCircuit;
   readonly #onUnreadable: (error: AppError) => void;
   readonly #proxyClients: readonly ProxyClient[];
-  #firstFiles: Promise<FirstWorkshop> | undefined;
+  #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorkshop> | undefined;
   #checked: Promise<void> | undefined;
 
@@ -173,7 +169,6 @@ export class Participant {
     });
     this.index = new ChainIndex(provider, { network }, parts.store.folder);
     this.chain = indexedChainReader(this.index);
-    this.market = createEthersMarket(this.index);
     this.trade = indexedMarkets(this.index);
     this.blockClock = new BlockClock(this.index);
     this.proxies = (keys, listed = network.proxies) => proxyClients(network, listed, keys);
@@ -185,7 +180,7 @@ export class Participant {
         await settleFolders(home, datasetIds);
         return new TableDatasets(home, loadPoseidon);
       },
-      openFirstFiles: async (home) => new FirstDatasets(home, await loadPoseidon()),
+      openFirstFiles: async (home) => openFirstFiles(home, await loadPoseidon()),
     };
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = this.#workplace.prover(this.#filesOf);
@@ -269,10 +264,10 @@ export class Participant {
     return this.#tables;
   }
 
-  /** The files of this home's version 1 datasets. */
-  get firstFiles(): Promise<FirstWorkshop> {
-    this.#firstFiles ??= this.tables.then(() => this.#workplace.openFirstFiles(this.home));
-    return this.#firstFiles;
+  /** The home's trades and datasets of version 1. Undefined if the network never had that version. */
+  get version1(): Promise<Version1 | undefined> {
+    this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.#workplace.openFirstFiles(this.home)));
+    return this.#version1;
   }
 
   /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
@@ -352,6 +347,11 @@ export class Participant {
     return accountBalances(this.#provider, this.network, accounts);
   }
 
+  /** Returns the coins that an account holds outside the markets, in wei. */
+  async coins(account: Hex): Promise<bigint> {
+    return ((await this.balances([account]))[0] as AccountBalances).coins;
+  }
+
   /** Returns an account's total balance on all markets, in wei. */
   async credit(address: Hex): Promise<bigint> {
     return (await this.#credits(address)).reduce((sum, { wei }) => sum + wei, 0n);
@@ -382,12 +382,12 @@ export class Participant {
    * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
    */
   async #credits(account: Hex): Promise<readonly { contract: 'tradeMarket' | 'sharingMarket'; address?: Hex; wei: bigint }[]> {
-    const { markets, contracts } = this.network;
+    const { markets } = this.network;
     const credits = [];
     for (const { address } of markets.toReversed())
       credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
-    if (contracts.sharingMarket !== noContract)
-      credits.push({ contract: 'sharingMarket' as const, wei: await this.market.credit(account) });
+    const first = await this.version1;
+    if (first !== undefined) credits.push({ contract: 'sharingMarket' as const, wei: await first.credit(account) });
     return credits;
   }
 
