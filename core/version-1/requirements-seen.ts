@@ -2,12 +2,16 @@
  * Caches requirements from the chain for offline use.
  * The cached `state` and `escrow` may be out of date, but the other fields never change on the chain.
  */
+
 import { z } from 'zod';
+import { loadPoseidon } from '../adapters/proving/poseidon.ts';
 import { ifWritable } from '../adapters/system/atomic-file.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { hexOfLength } from '../sharing/enrolment.ts';
+import { whileOnline } from '../sharing/while-online.ts';
+import type { FirstHome } from './home.ts';
 import type { MarketRequirement } from './market.ts';
 import { encodeRequirementFields, parseRequirementFields, requirementHash, requirementProblems } from './requirement.ts';
 import { parseRequirementDocument } from './requirement-document.ts';
@@ -66,9 +70,17 @@ export async function rememberRequirement(documents: Documents, requirement: Mar
 }
 
 /** Returns the cached requirement. */
-export async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
+async function requirementSeen(documents: Documents, requestId: Hex): Promise<MarketRequirement | undefined> {
   const seen = await documents.load(nameOf(requestId), seenSchema);
   if (seen === undefined) return undefined;
   const { version: _, ...requirement } = seen;
+  return requirement;
+}
+
+/** Reads a requirement from the chain, and keeps a copy. Returns that copy if the chain is unreachable. */
+export async function knownRequirement({ market, documents }: FirstHome, requestId: Hex): Promise<MarketRequirement | undefined> {
+  const requirement = await whileOnline(() => market.requirement(requestId), null);
+  if (requirement === null) return requirementSeen(documents, requestId);
+  await rememberRequirement(documents, requirement, await loadPoseidon());
   return requirement;
 }
