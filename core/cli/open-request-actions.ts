@@ -6,6 +6,7 @@ import type { MatchView, RequirementView } from '../operations/requests.ts';
 import { askingOthers } from './answers.ts';
 import { id32, wholeNumber } from './arguments.ts';
 import { errorView, isoTime } from './json-views.ts';
+import { warnIfOld } from './old-data.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
 import { closedWords } from './request-actions.ts';
 import { type ConditionOptions, requirementAsked } from './requirement-options.ts';
@@ -93,16 +94,20 @@ export async function show(typed: string, options: HomeOptions): Promise<void> {
     printRequest(view);
     print(`  State: ${state}. Offers: ${offers}. Deposit: ${coins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
     if (marketClosed) print(`  ${closedWords}`);
+    await warnIfOld(call);
   });
 }
 
 export async function matches(typed: string, options: HomeOptions): Promise<void> {
   const requestId = id32(typed, 'request');
-  const { items } = await withMember(options, (call) => call('requirement.matches', { requestId }));
-  addEntries(items.map(matchJson));
-  print(...items.map(matchLine));
-  if (items.length === 0) print('You have no dataset to offer for this request.');
-  else tell(`See each condition with: ${command(`offer check ${requestId} DATASET`, options.home)}`);
+  await withMember(options, async (call) => {
+    const { items } = await call('requirement.matches', { requestId });
+    addEntries(items.map(matchJson));
+    print(...items.map(matchLine));
+    if (items.length === 0) print('You have no dataset to offer for this request.');
+    else tell(`See each condition with: ${command(`offer check ${requestId} DATASET`, options.home)}`);
+    await warnIfOld(call);
+  });
 }
 
 export async function wanted(typed: readonly string[], options: HomeOptions): Promise<void> {
