@@ -92,6 +92,7 @@ test('Ctrl C cancels a call, and the next `run` finishes a call that kill -9 has
 test('`run` publishes a watched file, buys only what the user decided, and ends an offer that has no job', async () => {
   const watched = join(net.folder, 'watched');
   mkdirSync(watched);
+  await owner.types('dataset', 'import', join(net.folder, 'preset.csv'), '--save-preset', 'hall');
   await owner.types('dataset', 'watch', 'start', watched, '--wait', '5');
   writeReadings(join(watched, 'hall.csv'), 10);
   await running.get(owner)?.says('"subject":"hall.csv","state":"done"');
