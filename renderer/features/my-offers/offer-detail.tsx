@@ -28,7 +28,7 @@ import {
   TaskProgress,
   toast,
 } from '../../ui/index.ts';
-import { RequirementWords } from '../open-requests/request-words.tsx';
+import { RequestWords } from '../open-requests/request-words.tsx';
 import { ActivityTimeline } from './activity-timeline.tsx';
 import { canContinue, isDangerous, stagesOf, stepKey, turnKey } from './offer-turn.ts';
 
@@ -100,7 +100,7 @@ function OwnOffer({ offer, onClose }: { readonly offer: OfferView; readonly onCl
         />
         <Section title={words?.title || t('asked')}>
           <Stack gap={4}>
-            {words === null ? null : <RequirementWords words={words} />}
+            {words === null ? null : <RequestWords words={words} />}
             <KeyValueList items={[{ label: t('consumer'), value: <PersonName address={consumer} side="consumer" /> }]} />
             <Row gap={2} wrap>
               <LinkButton to={`/open-requirements/${offer.requestId}`} kind="secondary">
@@ -205,18 +205,17 @@ function Money({ offer: { price, deposit, chainState } }: { readonly offer: Offe
 
 function What({ offerId }: { readonly offerId: string }) {
   const t = useTexts('my-offers');
-  const activity = useCall('activity.list', {});
+  const activity = useCall('activity.list', { offerId });
   return (
     <Section title={t('timeline')}>
       <Query result={activity}>
-        {(all) => {
-          const own = all.filter((entry) => entry.offerId === offerId);
-          return own.length === 0 ? (
+        {({ items }) =>
+          items.length === 0 ? (
             <p>{t('timeline-none')}</p>
           ) : (
-            <ActivityTimeline label={t('timeline')} entries={own} ids={[{ label: t('offer-id'), value: <Copyable text={offerId} /> }]} />
-          );
-        }}
+            <ActivityTimeline label={t('timeline')} entries={items} ids={[{ label: t('offer-id'), value: <Copyable text={offerId} /> }]} />
+          )
+        }
       </Query>
     </Section>
   );

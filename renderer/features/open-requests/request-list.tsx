@@ -23,15 +23,15 @@ import {
   usePage,
 } from '../../ui/index.ts';
 import { useRequestTitle } from '../my-requests/request-words.ts';
-import { RequirementDetail } from './request-detail.tsx';
-import { useRequirementText } from './request-words.tsx';
+import { RequestDetail } from './request-detail.tsx';
+import { useRequestText } from './request-words.tsx';
 
 const filters = ['all', 'can-meet', 'offered'] as const;
 const tones = { fits: 'success', nearly: 'warning', no: 'neutral', offered: 'neutral' } as const;
 
 /** If `datasetId` is set, requests are matched against that dataset only. */
-export function RequirementList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
-  const t = useTexts('open-requirements');
+export function RequestList({ selected, datasetId }: { readonly selected: string | null; readonly datasetId: string | null }) {
+  const t = useTexts('open-requests');
   const [, navigate] = useLocation();
   const [search, setSearch] = useState('');
   const [filter, setFilter] = useState<(typeof filters)[number]>(datasetId === null ? 'all' : 'can-meet');
@@ -58,7 +58,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
     <SplitView
       detailLabel={t('detail')}
       onClose={close}
-      detail={selected === null ? null : <RequirementDetail key={selected} requestId={selected} datasetId={datasetId} onClose={close} />}
+      detail={selected === null ? null : <RequestDetail key={selected} requestId={selected} datasetId={datasetId} onClose={close} />}
       list={
         <ListPane header={header}>
           <Query result={result}>
@@ -82,7 +82,7 @@ export function RequirementList({ selected, datasetId }: { readonly selected: st
 }
 
 function OnlyFor({ datasetId }: { readonly datasetId: string }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   const name = useCall('dataset.get', { datasetId }).data?.name;
   return (
     <Row justify="between" wrap>
@@ -93,7 +93,7 @@ function OnlyFor({ datasetId }: { readonly datasetId: string }) {
 }
 
 function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
-  const t = useTexts('open-requirements');
+  const t = useTexts('open-requests');
   if (isFiltered) return <EmptyState icon={<SearchX />} title={t('none-found.title')} text={t('none-found.text')} />;
   return (
     <EmptyState
@@ -110,8 +110,8 @@ function Empty({ isFiltered }: { readonly isFiltered: boolean }) {
 }
 
 function useColumns(isWide: boolean): readonly DataColumn<OpenRequestView>[] {
-  const t = useTexts('open-requirements');
-  const text = useRequirementText();
+  const t = useTexts('open-requests');
+  const text = useRequestText();
   const titleOf = useRequestTitle();
   return [
     {
