@@ -5,7 +5,7 @@ import { english } from '../base/sentence.ts';
 import { unitForPeople } from '../dataset/units/for-people.ts';
 import type { DatasetView } from '../operations/datasets.ts';
 import { errorOf } from '../services/hosting/link.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import type { Progress } from '../services/member/progress.ts';
 import { id32 } from './arguments.ts';
 import { errorView, isoTime } from './json-views.ts';

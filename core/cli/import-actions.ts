@@ -9,7 +9,7 @@ import { unitForPeople } from '../dataset/units/for-people.ts';
 import type { ImportRequest } from '../operations/datasets.ts';
 import type { ResponseOf } from '../operations/table.ts';
 import { isPresetName } from '../services/member/datasets/import-presets.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import { argumentInvalid, id32, wholeNumber } from './arguments.ts';
 import { withFiles } from './input-files.ts';
 import { addResult, print, printFields, tell, warnIgnored } from './output.ts';

@@ -7,7 +7,7 @@ import type { ResponseOf } from '../operations/table.ts';
 import { misreadUnit } from '../proofs/conditions/asked-unit.ts';
 import { isMet, type TriedSlot } from '../proofs/conditions/trial.ts';
 import type { Claim, RequirementSlot } from '../proofs/conditions/words.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import type { Progress } from '../services/member/progress.ts';
 import { argumentInvalid, id32, offerIdArgument, wholeNumber } from './arguments.ts';
 import { currentId } from './dataset-actions.ts';

@@ -3,7 +3,7 @@
 import { formatCoins } from '../base/coins.ts';
 import { periodText } from '../operations/offers.ts';
 import type { RoleName } from '../operations/shapes.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import { argumentInvalid } from './arguments.ts';
 import { isoTime } from './json-views.ts';
 import { addEntries, formatSeconds, print } from './output.ts';

@@ -3,7 +3,7 @@
 import { AppError, isAppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { OfferView, TradeTrustView } from '../operations/offers.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import { hexArgument, offerIdArgument } from './arguments.ts';
 import { termsWords } from './catalogue-actions.ts';
 import { errorView, purchaseView } from './json-views.ts';

@@ -8,7 +8,7 @@ import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
 import { nameForPeople } from '../dataset/table/exported.ts';
 import { notePathOf } from '../operations/purchases.ts';
-import type { Call } from '../services/member/program.ts';
+import type { Call } from '../services/member/member.ts';
 import { offerIdArgument } from './arguments.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
 import { differences } from './offer-words.ts';

@@ -3,7 +3,6 @@
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
-import type { Participant, ParticipantConfig } from '../services/member/home/participant.ts';
 import type { Call } from '../services/member/member.ts';
 import type { RunningHome } from '../services/member/running/client.ts';
 import type { Documents } from '../sharing/documents.ts';
@@ -74,30 +73,22 @@ export function withMember<Result>(options: HomeOptions, work: (call: Call) => P
       await running.prepare();
       return work(running.call);
     },
-    () => withParticipant(options, (_, call) => work(call)),
+    (lock) => withOwnProgram(options.home, lock, work),
   );
 }
 
-/** Opens the home, runs `work`, and always closes the home. */
-export async function withParticipant<Result>(
-  options: HomeOptions,
-  work: (participant: Participant, call: Call) => Promise<Result>,
-): Promise<Result> {
+/** Opens the home's program for one command, and always closes it. */
+async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (call: Call) => Promise<Result>): Promise<Result> {
   const { openParticipant, withLatestNetwork } = await import('../services/member/home/participant-home.ts');
   const { openProgram, prepareForCommand } = await import('../services/member/program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
-  const config = { home: options.home, lock: await lockOf(options), onUnreadable: printError, onFaultyAuthority };
+  const config = { home, lock, onUnreadable: printError, onFaultyAuthority };
   const participant = await withLatestNetwork(await openParticipant(config), config, printError);
   const program = await openProgram(participant, { tell: () => undefined, log: warn, translate: english });
   try {
     await prepareForCommand(program.member);
-    return await work(participant, (name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
+    return await work((name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
   } finally {
     await program.close();
   }
-}
-
-/** Returns a participant that uses the latest network file. It may close `participant` and open the home again. */
-export async function withCurrentNetwork(participant: Participant, config: ParticipantConfig): Promise<Participant> {
-  return (await import('../services/member/home/participant-home.ts')).withLatestNetwork(participant, config, printError);
 }

@@ -5,7 +5,7 @@ import type { Said } from '../../base/sentence.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
 import type { AboutView, ErrorView, Language, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
-import { type CallContext, viewOfError } from '../hosting/link.ts';
+import { viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { Participant } from './home/participant.ts';
@@ -52,7 +52,7 @@ export type Call = <Name extends OperationName>(
 export type Answers<Subject extends string = string> = {
   readonly [Name in Extract<OperationName, `${Subject}${string}`>]: (
     request: RequestOf<Name>,
-    context: CallContext,
+    caller: Caller,
   ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 };
 
@@ -79,11 +79,6 @@ export function isOwn({ participant }: Member, address: Hex): boolean {
 export function obstacleOf({ agenda }: Member, name: JobName): ErrorView | null {
   const error = agenda.view(name)?.error ?? null;
   return error === null ? null : viewOfError(error);
-}
-
-/** Returns the context itself. Pass the context instead. */
-export function watchOf(context: CallContext): Caller {
-  return context;
 }
 
 /** Returns a callback that reports `done / total` as the progress of `step`. */

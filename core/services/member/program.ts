@@ -32,8 +32,6 @@ import { keepMembership, needsLivePseudonym, renewFirst } from './membership/upk
 import type { Caller } from './progress.ts';
 import { Matcher } from './trade/matcher.ts';
 
-export type { Call };
-
 export interface MemberProgram {
   readonly member: Member;
   readonly call: Call;

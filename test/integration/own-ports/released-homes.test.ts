@@ -3,16 +3,14 @@
  * The lists must show what they showed then, and the open trades must end. test/e2e/released-profile.test.ts opens the app itself.
  */
 import { readFileSync } from 'node:fs';
-import { MessageChannel } from 'node:worker_threads';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { systemSealing } from '../../../core/adapters/home/argon2id.ts';
 import { fromHex, type Hex } from '../../../core/base/bytes.ts';
+import { english } from '../../../core/base/sentence.ts';
 import { openDocument } from '../../../core/crypto/sealed-document.ts';
-import { type Handlers, Link, type Port } from '../../../core/services/hosting/link.ts';
-import { type ChannelName, contract } from '../../../electron/ipc-contract.ts';
-import { startData } from '../../../electron/processes/data/service.ts';
-import type { StartedService } from '../../../electron/processes/service-process.ts';
-import { startVault } from '../../../electron/processes/vault/service.ts';
+import { type OperationName, operations } from '../../../core/operations/table.ts';
+import { openParticipant } from '../../../core/services/member/home/participant-home.ts';
+import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
 import { passphrase, type ReleasedHomes, startReleasedHomes } from '../../kit/released-homes.ts';
 
 interface Contents {
@@ -27,28 +25,22 @@ interface Contents {
 }
 
 let homes: ReleasedHomes<Contents>;
-let app: Link;
-const services: StartedService[] = [];
+let app: MemberProgram;
 
-function linkTo(handlers: Handlers = {}): Link {
-  const { port1, port2 } = new MessageChannel();
-  new Link(port2 as unknown as Port, handlers);
-  return new Link(port1 as unknown as Port);
-}
-
-/** Starts the services of the app's profile, as the main process does after an unlock. */
-async function openProfile(): Promise<Link> {
+/** Opens the program of the app's profile. */
+async function openProfile(): Promise<MemberProgram> {
   const { keychain, activeProfile } = JSON.parse(readFileSync(homes.at('app', 'installation.json'), 'utf8')).state;
   const { key } = (await openDocument(systemSealing, 'sealing-key', { passphrase }, Buffer.from(keychain.sealed, 'base64'))) as {
     key: Hex;
   };
-  const data = await startData({}, { peer: async () => linkTo(), log: () => undefined });
-  const vault = await startVault(
-    { home: homes.at('app', 'profiles', activeProfile), key: fromHex(key), artifactFolder: homes.at('app', 'artifacts') },
-    { main: linkTo(), peer: async () => linkTo(data.peerHandlers), log: () => undefined },
-  );
-  services.push(vault, data);
-  return linkTo(vault.handlers);
+  const place = {
+    home: homes.at('app', 'profiles', activeProfile),
+    lock: { key: fromHex(key) },
+    artifactFolder: homes.at('app', 'artifacts'),
+  };
+  const program = await openProgram(await openParticipant(place), { tell: () => undefined, log: () => undefined, translate: english });
+  await program.begin();
+  return program;
 }
 
 async function expectShown(member: string, home = member, wanted = /./): Promise<void> {
@@ -70,7 +62,7 @@ beforeAll(async () => {
   app = await openProfile();
 });
 afterAll(async () => {
-  for (const service of services) await service.stop();
+  await app.close();
   await homes.end();
 });
 
@@ -81,7 +73,9 @@ test('the commands list what they listed', async () => {
 test('the app lists what it listed', async () => {
   for (const [channel, shown] of Object.entries(homes.contents.channels))
     await expect
-      .poll(async () => contract[channel as ChannelName].response.parse(await app.call(channel, {})), { timeout: 60_000 })
+      .poll(async () => operations[channel as OperationName].response.parse(await app.call(channel as OperationName, {})), {
+        timeout: 60_000,
+      })
       .toMatchObject(shown);
 });
 

@@ -2,7 +2,7 @@
 import { expect, test, vi } from 'vitest';
 import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trust-words.ts';
 import { trustIn } from '../../../../core/services/member/answers/offers.ts';
-import type { Call } from '../../../../core/services/member/program.ts';
+import type { Call } from '../../../../core/services/member/member.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';
 import { MemoryDocuments } from '../../../kit/services-scene.ts';
 
