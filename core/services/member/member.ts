@@ -5,7 +5,7 @@ import type { Said } from '../../base/sentence.ts';
 import type { NetworkStatusView } from '../../operations/network.ts';
 import type { AboutView, ErrorView, Language, TaskView, Topic } from '../../operations/shapes.ts';
 import type { OperationName, RequestOf, ResponseOf } from '../../operations/table.ts';
-import { viewOfError } from '../hosting/link.ts';
+import { type CallContext, viewOfError } from '../hosting/link.ts';
 import type { Agenda } from './agenda/agenda.ts';
 import type { JobName } from './agenda/stored-jobs.ts';
 import type { Participant } from './home/participant.ts';
@@ -52,7 +52,7 @@ export type Call = <Name extends OperationName>(
 export type Answers<Subject extends string = string> = {
   readonly [Name in Extract<OperationName, `${Subject}${string}`>]: (
     request: RequestOf<Name>,
-    caller: Caller,
+    context: CallContext,
   ) => Promise<ResponseOf<Name>> | ResponseOf<Name>;
 };
 

@@ -71,12 +71,14 @@ test('the commands list what they listed', async () => {
 });
 
 test('the app lists what it listed', async () => {
-  for (const [channel, shown] of Object.entries(homes.contents.channels))
-    await expect
-      .poll(async () => operations[channel as OperationName].response.parse(await app.call(channel as OperationName, {})), {
-        timeout: 60_000,
-      })
-      .toMatchObject(shown);
+  for (const [name, shown] of Object.entries(homes.contents.channels) as [OperationName, object][]) {
+    const listed = async () => {
+      const answer: object = operations[name].response.parse(await app.call(name, {})) as object;
+      // The released app answers with a whole list, and this program with a page.
+      return Array.isArray(shown) && 'items' in answer ? answer.items : answer;
+    };
+    await expect.poll(listed, { timeout: 60_000, message: name }).toMatchObject(shown);
+  }
 });
 
 test('the backups restore the datasets, presets and purchases', async () => {
