@@ -54,6 +54,7 @@ function Frame() {
   const [drawer, setDrawer] = useState(false);
   const main = useRef<HTMLElement>(null);
   const available = screensFor(trader);
+  useIncomingCoins(trader !== null);
 
   useEvent('app.command', ({ command }) => {
     if (command === 'palette') setPalette(true);
@@ -114,6 +115,13 @@ function Frame() {
       <Palette isOpen={palette} onClose={() => setPalette(false)} onTasks={() => setDrawer(true)} />
     </div>
   );
+}
+
+/** A transfer of coins causes no event, so the frame asks for the balance. It asks more often while a member waits for the first coins. */
+function useIncomingCoins(enabled: boolean): void {
+  const pseudonyms = useCall('identity.get', {}, { enabled }).data?.pseudonyms ?? [];
+  const isWaiting = pseudonyms.length > 0 && pseudonyms.every(({ balance }) => balance === '0');
+  useCall('identity.get', {}, { enabled, everyMs: isWaiting ? 5000 : 60_000 });
 }
 
 interface Shortcuts {

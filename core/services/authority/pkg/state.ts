@@ -6,6 +6,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
 import { applicationStates } from '../../../sharing/pkg-messages.ts';
@@ -40,7 +41,8 @@ export class Applications {
   readonly #byId = new Map<Hex, Application>();
   readonly #byApplicant = new Map<Hex, Hex>();
   readonly #byPseudonym = new Map<Hex, Hex>();
-  #last: Promise<unknown> = Promise.resolve();
+  /** Runs a change with exclusive access to the applications. */
+  readonly exclusively = takeTurns();
 
   private constructor(documents: Documents) {
     this.#documents = documents;
@@ -78,13 +80,6 @@ export class Applications {
   byPseudonym(pseudonym: Hex): Application | undefined {
     const id = this.#byPseudonym.get(pseudonym);
     return id === undefined ? undefined : this.#byId.get(id);
-  }
-
-  /** Runs `change` with exclusive access to the applications. */
-  exclusively<Result>(change: () => Promise<Result>): Promise<Result> {
-    const run = this.#last.then(change);
-    this.#last = run.catch(() => undefined); // the failure reaches the caller through `run`
-    return run;
   }
 
   /** Seals and stores the application. Lookups see the change only after it is on disk. */
