@@ -12,7 +12,6 @@ import { PanelClient } from '../../adapters/http/clients/panel.ts';
 import { keySigner } from '../../adapters/http/request-signature.ts';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import type { Hex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import { signatureAnswerSchema } from '../../sharing/authorities/approvals.ts';
