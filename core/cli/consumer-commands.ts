@@ -39,9 +39,9 @@ function requirementCommand(): Command {
   onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
   onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
   onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));
-  withConditions(homeCommand(requirement, 'check', 'check that data can meet conditions; nothing is published')).action(async (options) =>
-    (await own()).check(options),
-  );
+  withConditions(homeCommand(requirement, 'check', 'check that data can meet conditions; nothing is published'))
+    .option('--sample <files...>', 'also check that each of these files meets the conditions')
+    .action(async (options) => (await own()).check(options));
   withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(async (options) =>
     (await open()).prices(options),
   );

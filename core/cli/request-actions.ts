@@ -4,9 +4,12 @@ import { isAppError } from '../base/app-error.ts';
 import { formatCoins } from '../base/coins.ts';
 import { english } from '../base/sentence.ts';
 import type { RequestOf } from '../operations/table.ts';
+import { trySample } from '../proofs/conditions/sample-trial.ts';
+import { isMet } from '../proofs/conditions/trial.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
 import type { Call } from '../services/member/member.ts';
 import { argumentInvalid, id32, timeInWords } from './arguments.ts';
+import { trialView } from './json-views.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
 import { ownPseudonym } from './person-actions.ts';
 import { tellProgress } from './progress.ts';
@@ -18,7 +21,7 @@ import {
   tellTerms,
   termsAsked,
 } from './requirement-options.ts';
-import { notNeeded, printMisread, requirementLine } from './trade-words.ts';
+import { notNeeded, printMisread, printTrial, requirementLine } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
 import { command } from './turns.ts';
 import { type HomeOptions, withMember } from './unlock.ts';
@@ -99,14 +102,29 @@ export async function list(options: HomeOptions): Promise<void> {
   );
 }
 
-/** Checks that some data can meet the conditions. Publishes nothing. */
-export async function check(options: HomeOptions & ConditionOptions): Promise<void> {
+/** Checks that some data can meet the conditions, and that each sample file does. Publishes nothing. */
+export async function check(options: HomeOptions & ConditionOptions & { readonly sample?: readonly string[] }): Promise<void> {
   const words = await requirementAsked(options);
   const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
   addResult({ possible: problem === null, problem: problem && english(problem), requirement: words });
   tellConditions(words);
   print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
   if (problem !== null) process.exitCode = 1;
+  else if (options.sample !== undefined) await checkSamples(words, options.sample);
+}
+
+async function checkSamples(words: Requirement, files: readonly string[]): Promise<void> {
+  const { readSample } = await import('../services/data/samples.ts');
+  const samples = [];
+  for (const file of files) {
+    const tried = trySample(words, await readSample(file));
+    const holds = isMet(tried);
+    samples.push({ file, holds, trial: trialView(tried) });
+    print(`${file} ${holds ? 'meets' : 'does not meet'} the conditions:`);
+    printTrial(tried, false, false);
+    if (!holds) process.exitCode = 1;
+  }
+  addResult({ samples });
 }
 
 export async function close(typed: string, options: HomeOptions): Promise<void> {

@@ -134,12 +134,13 @@ export function printMisread({ slots }: Requirement): void {
  * Prints the result of a dry run, which is a local check of a dataset against a request.
  * `unitsAccepted` says that the owner accepts how the proof converts doubtful units.
  */
-export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): void {
+export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false, isForOwner = true): void {
   const line = (mark: string, text: string) => print(`  ${mark}  ${text}`);
   for (const { slot, position, unit, fits, doubt, claims } of tried) {
     const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
     if (doubt !== null) line(fits ? 'DOUBT' : 'FAILS', english(doubt));
-    else if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
+    else if (position === null)
+      line('FAILS', `no ${slot.kind} column "${slot.asks}"${isForOwner ? '; choose another with --columns' : ''}`);
     else if (!fits)
       line(
         'FAILS',
@@ -153,7 +154,7 @@ export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): 
       line(mark, `${slot.asks}: ${claimWords(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
     }
   }
-  if (isMet(tried, true) && !isMet(tried, unitsAccepted))
+  if (isForOwner && isMet(tried, true) && !isMet(tried, unitsAccepted))
     print('The units are in doubt. If the buyer does mean the converted bounds above, make the offer with --accept-units.');
 }
 

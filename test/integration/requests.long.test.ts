@@ -201,6 +201,10 @@ test("has a command for each step of a buyer's screens", async () => {
   expect(await types('buyer', 'requirement prices --column temperature --between 0 5')).toMatchObject({ sales: 1, median: '1' });
   expect(await types('buyer', 'requirement check --column level --between 0 5')).toMatchObject({ possible: true });
   expect(await types('buyer', 'requirement check --column level --between 5 0', 1)).toMatchObject({ possible: false });
+  const samples = ['cool.csv', 'hot.csv'].map((name) => join(net.folder, name)).join(' ');
+  expect(await types('buyer', `requirement check --column temperature --between 0 50 --sample ${samples}`, 1)).toMatchObject({
+    samples: [{ holds: true }, { holds: false }],
+  });
   const publish = 'requirement publish --column level --between 0 5 --price 1';
   expect(await refusal(`${publish} --exclusive-until 2020-01-01`)).toBe('ARGUMENT_INVALID');
   expect(await refusal(`${publish} --pseudonym 7`)).toBe('ARGUMENT_INVALID');

@@ -26,7 +26,8 @@ export function sampleTrials(filesMax: number): (file: string, words: Requiremen
   };
 }
 
-async function readSample(file: string): Promise<KnownColumn[]> {
+/** Reads the columns of a sample file, with their facts. @throws AppError `SAMPLE_TOO_LARGE`, and the errors of an import */
+export async function readSample(file: string): Promise<KnownColumn[]> {
   const reading = await inspectTable(file, {}, { zone: '+00:00' });
   if (reading.rows * Math.max(reading.columns.length, reading.series.length) <= CELLS_MAX) return sampleColumns(await tableOf(reading));
   throw new AppError('SAMPLE_TOO_LARGE', {
