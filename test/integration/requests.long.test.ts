@@ -41,6 +41,12 @@ async function drafted(words: Requirement, days: number): Promise<Hex> {
 }
 const published = async (words: Requirement, days: number) => (await publishRequest(net.buyer, await drafted(words, days))).requestId;
 
+/** Advances the chain's clock, and lets both programs see the new block, as their polls would. */
+async function pass(seconds: number): Promise<void> {
+  await net.wait(seconds);
+  await Promise.all([net.owner, net.buyer].map(({ index }) => index.catchUp()));
+}
+
 async function fitsOf(program: MemberProgram, asked: object = {}) {
   const { items } = await program.call('requirement.open', asked);
   return items.map(({ requirement, fit, best }) => [requirement.words?.title, fit, best?.datasetName]);
@@ -113,7 +119,7 @@ test('ranks open requests by fit and deadline, and searches and filters all page
 test('does not match again while nothing changes', async () => {
   await fitsOf(owner);
   const matches = vi.spyOn(owner.member.matcher, 'matches');
-  await net.wait(1);
+  await pass(1);
   await fitsOf(owner);
   expect(matches).not.toHaveBeenCalled();
 });
@@ -136,7 +142,7 @@ test("lists a buyer's drafts first, and moves a request to the closed ones when 
     (await buyer.call('requirement.mine', asked)).items.map(({ words, state }) => `${words?.title} ${state}`);
   ids.draft = await drafted(atMost('Draft', '1'), 3);
   expect(await statesOf({ filter: 'waiting' })).toEqual(['Draft drafted', 'Mild open', 'Honest open', 'Frozen open']);
-  await net.wait(DAY + 60);
+  await pass(DAY + 60);
   expect(await statesOf({ offset: 3 })).toEqual(['Honest open', 'Frozen closed']);
   expect(await buyer.call('requirement.mine', { search: 'warm' })).toMatchObject({ items: [{ offers: 1 }], total: 1, all: 5, open: 3 });
   expect(await owner.call('requirement.open', { limit: 0 })).toMatchObject({ open: 2 });
