@@ -15,7 +15,8 @@ import { operatorKey, paperNetwork } from '../kit/network-file.ts';
 const TRADES = 100_000;
 const passphrase = 'the passphrase of a person';
 const folder = mkdtempSync(join(tmpdir(), 'backup-size-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+// Removing 1.4 million files can take longer than the default timeout.
+afterAll(() => rmSync(folder, { recursive: true, force: true }), 3_600_000);
 
 test('a backup of 100,000 trades is saved and restored whole, within 2 GiB of heap', async () => {
   const [home, restored, file] = ['home', 'restored', 'backup'].map((name) => join(folder, name)) as [string, string, string];
