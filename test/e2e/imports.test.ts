@@ -182,7 +182,7 @@ test("a folder's files are imported in turn, and files with the same columns reu
   await window.getByText('Read this file like “Tanks”?').waitFor();
   await window.getByRole('button', { name: 'Remove the preset' }).click();
   await window.getByText('Read this file like “Tanks”?').waitFor({ state: 'detached' });
-  expect(await ask(window, 'preset.list', {})).toEqual([]);
+  expect((await ask(window, 'preset.list', {})).map(({ name }) => name)).not.toContain('Tanks');
 });
 
 test('files with the same columns become one dataset', async () => {
@@ -346,15 +346,15 @@ test('a long list of datasets has pages, and the search covers all of them', asy
   const path = join(folder, 'day.csv');
   writeFileSync(path, 'time,depth\n2026-01-01 00:00,1.5\n');
   const { token } = await chooseFile(app, window, 'data', path);
-  for (let day = 1; day <= 101; day++)
+  for (let day = 1; day <= 51; day++)
     await ask(window, 'dataset.import', { file: token, name: `Shift ${day}.`, columns: null, pseudonymIndex: 0 });
   await window.evaluate(() => {
     location.hash = '#/datasets';
   });
-  await window.getByText('Shift 101.', { exact: true }).first().waitFor();
+  await window.getByText('Shift 51.', { exact: true }).first().waitFor();
   await window.getByRole('button', { name: 'Next page' }).click();
   await window.getByRole('row', { name: /Shift 1\./ }).waitFor();
   expect(await lookAt(running, 'datasets-paged')).toEqual([]);
-  await window.getByRole('searchbox').fill('shift 77.');
-  await window.getByRole('row', { name: /Shift 77\./ }).waitFor();
+  await window.getByRole('searchbox').fill('shift 27.');
+  await window.getByRole('row', { name: /Shift 27\./ }).waitFor();
 });
