@@ -14,6 +14,7 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import { assert } from '../../../base/assert.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
+import { takeTurns } from '../../../base/in-turn.ts';
 import { english, type Sentence, say, verbatim } from '../../../base/sentence.ts';
 import { fileLabelOf } from '../../../crypto/file-stream.ts';
 import { decapsulate } from '../../../crypto/identity-encryption.ts';
@@ -77,7 +78,7 @@ export class Judge {
    * Another offer with the same cache key passes without a new download.
    */
   readonly #passed = new Set<string>();
-  #looking: Promise<void> = Promise.resolve();
+  readonly #looking = takeTurns();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: JudgeOptions) {
@@ -98,7 +99,7 @@ export class Judge {
   async stop(): Promise<void> {
     clearInterval(this.#timer);
     this.#stopped.abort();
-    await this.#looking;
+    await this.#looking.idle();
     await Promise.all(this.#atWork.values());
     await Promise.allSettled(this.#running.values());
   }
@@ -142,7 +143,7 @@ export class Judge {
   }
 
   #look(): void {
-    this.#looking = this.#looking.then(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
+    this.#looking(() => this.#beginDue()).catch((error: unknown) => this.#logRetry(error));
   }
 
   /** Starts judging the sales whose buyers have not confirmed in time. At most `PERSONS_AT_ONCE` sales are judged at the same time. */
