@@ -81,11 +81,6 @@ export function obstacleOf({ agenda }: Member, name: JobName): ErrorView | null 
   return error === null ? null : viewOfError(error);
 }
 
-/** Returns the context itself. Pass the context instead. */
-export function watchOf(context: CallContext): Caller {
-  return context;
-}
-
 /** Returns a callback that reports `done / total` as the progress of `step`. */
 export function progressOf(step: string, onProgress: (progress: Progress) => void): (done: number, total: number) => void {
   return (done, total) => onProgress({ step, fraction: total === 0 ? null : Math.min(1, done / total) });
