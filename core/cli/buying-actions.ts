@@ -11,7 +11,7 @@ import { noteOfferRead } from '../services/member/trade/offers-read.ts';
 import type { SavedFile } from '../services/member/trade/origin.ts';
 import { columnNotes, originOf, writeOriginNote } from '../services/member/trade/origin.ts';
 import { pastTrades } from '../services/member/trade/past-trades.ts';
-import { requestNamed } from '../services/member/trade/selling.ts';
+import { requestNamed } from '../services/member/trade/requests-seen.ts';
 import { isEarlierMarket } from '../sharing/authorities/split.ts';
 import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 import { askingOthers } from './answers.ts';

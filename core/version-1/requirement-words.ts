@@ -1,5 +1,6 @@
 /** Converts requirements of version 1 to the form of version 2. */
 
+import { numberSlot, timeSlot } from '../proofs/conditions/simple-slots.ts';
 import { type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../proofs/conditions/words.ts';
 import type { RequirementDocument } from './requirement-shape.ts';
 
@@ -22,33 +23,14 @@ const textClaims = (text: string): Claim[] => [
   { fact: 'mostFrequent', atMost: text },
 ];
 
-/** Builds the conditions for a number column. Every value must lie between the two bounds, and no value may be missing. */
-export function numberSlot(
-  asked: {
-    readonly name: string;
-    readonly unit: string;
-    readonly between: readonly string[];
-    readonly mean?: readonly string[] | undefined;
-  },
-  rows: number,
-): RequirementSlot {
-  const [low = '', high = ''] = asked.between;
-  const claims: Claim[] = [
-    { fact: 'least', atLeast: low },
-    { fact: 'greatest', atMost: high },
-    { fact: 'empty', atMost: '0' },
-  ];
-  if (rows > 1) claims.push({ fact: 'values', atLeast: String(rows) });
-  if (asked.mean !== undefined)
-    claims.push({ fact: 'meanDown', atLeast: asked.mean[0] ?? '' }, { fact: 'meanUp', atMost: asked.mean[1] ?? '' });
-  return { asks: asked.name, kind: 'number', unit: asked.unit, claims };
-}
-
-/** Builds the conditions for the time column. Returns null if there are none. */
-export function timeSlot(from: string | undefined, to: string | undefined, spanSeconds: number): RequirementSlot | null {
-  const claims: Claim[] = [];
-  if (from !== undefined) claims.push({ fact: 'earliest', atLeast: from });
-  if (to !== undefined) claims.push({ fact: 'latest', atMost: to });
-  if (spanSeconds > 0) claims.push({ fact: 'span', atLeast: String(spanSeconds) });
-  return claims.length === 0 ? null : { asks: 'time', kind: 'time', claims };
+/** Describes a version 1 requirement in one sentence. */
+export function requirementSentence(document: RequirementDocument): string {
+  const columns = document.columns.map((column) =>
+    column.type === 'number'
+      ? `every ${column.name}${column.unit ? ` (${column.unit})` : ''}, to ${column.scale} decimal places, between ${column.between[0]} and ${column.between[1]}${column.mean ? ` with a mean between ${column.mean[0]} and ${column.mean[1]}` : ''}`
+      : `every ${column.name} is ${column.equals}`,
+  );
+  const keywords = document.keywords.length > 0 ? `, about ${document.keywords.join(', ')}` : '';
+  const time = document.time ? `, from ${document.time.from} to ${document.time.to}` : '';
+  return `${columns.join(' and ')}, at least ${document.minRows} ${document.minRows === 1 ? 'row' : 'rows'}${time}${keywords}`;
 }

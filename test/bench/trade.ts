@@ -14,10 +14,11 @@ import type { Hex } from '../../core/base/bytes.ts';
 import { asOperator } from '../../core/cli/service-actions.ts';
 import { ready, spawnService, stopService } from '../../core/cli/service-processes.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
 import { createParticipant } from '../../core/services/member/home/participant-home.ts';
 import { advanceBuying, askFor, publishRequest } from '../../core/services/member/trade/buying.ts';
-import { advanceSale, advanceTable, draftSale, importTable, proveReadings } from '../../core/services/member/trade/selling.ts';
+import { advanceSale, draftSale } from '../../core/services/member/trade/selling.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
@@ -165,12 +166,12 @@ async function member(name: string, roles: number): Promise<Participant> {
   const networkFile = readFileSync(join(networkHome, 'network.json'), 'utf8');
   const { participant } = await createParticipant({ home: join(folder, name), lock, networkFile });
   people.add(participant);
-  const { applicationId } = await participant.apply({ name, contact: name, roles });
+  const { applicationId } = await participant.membership.apply({ name, contact: name, roles });
   await asOperator({ networkHome, lock }, async (operator) => {
     await operator.decide(applicationId, 'approve', '');
     await operator.fund(participant.keysOf(0).account.address, 20n * COIN);
   });
-  await participant.enrol(1);
+  await participant.membership.enrol(1);
   return participant;
 }
 
