@@ -32,7 +32,7 @@ const plan = {
   lock,
   name: 'Growth',
   chainId,
-  threshold: 2,
+  threshold: 1,
   firstPort: chainPort + 1,
   externalChain,
 };

@@ -57,11 +57,11 @@ export async function openMember(folder: string, name: string, roles: number): P
     return { protocol: 'groth16', curve: 'bn128', pi_a: g1(a), pi_b: g2(b), pi_c: g1(c) } as never;
   };
   if (!isNew) return person;
-  const { applicationId } = await person.apply({ name, contact: name, roles });
+  const { applicationId } = await person.membership.apply({ name, contact: name, roles });
   await asOperator({ networkHome: join(folder, 'network'), lock }, async (operator) => {
     await operator.decide(applicationId, 'approve', '');
     for (let index = 0; index < 4; index++) await operator.fund(person.keysOf(index).account.address, (index === 0 ? 1000n : 1n) * COIN);
   });
-  await person.enrol(4);
+  await person.membership.enrol(4);
   return person;
 }
