@@ -3,12 +3,12 @@ import { systemClock } from '../adapters/system/system-clock.ts';
 import { clockComplaint } from '../ledger/block-time.ts';
 import type { LedgerEpoch } from '../ledger/system-transactions.ts';
 import { type ListedValidator, listedValidatorSchema } from '../ledger/validators.ts';
+import { asOperator } from '../services/operator/as-operator.ts';
 import { type MemberState, surveyNetwork } from '../services/operator/inspection/validators.ts';
 import type { ValidatorChange } from '../services/operator/operator.ts';
 import { argumentInvalid, hexArgument, jsonFile, wholeNumber } from './arguments.ts';
 import { networkOf } from './network-source.ts';
 import { addEntries, addResult, print, tell } from './output.ts';
-import { asOperator } from './service-actions.ts';
 import { type HomeOptions, lockOf } from './unlock.ts';
 
 /** Shows the validators by group. */

@@ -6,8 +6,15 @@ import { say } from '../../../base/sentence.ts';
 import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import type { Participant } from '../home/participant.ts';
 
+/** How many datasets are read from the disk at a time. */
+export const READS_AT_ONCE = 16;
+
 export function datasets(participant: Participant): Promise<DatasetWork[]> {
   return participant.records(datasetDocument('0x'), datasetWorkSchema);
+}
+
+export async function newestDatasets(participant: Participant): Promise<DatasetWork[]> {
+  return (await datasets(participant)).toSorted((left, right) => right.createdAtMs - left.createdAtMs);
 }
 
 /** Loads a dataset by its id. @throws AppError `DATASET_UNKNOWN` */
@@ -36,8 +43,8 @@ export async function removeDataset(
  * Returns whether a dataset can be deleted.
  * Deletion is refused if the dataset is recorded on the chain, or if a transaction to record it is pending.
  */
-export async function isRemovable({ documents }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
-  return state !== 'recorded' && state !== 'ready' && (await documents.list(`outbox-record-${datasetId.slice(2)}`)).length === 0;
+export async function isRemovable({ outbox }: Participant, { state, datasetId }: DatasetWork): Promise<boolean> {
+  return state !== 'recorded' && state !== 'ready' && !(await outbox.has(`record-${datasetId.slice(2)}`));
 }
 
 async function requireUnrecorded(participant: Participant, datasetId: Hex): Promise<void> {
