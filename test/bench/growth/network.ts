@@ -5,11 +5,11 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { asOperator } from '../../../core/cli/service-actions.ts';
-import { ready, spawnService, stopService } from '../../../core/cli/service-processes.ts';
+import { ready, spawnService, stopService } from '../../../core/demo/service-processes.ts';
 import type { Participant, ParticipantConfig } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant } from '../../../core/services/member/home/participant-home.ts';
 import { networkFolders } from '../../../core/services/network/folders.ts';
+import { asOperator } from '../../../core/services/operator/as-operator.ts';
 import { trapdoorProof } from '../../contracts/trapdoor-proofs.ts';
 import { COIN, chainPort, g1, g2, lock, shape } from './settings.ts';
 
