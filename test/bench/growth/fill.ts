@@ -22,11 +22,11 @@ import { addressOf } from '../../../core/sharing/chain.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { trapdoorProof } from '../../contracts/trapdoor-proofs.ts';
 import { openMember } from './network.ts';
-import { COIN } from './settings.ts';
+import { COIN, PSEUDONYMS } from './settings.ts';
 
 export const REQUESTS_PER_TRADE = 5;
 export const REQUESTS_PER_OPEN_ONE = 10;
-const SHORT_SECONDS = 60;
+const SHORT_SECONDS = 90;
 const LONG_SECONDS = 300 * 86_400;
 
 /** Grows the network from `from` to `to` requests. */
@@ -37,26 +37,33 @@ export async function fill(folder: string, from: number, to: number): Promise<vo
   const buyer = await openMember(folder, 'buyer', entityRoles.consumer);
   const other = await openMember(folder, 'other', entityRoles.consumer);
   try {
-    for (let count = from; count < to; count += REQUESTS_PER_TRADE) {
-      const others = Array.from({ length: REQUESTS_PER_TRADE - 1 }, (_, offset) => count + offset);
-      await Promise.all([trade(folder, owner, buyer, count + others.length), mapInTurns(others, 1, (each) => askQuickly(other, each))]);
-      if (count % 100 === 0) process.stderr.write(`${count} of ${to} requests\n`);
-    }
+    // An account sends one transaction at a time, so each pseudonym gets a lane of its own.
+    const lane = async (index: number) => {
+      for (let count = from + index * REQUESTS_PER_TRADE; count < to; count += PSEUDONYMS * REQUESTS_PER_TRADE) {
+        const others = Array.from({ length: REQUESTS_PER_TRADE - 1 }, (_, offset) => count + offset);
+        await Promise.all([
+          trade(folder, owner, buyer, count + others.length, index),
+          mapInTurns(others, 1, (each) => askQuickly(other, each, index)),
+        ]);
+        if (count % 100 === 0) process.stderr.write(`${count} of ${to} requests\n`);
+      }
+    };
+    await mapInTurns(Array.from({ length: PSEUDONYMS }).keys(), PSEUDONYMS, lane);
   } finally {
     await Promise.all([owner, buyer, other].map((person) => person.close()));
   }
   await delay(1000 * SHORT_SECONDS);
 }
 
-async function trade(folder: string, owner: Participant, buyer: Participant, count: number): Promise<void> {
+async function trade(folder: string, owner: Participant, buyer: Participant, count: number, pseudonymIndex: number): Promise<void> {
   const line = (_: unknown, minute: number) =>
     `${new Date(Date.UTC(2026, 0, 1, count, minute)).toISOString()},${(60 + 30 * Math.sin(count + minute * minute)).toFixed(2)}\n`;
-  const file = join(folder, 'hour.csv');
+  const file = join(folder, `hour-${pseudonymIndex}.csv`);
   writeFileSync(file, `time,temperature\n${Array.from({ length: 60 }, line).join('')}`);
-  const { datasetId } = await importTable(owner, file, { name: `hour ${count}`, pseudonymIndex: 0, units: new Map() });
+  const { datasetId } = await importTable(owner, file, { name: `hour ${count}`, pseudonymIndex, units: new Map() });
   await advanceTable(owner, datasetId);
   await proveReadings(owner, datasetId);
-  const { offerId } = await draftSale(owner, await ask(buyer, count), datasetId);
+  const { offerId } = await draftSale(owner, await ask(buyer, count, pseudonymIndex), datasetId);
   await advanceSale(owner, offerId);
   await advanceBuying(buyer, BigInt(offerId), { buy: true, confirm: true });
   await advanceSale(owner, offerId);
@@ -73,17 +80,22 @@ function requestOf(count: number, shortSeconds = SHORT_SECONDS) {
   return { requirement, terms: { price: String(COIN / 100n), deadline, exclusiveUntil: 0, everyReading: true } };
 }
 
-async function ask(buyer: Participant, count: number) {
+async function ask(buyer: Participant, count: number, pseudonymIndex: number) {
   const { requirement, terms } = requestOf(count);
-  const { requestId } = await askFor(buyer, requirement, terms, 0);
+  const { requestId } = await askFor(buyer, requirement, terms, pseudonymIndex);
   await publishRequest(buyer, requestId);
   return requestId;
 }
 
 /** Publishes a request without the example data that a real proof needs, and without a record in the home. */
-export async function askQuickly({ network, outbox, keysOf, random }: Participant, count: number, shortSeconds?: number): Promise<void> {
+export async function askQuickly(
+  { network, outbox, keysOf, random }: Participant,
+  count: number,
+  pseudonymIndex: number,
+  shortSeconds?: number,
+): Promise<void> {
   const { requirement, terms } = requestOf(count, shortSeconds);
-  const [{ account }, salt] = [keysOf(0), toHex(random.bytes(32))];
+  const [{ account }, salt] = [keysOf(pseudonymIndex), toHex(random.bytes(32))];
   const requestId = tradeRequestId(BigInt(network.chain.chainId), addressOf(network.contracts, 'tradeMarket'), account.address, salt);
   const h = requirementHash(encodeSlots(requirement), await loadPoseidon());
   const summaries = new Array<bigint>(8).fill(0n);

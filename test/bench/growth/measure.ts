@@ -90,7 +90,7 @@ async function measureBlock(): Promise<void> {
     await show(call, screens.owner.Home);
     const oneBlock = async () => {
       await delay(STALE_MS);
-      await askQuickly(other, REQUESTS_PER_OPEN_ONE * Date.now() + 1, 3);
+      await askQuickly(other, REQUESTS_PER_OPEN_ONE * Date.now() + 1, 0, 3);
       topics.clear();
       told = Promise.withResolvers();
       return costOf(async () => {

@@ -11,7 +11,7 @@ import { createParticipant, openParticipant } from '../../../core/services/membe
 import { networkFolders } from '../../../core/services/network/folders.ts';
 import { asOperator } from '../../../core/services/operator/as-operator.ts';
 import { trapdoorProof } from '../../contracts/trapdoor-proofs.ts';
-import { COIN, chainPort, g1, g2, lock, shape } from './settings.ts';
+import { COIN, chainPort, g1, g2, lock, PSEUDONYMS, shape } from './settings.ts';
 
 export const foldersOf = (folder: string) => networkFolders(join(folder, 'network'), shape);
 export const placeOf = (folder: string, name: string): ParticipantConfig => ({
@@ -60,8 +60,8 @@ export async function openMember(folder: string, name: string, roles: number): P
   const { applicationId } = await person.membership.apply({ name, contact: name, roles });
   await asOperator({ networkHome: join(folder, 'network'), lock }, async (operator) => {
     await operator.decide(applicationId, 'approve', '');
-    for (let index = 0; index < 4; index++) await operator.fund(person.keysOf(index).account.address, (index === 0 ? 1000n : 1n) * COIN);
+    for (let index = 0; index < PSEUDONYMS; index++) await operator.fund(person.keysOf(index).account.address, 200n * COIN);
   });
-  await person.membership.enrol(4);
+  await person.membership.enrol(PSEUDONYMS);
   return person;
 }

@@ -3,6 +3,7 @@ import { cheapCost } from '../../kit/cheap-passphrase.ts';
 
 export const COIN = 10n ** 18n;
 export const lock = { passphrase: 'a passphrase of a benchmark', cost: cheapCost };
+export const PSEUDONYMS = 4;
 export const chainPort = 19_700;
 export const shape = { proxies: 1, groups: [] };
 /** Write a point as snarkjs does. */
