@@ -4,9 +4,8 @@
  */
 import { AppError } from '../base/app-error.ts';
 import { english } from '../base/sentence.ts';
+import type { OfferView } from '../operations/offers.ts';
 import type { TriedSlot } from '../proofs/conditions/trial.ts';
-import type { TradeOffer } from '../sharing/trade/market.ts';
-import type { BoughtWork } from '../sharing/trade/purchase-workflow.ts';
 
 /** The latest time that a Date can represent, in Unix seconds. */
 const secondsMax = 8_640_000_000_000;
@@ -30,23 +29,15 @@ export function errorView(error: unknown) {
   };
 }
 
-/** Converts an offer to its JSON form. `offer` is null if the offer is not on the chain yet. */
-export function offerView(offerId: string | bigint, offer: TradeOffer | null) {
-  if (offer === null) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
-  const { state, requestId, datasetId, owner, buyer, dueAt } = offer;
-  return { offerId: offer.offerId, state, requestId, datasetId, owner, buyer, dueAt: dueAt === 0n ? null : isoTime(dueAt) };
+/** Converts an offer to its JSON form. */
+export function offerView({ offerId, requestId, datasetId, owner, consumer, sale }: OfferView) {
+  if (sale === undefined) return { offerId, state: 'none', requestId: null, datasetId: null, owner: null, buyer: null, dueAt: null };
+  const { state, atSeconds } = sale;
+  return { offerId, state, requestId, datasetId, owner, buyer: consumer, dueAt: atSeconds === 0 ? null : isoTime(atSeconds) };
 }
 
-export function purchaseView(work: BoughtWork) {
-  const { offerId, state, requestId, datasetId } = work;
-  return {
-    offerId,
-    state,
-    requestId,
-    datasetId,
-    outcome: 'outcome' in work ? work.outcome : null,
-    reason: 'reason' in work ? work.reason : null,
-  };
+export function purchaseView({ offerId, workState, requestId, datasetId, record }: OfferView) {
+  return { offerId, state: workState, requestId, datasetId, outcome: record?.outcome ?? null, reason: record?.reason ?? null };
 }
 
 /**

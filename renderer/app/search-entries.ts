@@ -16,7 +16,7 @@ import {
 import { call, useCall } from '../api/client.ts';
 import { useUnderWay } from '../features/home/under-way.ts';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
-import { useRequirementText } from '../features/open-requests/request-words.tsx';
+import { useRequestText } from '../features/open-requests/request-words.tsx';
 import { personalParts, settingsTopics } from '../features/settings/topics.ts';
 import { toastError, usePersonName } from '../ui/index.ts';
 import { operatorPath, screensFor } from './routes.tsx';
@@ -64,12 +64,13 @@ export function useCommands(onTasks: () => void): SearchSections {
 export function useThings(): SearchSections {
   const t = useTexts('settings');
   const trader = useTrader();
-  const { datasets, open, mine } = useUnderWay().world;
-  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data ?? [];
+  const { open, mine } = useUnderWay().world;
+  const datasets = useCall('dataset.list', {}, { enabled: trader?.roles.includes('owner') ?? false }).data?.items ?? [];
+  const received = useCall('received.list', {}, { enabled: trader?.roles.includes('consumer') ?? false }).data?.items ?? [];
   const people = useCall('person.list', {}, { enabled: trader !== null }).data ?? [];
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
-  const sentenceOf = useRequirementText();
+  const sentenceOf = useRequestText();
   const settings = Object.entries(settingsTopics)
     .filter(([part]) => trader !== null || !personalParts.includes(part))
     .flatMap(([part, keys]) => {
@@ -93,7 +94,7 @@ export function useThings(): SearchSections {
         to: `/received/${offerId}`,
       })),
     ],
-    requests: [...mine, ...open.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
+    requests: [...mine.items, ...open.items.map(({ requirement }) => requirement).filter((request) => !request.mine)].map((request) => ({
       label: titleOf(request.words),
       detail: sentenceOf(request.words),
       icon: request.mine ? FileSearch : ListChecks,

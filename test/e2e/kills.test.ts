@@ -88,11 +88,11 @@ describe('kill -9', () => {
     await restarted(running, 'prover');
     const [requirement] = await until(
       'the publication',
-      () => ask(window, 'requirement.mine', {}),
+      async () => (await ask(window, 'requirement.mine', {})).items,
       ([mine]) => mine?.state === 'open' && mine.publishedInBlock !== null,
     );
     requestId = requirement?.requestId ?? '';
-    expect(await ask(window, 'requirement.mine', {})).toHaveLength(1);
+    expect((await ask(window, 'requirement.mine', {})).items).toHaveLength(1);
   });
 
   test('killing the validators, the PKG and the proxies during publishing: the services restart and publishing resumes', async () => {
@@ -106,7 +106,7 @@ describe('kill -9', () => {
     await sharing;
     for (const kind of ['validator', 'pkg', 'proxy'] as const) await restarted(running, kind);
     await recorded(window, other);
-    expect(await ask(window, 'catalogue.list', {})).toMatchObject([{ datasetId }]);
+    expect((await ask(window, 'catalogue.list', {})).items).toMatchObject([{ datasetId }]);
     expect(await ask(window, 'dataset.activity', { datasetId: other }), 'recorded once').toHaveLength(1);
   });
 
@@ -213,10 +213,10 @@ describe('kill -9', () => {
   test('killing the whole app during a proof: the next start resumes the proof', async () => {
     await killAndStart();
     const { window } = running;
-    const [offer] = await ask(window, 'offer.list', {});
+    const [offer] = (await ask(window, 'offer.list', {})).items;
     expect(offer?.workState).not.toBe('ended');
     await offered(window, offer?.offerId ?? '');
-    expect(await ask(window, 'offer.list', {})).toHaveLength(1);
+    expect((await ask(window, 'offer.list', {})).total).toBe(1);
   });
 
   test.each([
@@ -239,7 +239,7 @@ describe('kill -9', () => {
 
   test('the trade completes after all these crashes', async () => {
     const { window } = running;
-    const [offer] = await ask(window, 'offer.list', {});
+    const [offer] = (await ask(window, 'offer.list', {})).items;
     const offerId = offer?.offerId ?? '';
     await buy(window, sample.consumer, offerId);
     const { checks } = await ask(window, 'received.check', { offerId });

@@ -183,7 +183,7 @@ describe('the lock', () => {
     await unlock();
     const [offer] = await until(
       'the offer',
-      () => ask(window, 'offer.list', {}),
+      async () => (await ask(window, 'offer.list', {})).items,
       (offers) => offers.length === 1,
     );
     const offerId = offer?.offerId ?? '';
@@ -307,6 +307,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'table.statistics': { place: { kind: 'own', datasetId: id }, source: 0 },
   'table.series': { place: { kind: 'own', datasetId: id }, source: 0, from: null, to: null, buckets: 100 },
   'requirement.open': {},
+  'requirement.matches': { requestId: id },
+  'requirement.wanted': { datasetIds: [id] },
   'requirement.mine': {},
   'requirement.get': { requestId: id },
   'requirement.check': { words },
@@ -321,6 +323,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'offer.continue': { offerId },
   'offer.list': {},
   'offer.payments': {},
+  'offer.earnings': { side: 'owner' },
   'offer.get': { offerId },
   'offer.step': { offerId, step: 'revoke' },
   'purchase.fetch': { offerId },
@@ -336,6 +339,7 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'terms.attach': { datasetId: id, text: null },
   'terms.text': { hash: id },
   'market.requests': {},
+  'market.prices': { words },
   'market.pastTrades': { owner: `0x${'11'.repeat(20)}` },
   'market.stated': { offerId: '1' },
   'market.origin': { offerId: '1' },
@@ -380,6 +384,8 @@ const requests: { readonly [Name in Exclude<ChannelName, `app.${string}` | `lock
   'ownNetwork.proxies': { networkId },
   'network.dismissWarning': { company: 'Birch' },
   'network.checkKeys': {},
+  'fees.get': {},
+  'fees.setLimit': { limit: '1' },
   'ceremony.get': {},
   'ceremony.contribute': { name: 'Ada' },
   'ownNetwork.createAuthority': { name: 'Birch', host: 'localhost', port: 0 },

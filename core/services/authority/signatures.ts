@@ -153,7 +153,7 @@ export class Signatures {
    */
   async make(call: AuthoritiesCall, signatures: readonly Hex[]): Promise<void> {
     const { outbox, keys, stopped } = this.#context;
-    const made = { contract: 'authorities' as const, address: this.#domain.contract, method: 'make', arguments: [call, signatures] };
+    const made = { contract: 'authorities', address: this.#domain.contract, method: 'make', arguments: [call, signatures] } as const;
     const send = async () => {
       try {
         return await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);

@@ -2,7 +2,7 @@
 import { BookOpen, Copy, FileUp } from 'lucide-react';
 import { useState } from 'react';
 import type { FileView } from '../../../electron/views.ts';
-import { useAction, useCall, useTask } from '../../api/client.ts';
+import { useAction, useTask } from '../../api/client.ts';
 import { useLanguage, useTexts } from '../../app/texts.ts';
 import {
   Amount,
@@ -11,7 +11,6 @@ import {
   Dialog,
   ErrorPanel,
   LinkButton,
-  matches,
   Notice,
   Query,
   Row,
@@ -20,8 +19,9 @@ import {
   TaskProgress,
   Text,
   TitleCell,
+  usePage,
 } from '../../ui/index.ts';
-import { useRequirementText } from '../open-requests/request-words.tsx';
+import { useRequestText } from '../open-requests/request-words.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import { type Start, startFromFile, startFromRequest } from './draft-sources.ts';
 import styles from './request-builder.module.css';
@@ -34,7 +34,7 @@ export function StartFrom({
   readonly start: Start | null;
   readonly onStart: (start: Start, example?: FileView) => void;
 }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const mark = decimalMarkOf(useLanguage());
   const [isChoosing, setChoosing] = useState(false);
   const choosing = useAction('file.choose');
@@ -80,27 +80,29 @@ export function StartFrom({
 }
 
 function PublishedRequests({ onStart }: { readonly onStart: (start: Start) => void }) {
-  const t = useTexts('requirements');
+  const t = useTexts('my-requests');
   const mark = decimalMarkOf(useLanguage());
-  const sentence = useRequirementText();
+  const sentence = useRequestText();
   const titleOf = useRequestTitle();
   const [query, setQuery] = useState('');
+  const { result, pager } = usePage('market.requests', { search: query });
   return (
     <Stack gap={3}>
       <SearchField label={t('start.search')} placeholder={t('start.search')} value={query} onChange={setQuery} autoFocus />
       <div className={styles.choices}>
-        <Query result={useCall('market.requests', {})}>
-          {(all) => (
+        <Query result={result}>
+          {({ items }) => (
             <DataTable
               label={t('start.choose')}
-              rows={all.filter(({ words }) => matches(query, words.title, sentence(words)))}
+              rows={items}
+              pager={pager}
               rowKey={({ requestId }) => requestId}
               onOpen={({ words, price }) => onStart(startFromRequest(words, { price }, mark))}
-              empty={<Text tone="quiet">{t(all.length === 0 ? 'start.none' : 'noMatchTitle')}</Text>}
+              empty={<Text tone="quiet">{t(query === '' ? 'start.none' : 'noMatchTitle')}</Text>}
               columns={[
                 {
                   id: 'words',
-                  header: t('requirement'),
+                  header: t('request'),
                   cell: ({ words }) => <TitleCell title={titleOf(words)}>{sentence(words)}</TitleCell>,
                 },
                 { id: 'price', header: t('price'), width: '7rem', align: 'end', cell: ({ price }) => <Amount wei={price} /> },

@@ -8,12 +8,9 @@ import { type DatasetView, goesOnByItself } from '../../../operations/datasets.t
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
-import { columnView } from '../../../version-1/column-view.ts';
-import type { DatasetDocument } from '../../../version-1/dataset-folder.ts';
-import { offers } from '../../../version-1/offers.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
-import { confirmUnits, datasetNamed, datasets, isRemovable, newestDatasets, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
+import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
 import { fileDatasets } from '../datasets/shared-rows.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
@@ -76,24 +73,26 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Omit<Answ
 async function datasetList(member: Member, { search, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
   const { participant } = member;
   const files = new Map((search ? await fileDatasets(participant) : []).map((dataset) => [dataset.datasetId, dataset]));
-  const found = (await newestDatasets(participant)).filter(({ datasetId, name }) => {
+  const found = (await datasetOverview(participant)).newestFirst.filter(({ datasetId, name }) => {
     const { file, columns = [] } = files.get(datasetId) ?? {};
     return matches(search, name, file?.name, ...columns.map(({ title }) => title));
   });
   const { items, total } = pageOf(found, page);
-  const offered = Map.groupBy(await offersOf(member), ({ datasetId }) => datasetId);
+  const offered = Map.groupBy(await sales(member.participant), ({ datasetId }) => datasetId);
   return { items: await mapInTurns(items, READS_AT_ONCE, (work) => viewOf(member, work, offered.get(work.datasetId)?.length ?? 0)), total };
 }
 
 async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summary'>> {
-  const all = await newestDatasets(member.participant);
-  // Only a dataset whose publishing has begun can have stopped.
-  const begun = all.filter(({ datasetId, state }) => (state === 'imported' ? member.agenda.view(name(datasetId)) : state !== 'ready'));
-  const views = await mapInTurns(begun, READS_AT_ONCE, (work) => viewOf(member, work, 0));
+  const { participant, agenda } = member;
+  const { newestFirst, hasReady, halfDone } = await datasetOverview(participant);
+  // Only a dataset whose publishing has begun can have stopped. If its first step failed, only the agenda knows that.
+  const failed = new Set(agenda.views().flatMap(({ entry, error }) => (entry.kind === 'dataset' && error !== null ? [entry.id] : [])));
+  const atStart = failed.size === 0 ? [] : newestFirst.filter(({ datasetId, state }) => state === 'imported' && failed.has(datasetId));
+  const views = await mapInTurns([...atStart, ...halfDone], READS_AT_ONCE, (work) => viewOf(member, work, 0));
   return {
-    total: all.length,
-    hasReady: all.some(({ state }) => state === 'ready'),
-    newestId: all[0]?.datasetId ?? null,
+    total: newestFirst.length,
+    hasReady,
+    newestId: newestFirst[0]?.datasetId ?? null,
     stopped: views.filter((view) => view.obstacle !== null && !goesOnByItself(view)).map(({ datasetId, name }) => ({ datasetId, name })),
   };
 }
@@ -101,7 +100,7 @@ async function datasetSummary(member: Member): Promise<ResponseOf<'dataset.summa
 /** @throws AppError `DATASET_UNKNOWN` */
 async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> {
   const work = await datasetNamed(member.participant, datasetId);
-  return viewOf(member, work, (await offersOf(member)).filter((offer) => offer.datasetId === datasetId).length);
+  return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
@@ -124,21 +123,18 @@ async function datasetPublish(member: Member, datasetId: Hex, context: CallConte
   return { ...(await datasetGet(member, work.datasetId)), ...(context.isCommand ? { engine: await participant.prover.engine() } : {}) };
 }
 
-/** Lists the profile's offers of versions 1 and 2. */
-async function offersOf({ participant }: Member): Promise<readonly { readonly datasetId: Hex }[]> {
-  return [...(await offers(participant)), ...(await sales(participant))];
-}
-
 async function viewOf(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {
   const { datasetId } = work;
   const entry = member.agenda.view(name(datasetId));
-  const file = work.version === 2 ? await fileOfTable(member, datasetId) : fileOf(await member.description({ kind: 'own', datasetId }));
+  const older = work.version === 2 ? undefined : await (await member.participant.version1)?.views.dataset(datasetId);
+  const file = work.version === 2 ? await fileOfTable(member, datasetId) : older?.file;
   const committed = work.state === 'imported' ? null : work;
   const encrypted = committed === null || committed.state === 'committed' ? null : committed;
   return {
     datasetId,
     name: work.name,
-    ...(file ?? noFile),
+    ...noFile,
+    ...file,
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
@@ -151,7 +147,7 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     headerHash: encrypted?.headerHash ?? null,
     ciphertextHash: encrypted?.ciphertextHash ?? null,
     recordedInBlock: work.state === 'recorded' || work.state === 'ready' ? work.recordedInBlock : null,
-    offers: offered,
+    offers: older?.offers ?? offered,
   };
 }
 
@@ -167,19 +163,6 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
   const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
   const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
   return { fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
-}
-
-function fileOf(document: DatasetDocument | undefined): FileFacts | undefined {
-  if (document === undefined) return undefined;
-  const { file, rows, schema } = document;
-  return {
-    fileName: file.name,
-    fileBytes: file.size,
-    fileSha256: file.sha256,
-    rows,
-    columns: schema.columns.map(columnView),
-    misreadUnits: [],
-  };
 }
 
 const filesMissing: DatasetView['obstacle'] = {

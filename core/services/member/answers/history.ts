@@ -14,12 +14,11 @@ import { datasets } from '../datasets/datasets.ts';
 import type { Answers, Member } from '../member.ts';
 import { isOwn, whileOnline } from '../member.ts';
 import { tradesByVersion2 } from '../trade/tools.ts';
-import { offerList } from '../version-1/trades.ts';
 import { activityCsv } from './activity-csv.ts';
 import { clipped } from './column-view.ts';
 import { roleNames } from './identity.ts';
 import { saleList, saleTimeline } from './offers.ts';
-import { openRequests } from './requests.ts';
+import { openRequests } from './open-requests.ts';
 
 const peopleDocument = 'people';
 const peopleSchema = z.strictObject({ version: z.literal(1), names: z.array(z.tuple([hexOfLength(20), z.string().max(80)])).max(100_000) });
@@ -94,12 +93,12 @@ export async function personList(member: Member): Promise<PersonView[]> {
     trades.set(address as Hex, known);
   };
   const ofVersion2 = tradesByVersion2(participant) ? await saleList(member) : [];
-  for (const { owner, consumer } of [...ofVersion2, ...(await offerList(member))]) {
+  for (const { owner, consumer } of [...ofVersion2, ...((await (await member.participant.version1)?.views.trades()) ?? [])]) {
     if (!isNobody(owner)) meet(owner, 'owner', 1);
     if (!isNobody(consumer)) meet(consumer, 'consumer', 1);
   }
   await whileOnline(async () => {
-    for (const { requirement } of tradesByVersion2(participant) ? await openRequests(member) : [])
+    for (const { requirement } of tradesByVersion2(participant) ? (await openRequests(member, { unranked: true })).items : [])
       meet(requirement.publisher, 'consumer', 0);
     for (const requestId of await chain.requirementIds()) {
       const requirement = await chain.requirement(requestId);
@@ -132,7 +131,7 @@ export async function personName(member: Member, address: Hex, name: string): Pr
   return {};
 }
 
-async function namesOf({ participant }: Member): Promise<Map<Hex, string>> {
+export async function namesOf({ participant }: Member): Promise<Map<Hex, string>> {
   return new Map((await participant.documents.load(peopleDocument, peopleSchema))?.names ?? []);
 }
 

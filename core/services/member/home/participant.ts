@@ -43,7 +43,7 @@ import type { PublicParameters } from '../../../crypto/scheme-algebra.ts';
 import type { DocumentLock } from '../../../crypto/sealed-document.ts';
 import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
-import { type ContractCall, type FinalTransaction, noContract, type TransactionSender } from '../../../sharing/chain.ts';
+import type { FinalTransaction, TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
 import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
@@ -52,8 +52,7 @@ import { Outbox } from '../../../sharing/outbox.ts';
 import type { ProxyPort, TransferOptions } from '../../../sharing/service-ports.ts';
 import type { Markets } from '../../../sharing/trade/markets.ts';
 import type { CatalogueProxy, SaleProxy } from '../../../sharing/trade/ports.ts';
-import { FirstDatasets } from '../../../version-1/dataset-files.ts';
-import type { FirstWorkshop } from '../../../version-1/dataset-work.ts';
+import { type FirstWorkshop, openFirstFiles, openVersion1, type Version1 } from '../../../version-1/door.ts';
 import { createEthersMarket } from '../../../version-1/ethers-market.ts';
 import type { MarketReader } from '../../../version-1/market.ts';
 import { checkContributions, type KeysOrigin } from '../../ceremony/checks.ts';
@@ -62,6 +61,8 @@ import { Workspace } from '../../ceremony/workspace.ts';
 import { proxyClients } from '../../network/proxy-clients.ts';
 import { renewNetworkFile } from '../../network/renewal.ts';
 import { Membership } from '../membership/membership.ts';
+import { awaitedSteps } from './awaited-steps.ts';
+import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
 import { type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 
@@ -137,7 +138,7 @@ export class Participant {
   readonly #filesOf: FilesOfCircuit;
   readonly #onUnreadable: (error: AppError) => void;
   readonly #proxyClients: readonly ProxyClient[];
-  #firstFiles: Promise<FirstWorkshop> | undefined;
+  #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorkshop> | undefined;
   #checked: Promise<void> | undefined;
 
@@ -159,10 +160,16 @@ export class Participant {
     this.#seed = parts.seed;
     const { confirmations } = network.chain;
     const provider = providerOf(network, config.rpcUrl);
-    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations);
+    this.#sender = new EthersTransactionSender(provider, network.contracts, confirmations, () => feeLimitOf(this.documents));
     this.#provider = provider;
     this.#rpcUrl = config.rpcUrl;
-    this.outbox = new Outbox(this.documents, this.#checkedSender());
+    this.outbox = new Outbox(this.documents, this.#checkedSender(), {
+      isAwaited: awaitedSteps(this.documents),
+      keyOf: (account) => {
+        const pseudonym = this.pseudonyms.find(({ address }) => address === account);
+        return pseudonym && this.keysOf(pseudonym.index).account.privateKey;
+      },
+    });
     this.index = new ChainIndex(provider, { network }, parts.store.folder);
     this.chain = indexedChainReader(this.index);
     this.market = createEthersMarket(this.index);
@@ -177,7 +184,7 @@ export class Participant {
         await settleFolders(home, datasetIds);
         return new TableDatasets(home, loadPoseidon);
       },
-      openFirstFiles: async (home) => new FirstDatasets(home, await loadPoseidon()),
+      openFirstFiles: async (home) => openFirstFiles(home, await loadPoseidon()),
     };
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = this.#workplace.prover(this.#filesOf);
@@ -261,10 +268,10 @@ export class Participant {
     return this.#tables;
   }
 
-  /** The files of this home's version 1 datasets. */
-  get firstFiles(): Promise<FirstWorkshop> {
-    this.#firstFiles ??= this.tables.then(() => this.#workplace.openFirstFiles(this.home));
-    return this.#firstFiles;
+  /** The home's trades and datasets of version 1. Undefined if the network never had that version. */
+  get version1(): Promise<Version1 | undefined> {
+    this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.#workplace.openFirstFiles(this.home)));
+    return this.#version1;
   }
 
   /** Downloads any missing circuits and proving keys, so that proving works offline later. @throws AppError if a download fails */
@@ -360,7 +367,11 @@ export class Participant {
     // If there is no balance, call the newest market anyway, so that the contract reports the missing balance to the user.
     for (const { wei: _, ...market } of held.length > 0 ? held : credits.slice(0, 1))
       payments.push(
-        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, { ...market, method: 'withdraw', arguments: [to] }),
+        await this.outbox.performAgain(`withdraw-${account.address.slice(2)}`, account, {
+          ...market,
+          method: 'withdraw',
+          arguments: [to as Hex],
+        }),
       );
     return payments.at(-1) as FinalTransaction;
   }
@@ -369,13 +380,13 @@ export class Participant {
    * Returns an account's balance on each market, newest market first.
    * The version 1 market is included, because it may still hold a balance from before the network's upgrade to version 2.
    */
-  async #credits(account: Hex): Promise<readonly (Pick<ContractCall, 'contract' | 'address'> & { readonly wei: bigint })[]> {
-    const { markets, contracts } = this.network;
+  async #credits(account: Hex): Promise<readonly { contract: 'tradeMarket' | 'sharingMarket'; address?: Hex; wei: bigint }[]> {
+    const { markets } = this.network;
     const credits = [];
     for (const { address } of markets.toReversed())
       credits.push({ contract: 'tradeMarket' as const, address, wei: await this.trade.at(address).balanceOf(account) });
-    if (contracts.sharingMarket !== noContract)
-      credits.push({ contract: 'sharingMarket' as const, wei: await this.market.credit(account) });
+    const first = await this.version1;
+    if (first !== undefined) credits.push({ contract: 'sharingMarket' as const, wei: await first.credit(account) });
     return credits;
   }
 
