@@ -27,6 +27,7 @@ import {
 } from '../../electron/ipc-contract.ts';
 import { english, say } from '../../electron/language.ts';
 import { type FileView, fileView } from '../../electron/views.ts';
+import { channelsOf } from './topics.ts';
 
 // By default, zod uses `eval` for speed. Turn that off, because the content security policy forbids `eval`.
 z.config({ jitless: true });
@@ -132,22 +133,6 @@ export function makeQueryClient(): QueryClient {
     },
   });
 }
-
-type Topic = EventOf<'data.changed'>['topics'][number];
-const channelsOf: Record<Topic, readonly string[]> = {
-  datasets: ['dataset.', 'preset.', 'watch.', 'table.', 'requirement.open', 'requirement.matches', 'requirement.wanted'],
-  requirements: ['requirement.', 'person.'],
-  offers: ['offer.', 'purchase.', 'market.stated', 'requirement.'],
-  received: ['received.', 'table.'],
-  activity: ['activity.'],
-  catalogue: ['catalogue.', 'terms.attached'],
-  people: ['person.'],
-  identity: ['identity.'],
-  network: ['network.'],
-  outbox: ['outbox.'],
-  ceremony: ['ceremony.'],
-  operator: ['ownNetwork.'],
-};
 
 type Listener = (event: EventName, value: unknown) => void;
 const listeners = new Set<Listener>();
