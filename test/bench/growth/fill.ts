@@ -70,12 +70,12 @@ async function trade(folder: string, owner: Participant, buyer: Participant, cou
 }
 
 /** Returns the conditions and terms of request number `count`. No two requests have the same conditions. */
-function requestOf(count: number, shortSeconds = SHORT_SECONDS) {
+function requestOf(count: number) {
   const slots: Requirement['slots'] = [
     { asks: 'temperature', kind: 'number', unit: '', claims: [{ fact: 'greatest', atMost: String(110 + count) }] },
     { asks: 'time', kind: 'time', claims: [{ fact: 'span', atLeast: '0' }] },
   ];
-  const deadline = Math.floor(Date.now() / 1000) + (count % REQUESTS_PER_OPEN_ONE === 0 ? LONG_SECONDS : shortSeconds);
+  const deadline = Math.floor(Date.now() / 1000) + (count % REQUESTS_PER_OPEN_ONE === 0 ? LONG_SECONDS : SHORT_SECONDS);
   const requirement: Requirement = { version: 2, slots, keywords: [] };
   return { requirement, terms: { price: String(COIN / 100n), deadline, exclusiveUntil: 0, everyReading: true } };
 }
@@ -88,13 +88,8 @@ async function ask(buyer: Participant, count: number, pseudonymIndex: number) {
 }
 
 /** Publishes a request without the example data that a real proof needs, and without a record in the home. */
-export async function askQuickly(
-  { network, outbox, keysOf, random }: Participant,
-  count: number,
-  pseudonymIndex: number,
-  shortSeconds?: number,
-): Promise<void> {
-  const { requirement, terms } = requestOf(count, shortSeconds);
+export async function askQuickly({ network, outbox, keysOf, random }: Participant, count: number, pseudonymIndex: number): Promise<void> {
+  const { requirement, terms } = requestOf(count);
   const [{ account }, salt] = [keysOf(pseudonymIndex), toHex(random.bytes(32))];
   const requestId = tradeRequestId(BigInt(network.chain.chainId), addressOf(network.contracts, 'tradeMarket'), account.address, salt);
   const h = requirementHash(encodeSlots(requirement), await loadPoseidon());

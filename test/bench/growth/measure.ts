@@ -1,4 +1,5 @@
 /** Measures one filled network, and prints the figures as JSON. Usage: measure.ts <folder> <requests> */
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { mapInTurns } from '../../../core/base/in-turn.ts';
 import type { Topic } from '../../../core/operations/shapes.ts';
 import { createParticipant } from '../../../core/services/member/home/participant-home.ts';
-import type { MemberHost } from '../../../core/services/member/member.ts';
+import type { Call, MemberHost } from '../../../core/services/member/member.ts';
+import type { MemberProgram } from '../../../core/services/member/program.ts';
 import { entityRoles } from '../../../core/sharing/chain-reader.ts';
 import { channelsOf } from '../../../renderer/api/topics.ts';
 import { trustCertificate } from '../../kit/certificate.ts';
@@ -59,6 +61,12 @@ async function least(runs: number, measure: () => Promise<Cost>): Promise<Cost> 
   return { cpuMs: Math.min(...all('cpuMs')), calls: Math.max(...all('calls')), bytes: Math.max(...all('bytes')) };
 }
 
+/** Counts only the lasting requests, because `measureBlock` adds short ones. */
+async function requireAllOpen(call: Call): Promise<void> {
+  const { items } = await call('requirement.open', {}, { isCommand: true });
+  assert.equal(items.filter(({ requirement }) => requirement.terms.deadline > Date.now() / 1000 + 3600).length, open);
+}
+
 async function measureScreens(): Promise<void> {
   for (const [role, ofRole] of Object.entries(screens)) {
     // This command brings the index up to date.
@@ -69,7 +77,7 @@ async function measureScreens(): Promise<void> {
         await delay(STALE_MS);
         note(`${role}: ${screen}`, 'list', await least(LOOKS, () => costOf(() => show(call, queries))));
       }
-      assert.equal((await call('requirement.open', { limit: 0 })).total, open);
+      await requireAllOpen(call);
       assert.equal((await call('offer.list', { state: 'paid', limit: 0 })).total, trades);
     });
   }
@@ -85,12 +93,12 @@ async function measureBlock(): Promise<void> {
     told.resolve();
   };
   const other = await openMember(folder, 'other', entityRoles.consumer);
-  const watch = async ({ begin, call }: Parameters<Parameters<typeof withProgram>[1]>[0]) => {
+  const watch = async ({ begin, call }: MemberProgram) => {
     await begin();
     await show(call, screens.owner.Home);
     const oneBlock = async () => {
       await delay(STALE_MS);
-      await askQuickly(other, REQUESTS_PER_OPEN_ONE * Date.now() + 1, 0, 3);
+      await askQuickly(other, REQUESTS_PER_OPEN_ONE * Date.now() + 1, 0);
       topics.clear();
       told = Promise.withResolvers();
       return costOf(async () => {
@@ -140,9 +148,7 @@ async function measureReaders(): Promise<void> {
   trustCertificate();
   const places = await mapInTurns(Array.from({ length: READERS }).keys(), 1, (count) => newHome(`reader-${count}`));
   const read = (place: (typeof places)[number]) =>
-    withProgram({ ...place, rpcUrl: `https://127.0.0.1:${chainPort}` }, async ({ call }) =>
-      assert.equal((await call('requirement.open', {}, { isCommand: true })).items.length, open),
-    );
+    withProgram({ ...place, rpcUrl: `https://127.0.0.1:${chainPort}` }, ({ call }) => requireAllOpen(call));
   const begunMs = performance.now();
   note(`${READERS} new members at once over HTTPS`, 'linear', await costOf(() => Promise.all(places.map(read))));
   console.error(`All ${READERS} listed every open request, within ${Math.round((performance.now() - begunMs) / 1000)} s.`);
