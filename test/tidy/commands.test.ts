@@ -1,0 +1,156 @@
+/** Holds the app and the command line together: every step of the app has a command, and both use the same table of operations. */
+import type { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { commandLine } from '../../core/cli/command-line.ts';
+import { operations } from '../../core/operations/table.ts';
+import { type ChannelName, contract } from '../../electron/ipc-contract.ts';
+import { projectFiles, readProjectFile } from './project.ts';
+
+/** Each command, with the app's channels that do the same or show the same. */
+const channelsOf: Readonly<Record<string, readonly ChannelName[]>> = {
+  join: ['profile.create'],
+  'identity phrase': ['profile.showPhrase'],
+  demo: ['profile.trySample'],
+  'backup save': ['backup.save', 'ownNetwork.saveBackup'],
+  'backup restore': ['backup.restore'],
+  'network settlement': ['file.saveStatement', 'ownNetwork.settlement', 'ownNetwork.markPaid'],
+  'requirement check': ['file.try', 'requirement.check'],
+  'network show': ['file.readNetwork', 'ownNetwork.file'],
+  'dataset inspect': ['file.inspect'],
+  'dataset list': ['dataset.list', 'dataset.summary'],
+  'dataset show': ['dataset.get'],
+  'dataset copy': ['dataset.copyWithUnits'],
+  'dataset preset list': ['preset.list'],
+  'dataset preset remove': ['preset.remove'],
+  'dataset watch show': ['watch.get'],
+  'dataset watch start': ['watch.change', 'watch.begin'],
+  'dataset watch stop': ['watch.end'],
+  'dataset publish': ['dataset.publish'],
+  'dataset pause': ['dataset.pause'],
+  'dataset confirm-units': ['dataset.confirm-units'],
+  'dataset remove': ['dataset.remove'],
+  'requirement open': ['requirement.open'],
+  'requirement matches': ['requirement.matches'],
+  'requirement wanted': ['requirement.wanted'],
+  'requirement list': ['requirement.mine'],
+  'requirement show': ['requirement.get'],
+  'requirement publish': ['requirement.publish'],
+  'requirement continue': ['requirement.continue'],
+  'requirement discard': ['requirement.discard'],
+  'requirement close': ['requirement.close'],
+  'requirement reclaim': ['requirement.reclaim'],
+  'requirement offers': ['requirement.offers'],
+  'offer check': ['offer.dryRun'],
+  'offer make': ['offer.make'],
+  'offer continue': ['offer.continue'],
+  'offer list': ['offer.list'],
+  'offer earnings': ['offer.payments', 'offer.earnings'],
+  'purchase fetch': ['offer.get', 'purchase.fetch', 'market.stated'],
+  'offer revoke': ['offer.step'],
+  'purchase accept': ['purchase.accept'],
+  'purchase receive': ['purchase.receive'],
+  'purchase confirm': ['purchase.confirm'],
+  'purchase received': ['received.list'],
+  'purchase check': ['received.check'],
+  'purchase origin': ['market.origin'],
+  'catalogue list': ['catalogue.list'],
+  'catalogue show': ['catalogue.own', 'catalogue.proposal'],
+  'catalogue add': ['catalogue.add'],
+  'catalogue remove': ['catalogue.remove'],
+  'terms show': ['terms.attached', 'terms.text'],
+  'terms set': ['terms.attach'],
+  'requirement past': ['market.requests'],
+  'requirement prices': ['market.prices'],
+  'catalogue sales': ['market.pastTrades'],
+  'history list': ['activity.list'],
+  'people list': ['person.list', 'person.names'],
+  'people name': ['person.name'],
+  outbox: ['outbox.list'],
+  'identity show': ['identity.get'],
+  'identity apply': ['identity.apply'],
+  'identity enrol': ['identity.enrol'],
+  'identity renew': ['identity.renew'],
+  'identity withdraw': ['identity.withdraw'],
+  status: ['network.status', 'network.freshness', 'network.dismissWarning'],
+  'ceremony check': ['network.checkKeys', 'ceremony.get', 'ownNetwork.ceremony'],
+  fees: ['fees.get', 'fees.setLimit'],
+  'ceremony contribute': ['ceremony.contribute'],
+  'dataset import': ['dataset.import'],
+  'purchase save': ['received.save'],
+  'purchase export': ['received.export'],
+  'history export': ['activity.export'],
+  'network create': ['ownNetwork.create'],
+  'network start': ['ownNetwork.start'],
+  verify: ['ownNetwork.block', 'ownNetwork.checkBlock'],
+  'network members list': ['ownNetwork.validators'],
+  'network members replace': ['ownNetwork.changeValidators'],
+  'network misbehaviour': ['ownNetwork.misbehaviour'],
+  validator: ['ownNetwork.startGroup', 'validator.start'],
+  'pkg list': ['ownNetwork.applications'],
+  'pkg approve': ['ownNetwork.decide'],
+  'network fund': ['ownNetwork.fund'],
+  'proxy storage show': ['ownNetwork.proxies'],
+  'authorities init': ['ownNetwork.createAuthority', 'ownNetwork.address'],
+  'authorities list': ['ownNetwork.authorities', 'ownNetwork.companies'],
+  'authorities change': ['ownNetwork.changeAuthorities'],
+  'authorities node': ['ownNetwork.setNode'],
+  'authorities approve': ['ownNetwork.proposals', 'ownNetwork.decideProposal'],
+  'ceremony begin': ['ownNetwork.beginCeremony'],
+  'ceremony finish': ['ownNetwork.finishCeremony'],
+  'ceremony cancel': ['ownNetwork.cancelCeremony'],
+  'validator init': ['validator.join'],
+};
+
+/** The channels that need no command, by reason. Names that end in a dot stand for all channels that begin with them. */
+const withoutCommand = {
+  'the installation of the app': ['app.', 'lock.', 'profile.switch', 'profile.rename', 'profile.rehearsePhrase', 'validator.list'],
+  'a command takes or writes the file itself': [
+    'file.choose',
+    'file.dropped',
+    'file.show',
+    'file.sample',
+    'file.watched',
+    'file.readValidator',
+    'ownNetwork.saveFile',
+    'ownNetwork.saveLogs',
+    'validator.saveFile',
+  ],
+  'a service is stopped by a signal, and removed with its folder': [
+    'ownNetwork.stop',
+    'ownNetwork.stopGroup',
+    'ownNetwork.remove',
+    'validator.stop',
+    'validator.remove',
+  ],
+  'only shows a table, a chart or progress': ['table.', 'ownNetwork.blocks', 'ownNetwork.pace', 'validator.follow'],
+};
+
+const sourceOf = (folder: string) =>
+  projectFiles()
+    .filter((file) => file.startsWith(folder))
+    .map((file) => ({ file, text: readProjectFile(file) }));
+
+function namesIn(command: Command): string[] {
+  return command.commands.flatMap((each) => [each.name(), ...namesIn(each).map((name) => `${each.name()} ${name}`)]);
+}
+
+test('every step of the app has a command', () => {
+  const covered = [...Object.values(channelsOf), ...Object.values(withoutCommand)].flat();
+  const isCovered = (name: string) => covered.some((each) => each === name || (each.endsWith('.') && name.startsWith(each)));
+  expect(Object.keys(contract).filter((name) => !isCovered(name))).toEqual([]);
+  expect(namesIn(commandLine())).toEqual(expect.arrayContaining(Object.keys(channelsOf)));
+});
+
+test("the command line calls every action of a member's program", () => {
+  const source = sourceOf('core/cli/')
+    .map(({ text }) => text)
+    .join('');
+  const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
+  // `purchase fetch` puts its operation's name together, and 'ceremony.check' includes the check of the keys.
+  expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual(['purchase.fetch', 'network.checkKeys']);
+});
+
+test('commands reach the trade only through the table, so they work while `vouchsafe run` holds the home', () => {
+  const direct = /^import (?!type ).*\/services\/member\/(?:trade|catalogue|agenda|membership)\//m;
+  expect(sourceOf('core/cli/').flatMap(({ file, text }) => (direct.test(text) ? [file] : []))).toEqual([]);
+});
