@@ -147,6 +147,7 @@ test("the command line calls every action of a member's program", () => {
     .join('');
   const actions = Object.entries(operations).flatMap(([name, { kind }]) => (kind === 'action' ? [name] : []));
   // `purchase fetch` puts its operation's name together, and 'ceremony.check' includes the check of the keys.
+  // `purchase fetch` puts its operation's name together, and 'ceremony.check' includes the check of the keys.
   expect(actions.filter((name) => !source.includes(`'${name}'`))).toEqual(['purchase.fetch', 'network.checkKeys']);
 });
 
