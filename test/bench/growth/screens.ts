@@ -16,7 +16,7 @@ const everyHome: readonly Query[] = [
   ['offer.list', { state: 'paid', limit: 0 }],
   ['outbox.list', {}],
   ['identity.get', {}],
-  ['activity.list', { limit: 5 }],
+  ['activity.list', { limit: 10 }],
   ['network.status', {}],
 ];
 
@@ -28,7 +28,7 @@ export const screens = {
       ['offer.list', { side: 'owner', state: 'running', limit: 0 }],
       ['dataset.summary', {}],
       ['watch.get', {}],
-      ['requirement.open', { filter: 'can-meet', limit: 5 }],
+      ['requirement.open', { filter: 'can-meet', limit: 10 }],
     ],
     Requests: [['requirement.open', page]],
     Earnings: [
@@ -44,7 +44,7 @@ export const screens = {
       ...everyHome,
       ['offer.payments', { side: 'consumer', period, limit: 0 }],
       ['offer.list', { side: 'consumer', state: 'standing', limit: 0 }],
-      ['requirement.mine', { filter: 'waiting', limit: 5 }],
+      ['requirement.mine', { filter: 'waiting', limit: 10 }],
     ],
     'My requests': [['requirement.mine', page]],
     Received: [['received.list', page]],
