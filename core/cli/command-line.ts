@@ -3,23 +3,23 @@
 import { Command, CommanderError } from 'commander';
 import { keepMemoryOutOfCoreFiles } from '../adapters/system/core-files.ts';
 import { english } from '../base/sentence.ts';
-import { authoritiesCommand } from './authorities-commands.ts';
-import { backupCommand, identityRestoreCommand } from './backup-commands.ts';
-import { catalogueCommands } from './catalogue-commands.ts';
-import { ceremonyCommand } from './ceremony-commands.ts';
+import { authoritiesCommand } from './authorities/authorities-commands.ts';
+import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
-import { consumerCommands } from './consumer-commands.ts';
-import { demoCommand } from './demo-command.ts';
-import { addFeesCommand } from './fees-command.ts';
 import { expandHomeFolder } from './home-folder.ts';
+import { serviceCommands } from './hosting/service-commands.ts';
 import { errorView } from './json-views.ts';
-import { networkCommand } from './network-commands.ts';
+import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
+import { addFeesCommand } from './member/fees-command.ts';
+import { personCommands } from './member/person-commands.ts';
+import { runCommand } from './member/run-command.ts';
+import { demoCommand } from './network/demo-command.ts';
+import { networkCommand } from './network/network-commands.ts';
+import { verifyCommand } from './network/verify-command.ts';
 import { addResult, chooseJson, fail, finishOutput, printError, warn, watchOutput } from './output.ts';
-import { ownerCommands } from './owner-commands.ts';
-import { personCommands } from './person-commands.ts';
-import { runCommand } from './run-command.ts';
-import { serviceCommands } from './service-commands.ts';
-import { verifyCommand } from './verify-command.ts';
+import { catalogueCommands } from './requests/catalogue-commands.ts';
+import { consumerCommands } from './requests/consumer-commands.ts';
+import { ownerCommands } from './trades/owner-commands.ts';
 
 /** Defines all commands. A command's implementation is imported only when the command runs, so help and usage errors appear quickly. */
 export function commandLine(): Command {

@@ -53,7 +53,11 @@ export class Outbox {
   #cleared: Promise<void> | undefined;
 
   /** @param home `keyOf` lets {@link finish} raise the fee of a transaction. */
-  constructor(documents: Documents, sender: TransactionSender, home?: { isAwaited: IsAwaited; keyOf(address: Hex): Uint8Array | undefined }) {
+  constructor(
+    documents: Documents,
+    sender: TransactionSender,
+    home?: { isAwaited: IsAwaited; keyOf(address: Hex): Uint8Array | undefined },
+  ) {
     this.#documents = documents;
     this.#sender = sender;
     this.#finished = new FinishedSteps(documents, home?.isAwaited ?? (async () => false));
@@ -109,7 +113,13 @@ export class Outbox {
     return this.#finished.all();
   }
 
-  async #perform(name: string, account: Account, call: ContractCall, times: 'once' | 'again', signal?: AbortSignal): Promise<FinalTransaction> {
+  async #perform(
+    name: string,
+    account: Account,
+    call: ContractCall,
+    times: 'once' | 'again',
+    signal?: AbortSignal,
+  ): Promise<FinalTransaction> {
     await this.#clearEnded();
     for (let attempt = 0; attempt <= REPLACEMENTS_MAX; attempt++) {
       let transaction: SignedTransaction | null | undefined = await this.#load(name);

@@ -192,7 +192,7 @@ test('few modules use the door of version 1', () => {
     (file) => /^(core|electron)\/.*\.ts$/.test(file) && readProjectFile(file).includes("/version-1/door.ts'"),
   );
   expect(users).toEqual([
-    'core/cli/requirement-options.ts',
+    'core/cli/requests/requirement-options.ts',
     'core/services/data/file-work.ts',
     'core/services/data/files.ts',
     'core/services/data/table.ts',

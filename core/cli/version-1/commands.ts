@@ -14,8 +14,8 @@ import { argumentInvalid, id32, offerIdArgument } from '../arguments.ts';
 import { errorView } from '../json-views.ts';
 import { addEntries, addResult, print } from '../output.ts';
 import { tellProgress } from '../progress.ts';
-import { printTimeline } from '../timeline-words.ts';
-import { reportFaultyProxy, unanswered } from '../trade-words.ts';
+import { printTimeline } from '../trades/timeline-words.ts';
+import { reportFaultyProxy, unanswered } from '../trades/trade-words.ts';
 import { command } from '../turns.ts';
 import { offerJson, purchaseJson, turnOf } from './words.ts';
 

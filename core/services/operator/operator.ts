@@ -201,7 +201,14 @@ function booksOf(
   const sign = asking((to: Hex, value: bigint) => signWith(wallet, { to, value }));
   const payments = async () => (await index.payments({})).items.reverse();
   return {
-    startingCoins: new StartingCoins({ documents, inTurn, majority, members, sign, deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(wallet.privateKey as Hex), store }) }),
+    startingCoins: new StartingCoins({
+      documents,
+      inTurn,
+      majority,
+      members,
+      sign,
+      deliver: (transfer, signal, store) => sender.deliver(transfer, signal, { privateKey: fromHex(wallet.privateKey as Hex), store }),
+    }),
     settlement: new Settlement({ documents, members, payments, clock: systemClock, hasOwnChain: genesisHash !== null }),
   };
 }

@@ -19,7 +19,15 @@ const prefix = 'starting-coins-';
 const promiseSchema = z.strictObject({
   version: z.literal(1),
   wei: z.string().regex(/^\d+$/),
-  transfer: z.strictObject({ raw: hexUpTo(1024), hash: hexOfLength(32), from: hexOfLength(20), nonce: z.int().min(0), earlier: z.array(hexOfLength(32)).readonly().exactOptional() }).nullable(),
+  transfer: z
+    .strictObject({
+      raw: hexUpTo(1024),
+      hash: hexOfLength(32),
+      from: hexOfLength(20),
+      nonce: z.int().min(0),
+      earlier: z.array(hexOfLength(32)).readonly().exactOptional(),
+    })
+    .nullable(),
   /** The payment as a contract call that the authorities must approve. After the hand-over, this field replaces `transfer`. */
   call: callSchema.optional(),
   isSent: z.boolean(),

@@ -16,7 +16,7 @@ it('the help text of every command matches help.txt', async () => {
 
 it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
   const loaded = loadedBy(line);
-  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/owner-commands.ts'));
+  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/owner-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 

@@ -3,8 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, assert, expect, onTestFinished, test, vi } from 'vitest';
-import { consumerCommands } from '../../../../core/cli/consumer-commands.ts';
-import { type PublishOptions, requirementAsked, tellConditions, tellTerms, termsAsked } from '../../../../core/cli/requirement-options.ts';
+import { consumerCommands } from '../../../../core/cli/requests/consumer-commands.ts';
+import {
+  type PublishOptions,
+  requirementAsked,
+  tellConditions,
+  tellTerms,
+  termsAsked,
+} from '../../../../core/cli/requests/requirement-options.ts';
 import { encodeSlots } from '../../../../core/proofs/conditions/encoding.ts';
 
 afterEach(() => vi.restoreAllMocks());

@@ -1,6 +1,6 @@
 /** Tests how the command line describes a network's judges and the contributors to the network's ceremony. */
 import { expect, test, vi } from 'vitest';
-import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trust-words.ts';
+import { checkClause, tellBeforeFirstTrade, trustLines } from '../../../../core/cli/trades/trust-words.ts';
 import { trustIn } from '../../../../core/services/member/answers/offers.ts';
 import type { Call } from '../../../../core/services/member/member.ts';
 import type { Network } from '../../../../core/sharing/network-file.ts';

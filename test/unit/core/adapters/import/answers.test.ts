@@ -8,7 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inspectTable, readHeader } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { type AnswerOptions, answersIn } from '../../../../../core/cli/reading-answers.ts';
+import { type AnswerOptions, answersIn } from '../../../../../core/cli/datasets/reading-answers.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';
 import { csvOf } from '../../../../../core/dataset/table/csv.ts';
 import { workbookOf } from '../../../../kit/zip.ts';

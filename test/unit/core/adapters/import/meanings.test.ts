@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { english } from '../../../../../core/base/sentence.ts';
-import { type AnswerOptions, answersIn, readingLines } from '../../../../../core/cli/reading-answers.ts';
+import { type AnswerOptions, answersIn, readingLines } from '../../../../../core/cli/datasets/reading-answers.ts';
 import { type ReadingAnswers, withAnswer, withExpectedUnits } from '../../../../../core/dataset/import/answers.ts';
 import { answersForLater } from '../../../../../core/dataset/import/columns/units.ts';
 import { tableOf } from '../../../../../core/dataset/import/rows/filled-table.ts';

@@ -1,0 +1,72 @@
+/** Implements `vouchsafe authorities list`, `change` and `split`. */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ownNodeOf } from '../../services/authority/own-node.ts';
+import { type AuthoritiesChange, type ChangedAuthorities, changeAuthorities } from '../../services/operator/changes/authorities.ts';
+import { type PkgSplit, splitPkg } from '../../services/operator/changes/pkg-split.ts';
+import { type SurveyedAuthority, surveyAuthorities } from '../../services/operator/inspection/authorities.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { addResult, print, warn } from '../output.ts';
+import { type HomeOptions, lockOf } from '../unlock.ts';
+
+export async function list({ home }: Pick<HomeOptions, 'home'>): Promise<void> {
+  const survey = await surveyAuthorities(home);
+  const { members, threshold, mayFail } = survey;
+  addResult(survey);
+  const width = Math.max(...members.map(({ name }) => name.length));
+  for (const member of members)
+    print(
+      `${member.name.padEnd(width)}  ${stateOf(member).padEnd(15)}  ${member.account}  ${new URL(member.url).origin}${member.isOwn ? '  (yours)' : ''}`,
+    );
+  const reserve =
+    mayFail < 0
+      ? 'Too few authorities are working, so no keys, enrolments or verdicts can be issued.'
+      : `Further failures that the network can survive: ${mayFail || 'none'}.`;
+  print(`The majority is ${threshold} of ${members.length}. ${reserve}`);
+  if (members.length > 1 && members.some(({ isOwn }) => isOwn) && existsSync(join(home, 'pkg')) && (await ownNodeOf(home)) === null)
+    warn('Your authority trusts every chain node in the network file. Select a node of your company with `vouchsafe authorities node`.');
+  if (survey.handOverPending) {
+    warn("The hand-over is incomplete. The network's first operator still controls the treasury or the validators alone.");
+    warn('That operator must repeat its last `vouchsafe authorities change`, `authorities split` or `network create`.');
+  }
+  if (members.length === 2) warn('With two authorities, both must work. Add a third, so that the network survives the failure of one.');
+  if (members.some(({ answers, hasShare }) => answers && !hasShare))
+    warn('To give every authority a new share, run `vouchsafe authorities change --renew`.');
+}
+
+export async function change(options: HomeOptions & AuthoritiesChange): Promise<void> {
+  const { home, add, remove, name, renew } = options;
+  if ([add, remove, name, renew].every((option) => option === undefined))
+    throw argumentInvalid('a change needs --add, --remove, --name or --renew');
+  await showChange(options, await changeAuthorities(home, await lockOf(options), options));
+}
+
+export async function split(options: HomeOptions & PkgSplit): Promise<void> {
+  const result = await splitPkg(options.home, await lockOf(options), options);
+  await showChange(options, result);
+  const backups = result.backups.map(({ path, savedAtMs }) => ({ file: path, savedAt: new Date(savedAtMs).toISOString() }));
+  addResult({ backups });
+  if (result.network.earlier !== undefined)
+    print('Requests from before the split get no new offers. Ask the buyers to publish them again.');
+  warn(
+    'Destroy every earlier backup or copy of the PKG or the network folder. Anyone who has one can decrypt all data, including future data.',
+  );
+  print(backups.length === 0 ? 'Vouchsafe has no record of such a backup, but some may exist.' : 'Known backups (there may be others):');
+  for (const { file, savedAt } of backups) print(`  ${savedAt}  ${file}`);
+}
+
+async function showChange(options: HomeOptions, { isNew, faulty, unfunded }: ChangedAuthorities): Promise<void> {
+  addResult({ isNew, faulty, unfunded: unfunded.map(({ account }) => account) });
+  print(isNew ? 'The change is in effect.' : 'The change is already in effect.');
+  await list(options);
+  for (const company of faulty) warn(`The authority of ${company} sent invalid data. The change succeeded without that data.`);
+  for (const { name, account } of unfunded)
+    warn(`The authority of ${name} has no coins for fees. Send a coin to ${account} with \`vouchsafe network fund\`.`);
+  print('Every company should now make a new backup and destroy its old ones. Old backups hold old shares.');
+}
+
+function stateOf({ answers, hasShare }: SurveyedAuthority): string {
+  if (!answers) return 'does not answer';
+  return hasShare ? 'works' : 'has no share';
+}

@@ -1,0 +1,106 @@
+/** Implements `vouchsafe ceremony begin|contribute|check|finish|cancel`. */
+import { english, sentenceOf } from '../../base/sentence.ts';
+import type { CeremonyView } from '../../operations/network.ts';
+import type { ProgressView } from '../../operations/shapes.ts';
+import type { CeremonyOperator } from '../../services/ceremony/operator.ts';
+import { asOperator } from '../../services/operator/as-operator.ts';
+import { type CeremonyWatch, usesPublicFile } from '../../sharing/ceremony.ts';
+import { addResult, print, tell, warn } from '../output.ts';
+import { type HomeOptions, lockOf, withMember } from '../unlock.ts';
+
+const invitation = 'Each member now runs: vouchsafe ceremony contribute --home FOLDER --name NAME';
+
+export async function begin(file: string | undefined, options: HomeOptions & { readonly rehearsal?: boolean }): Promise<void> {
+  const open = await asHost(options, (ceremony) => ceremony.begin({ file, isRehearsal: options.rehearsal ?? false }, printedProgress()));
+  addResult({ phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors });
+  print(stateLine(open));
+  printContributors(open);
+  if (!open.isClosed) print(invitation);
+}
+
+export async function addContribution(options: HomeOptions & { readonly name: string }): Promise<void> {
+  const { isRehearsal, ...own } = await withMember(options, (call) => call('ceremony.contribute', { name: options.name }, printedSteps()));
+  addResult({ contributor: own, rehearsal: isRehearsal });
+  print(`Your contribution to phase ${own.phase} was accepted. Its code is ${own.code}.`);
+  if (isRehearsal) print("This is a rehearsal. Your contribution will not be part of the network's keys.");
+  else print('Tell the code to the operators and to your trading partners. Only the code shows that this contribution is yours.');
+  if (own.phase === 1) print('Contribute again when phase 2 has begun.');
+  else if (!isRehearsal) print('Phase 1 also needs one honest contributor. To list its contributors, run: vouchsafe ceremony check');
+}
+
+export async function check(options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    const { keys, open, mine, dropped } = await call('ceremony.check', {}, printedSteps());
+    addResult({
+      keys,
+      mine,
+      dropped,
+      open: open && { host: open.host, phase: open.phase, rehearsal: open.isRehearsal, contributors: open.contributors },
+    });
+    if (keys.kind === 'development') print('The network uses development keys. The party that made them could forge proofs.');
+    else {
+      print("The network's keys result from these contributions. Proofs cannot be forged if each phase had one honest contributor.");
+      printContributors({ ...keys, phase: 2 }, mine);
+    }
+    if (open === null) return;
+    print('', `${stateLine(open)} Its host is ${open.host}.`);
+    printContributors(open, mine);
+    if (dropped) warn('A contribution of yours is missing. Contribute again, and tell the operators.');
+  });
+}
+
+export async function finish(options: HomeOptions): Promise<void> {
+  const outcome = await asHost(options, (ceremony) => ceremony.finish(printedProgress()));
+  addResult({ outcome });
+  const lines = {
+    'phase-2': ['Phase 1 is finished, and phase 2 is open.', invitation],
+    rehearsed: ["The rehearsal is finished. The network's keys are unchanged."],
+    finished: ['The ceremony is finished, and new requests use its keys. Earlier requests keep their old keys.'],
+  };
+  print(...lines[outcome]);
+}
+
+export async function cancel(options: HomeOptions): Promise<void> {
+  await asHost(options, (ceremony) => ceremony.cancel());
+  addResult({ cancelled: true });
+  print("Your authority now hosts no ceremony. The network's keys are unchanged.");
+}
+
+async function asHost<Result>(options: HomeOptions, work: (ceremony: CeremonyOperator) => Promise<Result>): Promise<Result> {
+  return asOperator({ networkHome: options.home, lock: await lockOf(options) }, ({ ceremony }) => work(ceremony));
+}
+
+function stateLine({ phase, isRehearsal, isClosed }: Pick<CeremonyView, 'phase' | 'isRehearsal' | 'isClosed'>): string {
+  return `Phase ${phase} of a ${isRehearsal ? 'rehearsal' : 'ceremony'} is ${isClosed ? 'closed' : 'open'}.`;
+}
+
+function printContributors(ceremony: Pick<CeremonyView, 'phase' | 'contributors'>, mine: readonly string[] = []): void {
+  if (ceremony.phase === 2 && usesPublicFile(ceremony)) print('phase 1  the public file');
+  for (const { phase, code, name } of ceremony.contributors)
+    print(`phase ${phase}  ${code}  "${name}"${mine.includes(code) ? '  (yours)' : ''}`);
+  if (ceremony.contributors.length > 0)
+    print('The names are self-chosen and not verified. To confirm a name, ask that member for the code.');
+  if (!usesPublicFile(ceremony))
+    print(
+      'Phase 1 did not use the public file. If all contributors to phase 1 work together, they can forge proofs, even if you contribute to phase 2.',
+    );
+}
+
+/** Returns a progress listener. The listener prints each new step, and then a percentage every ten seconds while that step runs. */
+function printedProgress(): CeremonyWatch {
+  let last = { text: '', atMs: 0 };
+  return {
+    onProgress(step, fraction) {
+      const text = english(step);
+      if (text === last.text && performance.now() - last.atMs < 10_000) return;
+      tell(text === last.text ? `${text}: ${Math.floor(100 * fraction)}%` : text);
+      last = { text, atMs: performance.now() };
+    },
+  };
+}
+
+/** Prints the progress of a member's operation in the same way. */
+function printedSteps() {
+  const { onProgress } = printedProgress();
+  return { onProgress: ({ detail, fraction }: ProgressView) => detail !== undefined && onProgress?.(sentenceOf(detail), fraction ?? 0) };
+}

@@ -1,0 +1,35 @@
+/** Implements `vouchsafe authorities init` and `authorities node`. */
+import { createAuthorityHome } from '../../services/authority/home.ts';
+import { ownNodeOf, setOwnNode } from '../../services/authority/own-node.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { type ReachOptions, reachOf } from '../network/network-source.ts';
+import { addResult, print, printFields } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, newLockOf } from '../unlock.ts';
+
+export async function init(options: HomeOptions & ReachOptions & { readonly name: string; readonly port: string }): Promise<void> {
+  const { home, name } = options;
+  const { card, address } = await createAuthorityHome({
+    home,
+    name,
+    port: wholeNumber(options.port, '--port'),
+    reach: reachOf(options),
+    lock: await newLockOf(options, 'New passphrase for the folder of the company: '),
+  });
+  addResult({ name: card.name, address, account: card.account });
+  printFields({ company: card.name, address });
+  print('', `Run the authority with: ${command('network start', home)}`);
+  print('Then give the whole address to the company that invites you.');
+  print(`List its invitation with: ${command('authorities approve', home)}`);
+}
+
+/** Shows or sets the blockchain node that the company's authority trusts. */
+export async function node(url: string | undefined, { home, reset }: { readonly home: string; readonly reset?: boolean }): Promise<void> {
+  if (url !== undefined && reset) throw argumentInvalid('specify either an address or --reset');
+  const isChange = url !== undefined || reset;
+  if (isChange) await setOwnNode(home, url ?? null);
+  const own = await ownNodeOf(home);
+  addResult({ node: own });
+  printFields({ node: own ?? 'the nodes in the network file' });
+  if (isChange) print('Restart the authority to apply this setting.');
+}

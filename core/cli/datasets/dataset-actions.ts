@@ -1,0 +1,147 @@
+/** Implements the commands that act on one dataset: `vouchsafe dataset show|history|publish|pause|copy|confirm-units|remove`. */
+
+import type { Hex } from '../../base/bytes.ts';
+import { english } from '../../base/sentence.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import type { DatasetView } from '../../operations/datasets.ts';
+import { errorOf } from '../../services/hosting/link.ts';
+import type { Call } from '../../services/member/member.ts';
+import type { Progress } from '../../services/member/progress.ts';
+import { id32 } from '../arguments.ts';
+import { errorView, isoTime } from '../json-views.ts';
+import { warnIfOld } from '../old-data.ts';
+import { addEntries, addResult, formatSeconds, print, printFields, tell } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { warnOfMisreadUnits } from './misread-words.ts';
+
+/** Shows what a dataset holds, and how far it is published. */
+export async function show(text: string, options: HomeOptions): Promise<void> {
+  const dataset = await withMember(options, (call) => call('dataset.get', { datasetId: id32(text, 'dataset') }));
+  const { datasetId, name, state, publishing, owner, rows, offers, datasetRoot, recordedInBlock: block } = dataset;
+  const file = { name: dataset.fileName, bytes: dataset.fileBytes, sha256: dataset.fileSha256 };
+  const seconds = Math.floor(dataset.createdAtMs / 1000);
+  const obstacle = dataset.obstacle && errorOf(dataset.obstacle);
+  const warnings = dataset.misreadUnits.map(english);
+  addResult({ datasetId, name, state, publishing, owner, importedAt: isoTime(seconds), file, rows, columns: columnsOf(dataset) });
+  addResult({ block, datasetRoot, offers, warnings, obstacle: obstacle && errorView(obstacle) });
+  printFields({
+    ...{ dataset: datasetId, name, state, owner, imported: formatSeconds(BigInt(seconds)) },
+    ...(file.name === '' ? {} : { file: `${file.name}, ${file.bytes} bytes`, rows }),
+    ...(block === null ? {} : { recorded: `in block ${block}` }),
+    offers,
+  });
+  printColumns(dataset);
+  print(...warnings.map((warning) => `! ${warning}`));
+  if (dataset.obstacle !== null) print(`! ${english(dataset.obstacle.what)} ${english(dataset.obstacle.remedy)}`);
+  if (state === 'ready') return;
+  const begin = publishing || state !== 'imported' ? 'Publishing has begun. Continue it with' : 'Publish it with';
+  print(`${begin}: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+function columnsOf({ columns }: DatasetView) {
+  return columns.map(({ name, type, unit }) => ({ title: name, kind: type, unit }));
+}
+
+function printColumns({ columns }: DatasetView): void {
+  for (const [place, { name, type, unit }] of columns.entries())
+    print(`column ${place + 1} "${name}": ${type}${unit === '' ? '' : `, ${unitForPeople(unit)}`}`);
+}
+
+/** Lists the recorded events of a dataset and its offers. */
+export async function history(text: string, options: HomeOptions): Promise<void> {
+  const events = await withMember(options, async (call) => {
+    const { datasetId } = await call('dataset.get', { datasetId: id32(text, 'dataset') });
+    const { items } = await call('activity.list', { datasetId });
+    await warnIfOld(call);
+    return items.toReversed();
+  });
+  addEntries(
+    events.map(({ event, blockNumber: block, atSeconds, transactionHash, offerId, fields }) => ({
+      event,
+      block,
+      time: isoTime(atSeconds),
+      transactionHash,
+      offerId,
+      fields,
+    })),
+  );
+  if (events.length === 0) print('Nothing is recorded about this dataset yet.');
+  for (const { event, blockNumber, atSeconds, offerId } of events)
+    print(`${formatSeconds(BigInt(atSeconds))}  block ${blockNumber}  ${event}${offerId === null ? '' : `  offer ${offerId}`}`);
+}
+
+/** Returns the dataset's id for new trades, and warns of doubtful units. A version 1 dataset is imported again, and gets a new id. */
+export async function currentId(call: Call, text: string, home: string): Promise<Hex> {
+  const asked = id32(text, 'dataset');
+  const dataset = await call('dataset.current', { datasetId: asked });
+  warnOfMisreadUnits(home, dataset);
+  if (dataset.datasetId !== asked) tell(`dataset ${dataset.datasetId}`, 'This is the same data, imported again for version 2.');
+  return dataset.datasetId as Hex;
+}
+
+const proverWords = {
+  webassembly: 'The fast prover made the proofs.',
+  snarkjs: 'This processor cannot run the fast prover. snarkjs made the proofs, which takes about ten times as long.',
+} as const;
+
+/** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
+export async function publish(text: string, options: HomeOptions): Promise<void> {
+  const { engine } = await withMember(options, async (call) =>
+    call('dataset.publish', { datasetId: await currentId(call, text, options.home) }, { onProgress: tellPublishing }),
+  );
+  if (engine !== undefined) print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
+  print(`To list the open requests, run: ${command('requirement open', options.home)}`);
+}
+
+interface Recorded {
+  readonly datasetId: string;
+  readonly block: number | null;
+  readonly datasetRoot: string;
+}
+
+/** Reports the record as soon as it exists, because the proofs that follow take long and may fail. */
+function tellPublishing(progress: Progress): void {
+  tellProgress(progress);
+  const { recorded } = (progress.note ?? {}) as { readonly recorded?: Recorded };
+  if (recorded === undefined) return;
+  const { datasetId, block, datasetRoot } = recorded;
+  addResult({ datasetId, state: 'ready', block, datasetRoot });
+  const place = block === null ? '' : ` in block ${block}`;
+  print(`The dataset is encrypted, uploaded to the storage nodes, and recorded${place}; dataset root ${datasetRoot}`);
+}
+
+/** Stops the publishing of a dataset after its current step. */
+export async function pause(text: string, options: HomeOptions): Promise<void> {
+  const { datasetId, state } = await withMember(options, (call) => call('dataset.pause', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId, state });
+  print(`No further step is taken for this dataset. Its state is: ${state}.`);
+  print(`To take the steps that are left, run: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** Copies a dataset. The copy has the units of a request where the dataset has none. */
+export async function copy(text: string, options: HomeOptions & { readonly for: string }): Promise<void> {
+  const dataset = await withMember(options, (call) =>
+    call('dataset.copyWithUnits', { datasetId: id32(text, 'dataset'), requestId: id32(options.for, 'request') }),
+  );
+  const { datasetId, name, rows } = dataset;
+  addResult({ datasetId, name, rows, columns: columnsOf(dataset) });
+  print(`dataset ${datasetId}`);
+  printColumns(dataset);
+  print(`The copy is named "${name}". Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** Ends the warnings about a dataset's units. */
+export async function confirm(text: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('dataset.confirm-units', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId: id32(text, 'dataset'), confirmed: true });
+  print('The recorded units count as right. The dataset is unchanged.');
+}
+
+/** Deletes a dataset. This is possible only if the dataset is not recorded on the chain. */
+export async function remove(text: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('dataset.remove', { datasetId: id32(text, 'dataset') }));
+  addResult({ datasetId: id32(text, 'dataset'), removed: true });
+  print('The dataset was removed from this home.');
+}

@@ -1,0 +1,100 @@
+/** Defines `vouchsafe dataset ...`. To resume an interrupted command, the user runs it again. */
+
+import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+const datasetActions = () => import('./dataset-actions.ts');
+const importActions = () => import('./import-actions.ts');
+const watchActions = () => import('./watch-actions.ts');
+
+/** Adds the options that control how a file is parsed. */
+function readAs(command: Command): Command {
+  return command
+    .option('--encoding <name>', 'encoding of a text file, such as utf-8, utf-16le or windows-1252')
+    .option('--delimiter <character>', 'the character between cells; use "tab" for tabs, or "space" for aligned columns')
+    .option('--sheet <name>', 'name or number of a sheet (default: the largest)')
+    .option('--range <cells>', 'read only these cells or lines, with the header: B3:F200, B3:F or 3:200')
+    .option('--table <which>', 'for tables below each other: all, the number of one table, or none to read them as one table')
+    .option('--side-by-side <which>', 'for tables side by side with their own times: all, the number of one table, or none')
+    .option('--data-line <line>', 'the line of the first row of data')
+    .option('--header-line <line>', 'the line with the names of the columns, or none')
+    .option('--units-line <line>', 'the line with the units, or none')
+    .option('--time <columns...>', 'names or numbers of the date and time columns, or "none"')
+    .option('--start <time>', 'start time for a column of elapsed times, such as 2026-01-30T08:00:00')
+    .option('--sensor <columns...>', 'the columns that identify the sensor of each row, or "none" to keep the rows as they are')
+    .option('--value <column>', 'the column with the readings, when using --sensor')
+    .option('--kind <column=kind...>', 'type of a column or sensor: number or text')
+    .option('--unit <column=unit...>', 'unit of a column or sensor; the numbers are not changed', [])
+    .option('--outliers <column=choice...>', 'missing or reading: how to treat values or times that lie far from all others')
+    .option('--cell-values <which>', 'if a workbook shows numbers in thousands or millions, read them as shown or as stored')
+    .option('--dates <order>', 'day-first, month-first or year-first, if the file is ambiguous')
+    .option('--decimal-mark <mark>', 'a point or a comma, if the file is ambiguous')
+    .option('--reading <texts...>', 'values to keep as readings although they look like missing values', [])
+    .option('--missing <texts...>', 'values to treat as missing in number columns', [])
+    .option('--zone <zone>', 'time zone for times without one, such as Europe/Berlin or +01:00 (default for imports: UTC)')
+    .option('--repeated-hour <which>', 'summer or standard: how to read an ambiguous hour when the clocks go back');
+}
+
+export function datasetCommand(): Command {
+  const dataset = new Command('dataset').description('import data, encrypt it, record it on chain');
+  readAs(dataset.command('inspect').description('show the contents of files and how they would be imported; writes nothing'))
+    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
+    .option('--home <folder>', 'your home, to find a preset for the file')
+    .option('--passphrase-fd <number>', 'read the passphrase of the home from this file descriptor')
+    .option('--preset <name>', 'read the file with the settings of this preset')
+    .action(async (files, options) => (await importActions()).inspect(files, options));
+  readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
+    .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
+    .option('--columns <names...>', 'import only these columns and the time column')
+    .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
+    .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
+    .option('--for <requirement>', 'take the units from this request, for columns whose unit the file does not give')
+    .option('--scale <column=places...>', 'has no effect: every decimal place is kept')
+    .option('--width <column=bits...>', 'has no effect')
+    .option('--keyword <words...>', 'has no effect')
+    .option('--name <name>', 'name of the dataset (default: the file name)')
+    .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
+    .action(async (files, options) => (await importActions()).importFiles(files, options));
+  homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
+  homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).pause(datasetId, options));
+  homeCommand(dataset, 'copy', 'copy a dataset, and give its columns without a unit the units of a request')
+    .argument('<dataset>', 'id of the dataset')
+    .requiredOption('--for <requirement>', 'id of the request')
+    .action(async (datasetId, options) => (await datasetActions()).copy(datasetId, options));
+  homeCommand(dataset, 'remove', 'delete a dataset that is not recorded on the chain; the file that you imported stays')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).remove(datasetId, options));
+  homeCommand(dataset, 'confirm-units', 'say that the recorded units of a dataset are right, although its file disagrees')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).confirm(datasetId, options));
+  homeCommand(dataset, 'list', 'list your datasets and their states').action(async (options) =>
+    (await import('./dataset-list-action.ts')).listDatasets(options),
+  );
+  homeCommand(dataset, 'show', 'show the file, the columns and the state of a dataset')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).show(datasetId, options));
+  homeCommand(dataset, 'history', 'list the recorded events of a dataset and its offers, oldest first')
+    .argument('<dataset>', 'id of the dataset')
+    .action(async (datasetId, options) => (await datasetActions()).history(datasetId, options));
+  const watch = dataset.command('watch').description('a folder whose new files "vouchsafe run" imports and publishes');
+  homeCommand(watch, 'start', 'choose the folder; files that are in it already are left alone until they change')
+    .argument('<folder>', 'the folder to watch')
+    .option('--wait <seconds>', 'how long a file must stay unchanged before it is imported (at first: 60)')
+    .action(async (folder, options) => (await watchActions()).start(folder, options));
+  homeCommand(watch, 'show', 'show the folder and what became of its files').action(async (options) =>
+    (await watchActions()).show(options),
+  );
+  homeCommand(watch, 'stop', 'stop watching the folder; its datasets are kept').action(async (options) =>
+    (await watchActions()).stop(options),
+  );
+  const preset = dataset.command('preset').description('saved import choices for files with the same header');
+  homeCommand(preset, 'list', 'list your presets').action(async (options) => (await import('./preset-actions.ts')).listPresets(options));
+  homeCommand(preset, 'remove', 'delete a preset; datasets that were imported with it are kept')
+    .argument('<name>', 'name of the preset')
+    .action(async (name, options) => (await import('./preset-actions.ts')).removeNamed(name, options));
+  return dataset;
+}

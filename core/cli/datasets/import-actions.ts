@@ -1,0 +1,119 @@
+/** Implements `vouchsafe dataset inspect|import`. */
+
+import { resolve } from 'node:path';
+import { type InputFile, type Inputs, inputFiles } from '../../adapters/import/input-file.ts';
+import { inspectTable } from '../../adapters/import/inspect.ts';
+import { withAnswer, withExpectedUnits } from '../../dataset/import/answers.ts';
+import { stepOf } from '../../dataset/table/rounding.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import type { ImportRequest } from '../../operations/datasets.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import { isPresetName } from '../../services/member/datasets/import-presets.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, id32, wholeNumber } from '../arguments.ts';
+import { addResult, print, printFields, tell, warnIgnored } from '../output.ts';
+import { withStored } from '../stored-answers.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { withFiles } from './input-files.ts';
+import { findPreset, presetHint } from './preset-actions.ts';
+import { type AnswerOptions, answersIn, readingLines, readingView } from './reading-answers.ts';
+
+interface InspectOptions extends AnswerOptions, Pick<HomeOptions, 'passphraseFd'> {
+  readonly home?: string;
+  readonly preset?: string;
+}
+
+/** Shows the contents of a file. If several files are given, they are read together as one table. */
+export async function inspect(paths: readonly string[], options: InspectOptions): Promise<void> {
+  await withFiles(paths, (files, signal) => inspectFiles(files, options, signal));
+}
+
+async function inspectFiles(files: Inputs, options: InspectOptions, signal: AbortSignal): Promise<void> {
+  const { home, preset } = options;
+  if (home === undefined && preset !== undefined) throw argumentInvalid('--preset needs --home, because presets are stored there');
+  const { chosen, suggested } =
+    home === undefined
+      ? {}
+      : await findPreset(await withStored({ ...options, home }, (answers) => answers['preset.list']()), files, preset, answersIn(options));
+  const answers = withExpectedUnits(withAnswer(chosen?.answers ?? {}, answersIn(options)), Object.entries(chosen?.units ?? {}));
+  const reading = await inspectTable(files, { signal }, answers);
+  const { rows, columns, time, series } = reading;
+  const known = home === undefined ? {} : { preset: suggested ?? null };
+  addResult({ rows, columns, time, series, ...readingView(reading), ...known });
+  printFields({ rows, ...(time === null ? {} : { time: `from ${time.first} to ${time.last}` }) });
+  for (const [place, { name, unit, kind, missing, min, max }] of columns.entries())
+    print(
+      `column ${place + 1} "${name}": ${kind}${unit === null ? '' : `, ${unit}`}${min === null ? '' : `, from ${min} to ${max}`}${missing === 0 ? '' : `, ${missing} missing`}`,
+    );
+  for (const { name, rows: count } of series) print(`series "${name}": ${count} rows`);
+  for (const line of readingLines(reading)) print(line);
+  if (suggested !== undefined) print(presetHint(suggested));
+}
+
+interface ImportOptions extends HomeOptions, AnswerOptions {
+  readonly preset?: string;
+  readonly savePreset?: string;
+  readonly columns?: readonly string[];
+  readonly for?: string;
+  readonly name?: string;
+  readonly pseudonym: string;
+  readonly scale?: readonly string[];
+  readonly width?: readonly string[];
+  readonly keyword?: readonly string[];
+}
+
+/** Imports one or more files into a single dataset. */
+export async function importFiles(paths: readonly string[], options: ImportOptions): Promise<void> {
+  const dataset = await withMember(options, (call) =>
+    withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal })),
+  );
+  const { datasetId, report } = dataset;
+  tell(...readingLines({ decisions: [], questions: [], losses: report.losses }));
+  addResult({ datasetId, ...readingView(report) });
+  print(`dataset ${datasetId}`);
+  printColumns(dataset);
+  tell(...readingLines({ ...report, losses: [] }));
+  if (report.questions.length + report.losses.length > 0)
+    print(
+      `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset remove ${datasetId}`, options.home)}`,
+    );
+  print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+async function requestOf(call: Call, files: readonly (string | InputFile)[], options: ImportOptions): Promise<ImportRequest> {
+  const { savePreset } = options;
+  if (savePreset !== undefined && !isPresetName(savePreset)) throw argumentInvalid('the name of a preset must have 1 to 200 characters');
+  const { chosen, suggested } = await findPreset(await call('preset.list', {}), files, options.preset, answersIn(options));
+  if (suggested !== undefined) tell(presetHint(suggested));
+  const answers = withAnswer(chosen?.answers ?? {}, answersIn(options));
+  const requestId = options.for === undefined ? undefined : id32(options.for, 'request');
+  warnIgnored('--scale', options.scale, 'every decimal place is kept');
+  warnIgnored('--width', options.width, 'all numbers have the same width');
+  warnIgnored('--keyword', options.keyword, 'requests do not check keywords. To help buyers find the data, use catalogue add --keyword');
+  const pseudonymIndex = wholeNumber(options.pseudonym, '--pseudonym');
+  // The files are checked here, so that an error names a missing file as the user typed it.
+  await inputFiles(files);
+  const [path = '', ...morePaths] = files.map((file) => (typeof file === 'string' ? resolve(file) : { ...file, path: resolve(file.path) }));
+  return {
+    ...{ path, morePaths, answers, requestId, pseudonymIndex },
+    name: options.name || undefined,
+    columns: options.columns ?? chosen?.columns ?? null,
+    units: chosen?.units,
+    savePreset: savePreset === undefined ? undefined : { name: savePreset },
+  };
+}
+
+function printColumns({ rows, report: { columns } }: ResponseOf<'dataset.import'>): void {
+  addResult({ rows, columns: columns.map(({ title, kind, unit, rounded }) => ({ title, kind, unit, rounded })) });
+  print(`${rows} rows`);
+  for (const [position, column] of columns.entries()) {
+    const { kind, title, unit, rounded } = column;
+    const details = [
+      kind,
+      ...(unit === '' || kind === 'time' ? [] : [unitForPeople(unit)]),
+      ...(rounded ? [`ROUNDED to steps of ${stepOf(column)}`] : []),
+    ];
+    print(`column ${position + 1} "${title}": ${details.join(', ')}`);
+  }
+}

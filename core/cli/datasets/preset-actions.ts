@@ -1,0 +1,42 @@
+/** Implements `vouchsafe dataset preset ...`, and finds presets for `dataset import` and `inspect`. */
+
+import type { Inputs } from '../../adapters/import/input-file.ts';
+import { readHeader } from '../../adapters/import/inspect.ts';
+import type { ReadingAnswers } from '../../dataset/import/answers.ts';
+import { type Preset, presetFor } from '../../dataset/import/preset.ts';
+import { presetNamed } from '../../services/member/datasets/import-presets.ts';
+import { addEntries, addResult, print } from '../output.ts';
+import { withStored } from '../stored-answers.ts';
+import { command, shellWord } from '../turns.ts';
+import type { HomeOptions } from '../unlock.ts';
+
+/** Lists the presets that are stored in this home. A preset is a saved set of import settings. */
+export async function listPresets(options: HomeOptions): Promise<void> {
+  const all = await withStored(options, (answers) => answers['preset.list']());
+  addEntries(all.map(({ name, header, units, columns }) => ({ name, header, units, columns })));
+  if (all.length === 0) print(`No preset yet. Save one with: ${command('dataset import FILE --save-preset NAME', options.home)}`);
+  for (const { name, header } of all) print(`${name}  for files with the columns ${header.join(', ').slice(0, 100)}`);
+}
+
+/** Removes a preset. */
+export async function removeNamed(name: string, options: HomeOptions): Promise<void> {
+  await withStored(options, (answers) => answers['preset.remove']({ name }));
+  addResult({ name, removed: true });
+  print('The preset was removed. Datasets that were imported with it stay.');
+}
+
+/** Looks up a preset by its name (`named`). If no name is given, suggests a preset that matches the column names in `files`. */
+export async function findPreset(
+  all: readonly Preset[],
+  files: Inputs,
+  named: string | undefined,
+  answers: ReadingAnswers,
+): Promise<{ readonly chosen?: Preset; readonly suggested?: string }> {
+  if (named !== undefined) return { chosen: presetNamed(all, named) };
+  const found = all.length === 0 ? undefined : presetFor(all, await readHeader(files, answers));
+  return found === undefined ? {} : { suggested: found.name };
+}
+
+export function presetHint(name: string): string {
+  return `A preset matches the header of this file. Use it with: --preset ${shellWord(name)}`;
+}

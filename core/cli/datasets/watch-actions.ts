@@ -1,0 +1,55 @@
+/** Implements `vouchsafe dataset watch ...`. These commands only set up the watched folder. `vouchsafe run` imports its files. */
+
+import { resolve } from 'node:path';
+import { english } from '../../base/sentence.ts';
+import { quietSecondsMax, type WatchedFolderView } from '../../operations/datasets.ts';
+import type { ErrorView } from '../../operations/shapes.ts';
+import { errorOf } from '../../services/hosting/link.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { errorView } from '../json-views.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+export async function show(options: HomeOptions): Promise<void> {
+  report(await withMember(options, (call) => call('watch.get', {})), options.home);
+}
+
+/** Chooses the folder. If the folder is watched already, only the waiting time changes. */
+export async function start(folder: string, options: HomeOptions & { readonly wait?: string }): Promise<void> {
+  if (folder === '') throw argumentInvalid('the path of the folder is empty');
+  const quietSeconds = options.wait === undefined ? undefined : wholeNumber(options.wait, '--wait', 1, quietSecondsMax);
+  const watched = await withMember(options, async (call) => {
+    const begun = await call('watch.begin', { path: resolve(folder) });
+    return quietSeconds === undefined ? begun : call('watch.change', { quietSeconds });
+  });
+  report(watched, options.home);
+}
+
+export async function stop(options: HomeOptions): Promise<void> {
+  report(await withMember(options, (call) => call('watch.end', {})), options.home);
+}
+
+function report({ folder, files }: WatchedFolderView, home: string): void {
+  const obstacleOf = (error: ErrorView | null) => error && errorView(errorOf(error));
+  addResult({
+    folder: folder?.path ?? null,
+    waitSeconds: folder?.quietSeconds ?? null,
+    obstacle: obstacleOf(folder?.error ?? null),
+    files: files.map(({ name, state, datasetId, repeats, error }) => ({ name, state, datasetId, repeats, obstacle: obstacleOf(error) })),
+  });
+  if (folder === null) {
+    print(`No folder is watched. Choose one with: ${command('dataset watch start FOLDER', home)}`);
+    return;
+  }
+  print(`The watched folder is ${folder.path}`);
+  print(`A new file that matches a preset is imported and published once it has not changed for ${folder.quietSeconds} s.`);
+  print(`Files are imported only while this command runs: ${command('run', home)}`);
+  const printObstacle = (error: ErrorView | null) => error && print(`  ! ${english(error.what)} ${english(error.remedy)}`);
+  printObstacle(folder.error);
+  for (const { name, state, datasetId, repeats, error } of files) {
+    print(`${state.padEnd(9)}  ${name}${datasetId === null ? '' : `  ${datasetId}`}`);
+    if (repeats !== null) print(`  It repeats rows of the dataset "${repeats}".`);
+    printObstacle(error);
+  }
+}

@@ -1,0 +1,64 @@
+/** Implements `vouchsafe proxy init` and `network upgrade --proxy`. */
+
+import { join } from 'node:path';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { say } from '../../base/sentence.ts';
+import { changeProxies } from '../../services/operator/changes/proxies.ts';
+import { createProxy, type ProxyFile, proxyFileSchema } from '../../services/proxy/creation.ts';
+import { retiredProxies } from '../../sharing/network-proxies.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { waitForServices } from '../network/network-file-actions.ts';
+import { type ReachOptions, reachOf } from '../network/network-source.ts';
+import { addResult, print, printFields } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+
+/** Makes the home of a proxy. */
+export async function init(options: HomeOptions & ReachOptions & { readonly network: string; readonly port: string }): Promise<void> {
+  const { proxy, networkSigner } = await createProxy({
+    home: options.home,
+    port: wholeNumber(options.port, '--port'),
+    reach: reachOf(options),
+    networkFile: await textFile(options.network, say`the network file`),
+    lock: await newLockOf(options, 'New passphrase for the home of the storage node: '),
+  });
+  const file = join(options.home, 'proxy.json');
+  addResult({ url: proxy.url, signingKey: proxy.signingKey, networkSigner, file });
+  printFields({ address: proxy.url, key: proxy.signingKey, 'network signer': networkSigner });
+  print('', `Run it with: ${command('proxy', options.home)}`);
+  print(`Then give this file to the operator of the network: ${file}`);
+}
+
+export interface ChangeOptions extends HomeOptions {
+  readonly proxy?: readonly string[];
+  readonly retire?: readonly string[];
+  readonly threshold?: string;
+}
+
+/** Deploys a new market with the changed set of proxies. */
+export async function change(options: ChangeOptions): Promise<void> {
+  const wanted = {
+    join: await Promise.all((options.proxy ?? []).map(proxyFileAt)),
+    retire: options.retire ?? [],
+    threshold: options.threshold === undefined ? undefined : wholeNumber(options.threshold, '--threshold'),
+  };
+  const { network, isNew } = await changeProxies(options.home, await lockOf(options), wanted);
+  const { contracts, proxies, threshold } = network;
+  const retired = retiredProxies(network).map(({ url }) => url);
+  addResult({ upgraded: isNew, market: contracts.tradeMarket, threshold, proxies, retired });
+  if (isNew) print(`New requests go to the market ${contracts.tradeMarket}. Earlier requests stay on their original market.`);
+  else print('The network has these storage nodes already.');
+  for (const { index, url, signingKey } of proxies) print(`${index}  ${url}  ${signingKey}`);
+  print(`An offer needs ${2 * threshold - 1} of these storage nodes, and a delivery needs ${threshold}.`);
+  for (const url of retired) print(`This storage node is retired, but must keep running until its trades have ended: ${url}`);
+  await waitForServices(network);
+}
+
+async function proxyFileAt(path: string): Promise<ProxyFile> {
+  const text = await textFile(path, say`the file of a storage node`);
+  try {
+    return proxyFileSchema.parse(JSON.parse(text));
+  } catch {
+    throw argumentInvalid(`${path} is not a proxy.json that \`vouchsafe proxy init\` wrote`);
+  }
+}

@@ -1,0 +1,197 @@
+/** Implements `vouchsafe validator|pkg|proxy`. */
+
+import { join } from 'node:path';
+import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
+import { asOperator } from '../../services/operator/as-operator.ts';
+import { createValidator, genesisAt } from '../../services/validator/creation.ts';
+import { entityRoles } from '../../sharing/chain-reader.ts';
+import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { addEntries, addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { stopSignals } from '../stop-signals.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import type { MetricsOptions } from './metrics-option.ts';
+
+/**
+ * Runs one service for each folder in `homes`, in this process.
+ * Once these services have started, calls `next` to get more homes, and starts their services too.
+ * All services stop if a signal arrives, if the IPC channel to the parent process closes, or if one service fails.
+ */
+export async function serveUntilStopped(
+  homes: readonly string[],
+  options: PassphraseOptions & MetricsOptions,
+  next: () => Promise<readonly string[]> = async () => [],
+): Promise<void> {
+  const lock = await lockOf(options);
+  const metrics = await serveMetrics(options);
+  const running: Running[] = [];
+  const stopped = Promise.withResolvers<void>();
+  let isStopped = false;
+  const stop = () => {
+    isStopped = true;
+    stopped.resolve();
+  };
+  // The same signal may arrive twice: once from the terminal and once from npm.
+  // With `process.once`, the second signal would kill the process before the services have stopped. So use `process.on`.
+  for (const signal of stopSignals) process.on(signal, stop);
+  process.once('disconnect', stop);
+  printLog();
+  try {
+    const start = async (home: string): Promise<void> => {
+      if (isStopped) return;
+      const log = ({ event, data }: { event: string; data?: unknown }) => printEvent(event, data ?? {});
+      const service = await startService(home, lock, metrics?.counting(home, log) ?? log, (error) => stopped.reject(error));
+      running.push(service);
+      await metrics?.add(home, service);
+      printEvent('ready', { service: service.name, url: service.url }, `ready: ${service.name} at ${service.url}`);
+    };
+    for (const home of homes) await start(home);
+    if (!isStopped) for (const home of await next()) await start(home);
+    await stopped.promise;
+  } finally {
+    metrics?.close();
+    for (const service of running.reverse()) await service.stop();
+    for (const signal of stopSignals) process.off(signal, stop);
+    process.off('disconnect', stop);
+  }
+}
+
+async function serveMetrics({ metrics: address }: MetricsOptions) {
+  if (address === undefined) return undefined;
+  const { Metrics } = await import('../../services/hosting/metrics.ts');
+  const metrics = new Metrics();
+  const url = await metrics.listen(address.host, address.port);
+  printEvent('metrics', { url }, `metrics at ${url}`);
+  return metrics;
+}
+
+type PassphraseOptions = Pick<HomeOptions, 'passphraseFd'>;
+
+export async function runValidators(options: PassphraseOptions & { readonly home?: readonly string[] }): Promise<void> {
+  if (options.home === undefined) throw argumentInvalid('specify the home of the validator with --home');
+  await serveKind('validator', options.home, options);
+}
+
+interface ValidatorOptions extends HomeOptions {
+  readonly network: string;
+  readonly port: string;
+  readonly host: string;
+  readonly listenHost?: string;
+  readonly rpcPort: string;
+}
+
+/** Creates the home of a new validator. */
+export async function initValidator(options: ValidatorOptions): Promise<void> {
+  const made = await createValidator({
+    home: options.home,
+    lock: await newLockOf(options, 'New passphrase for the home of the validator: '),
+    genesis: await genesisAt(options.network),
+    host: options.host,
+    port: wholeNumber(options.port, '--port'),
+    rpcPort: wholeNumber(options.rpcPort, '--rpc-port'),
+    ...(options.listenHost === undefined ? {} : { listenHost: options.listenHost }),
+  });
+  addResult({
+    key: made.key,
+    transportKey: made.transportKey,
+    host: made.host,
+    port: made.port,
+    file: join(options.home, 'validator.json'),
+  });
+  printFields({ key: made.key, 'transport key': made.transportKey, listens: `${made.host} port ${made.port}` });
+  print('', `For the operator of the network: ${join(options.home, 'validator.json')}`);
+  print(`Run it with: ${command('validator', options.home)}`);
+}
+
+export async function runProxy(options: HomeOptions): Promise<void> {
+  await serveKind('proxy', [options.home], options);
+}
+
+export async function runPkg(options: Partial<HomeOptions>): Promise<void> {
+  if (options.home === undefined) throw argumentInvalid('specify the home of the PKG with --home');
+  await serveKind('pkg', [options.home], options);
+}
+
+type OperatorOptions = PassphraseOptions & { readonly networkHome: string };
+
+/** Lists the applications for membership. */
+export async function listApplications(options: OperatorOptions): Promise<void> {
+  await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
+    const applications = await operator.applications();
+    addEntries(
+      applications.map(({ applicationId, state, roles, name, contact, pseudonyms }) => ({
+        applicationId,
+        state,
+        roles: namesOfRoles(roles),
+        name,
+        contact,
+        pseudonyms,
+      })),
+    );
+    if (applications.length === 0) print('Nobody has applied yet.');
+    for (const { applicationId, state, roles, name, contact, pseudonyms } of applications)
+      print(`${applicationId}  ${state.padEnd(8)}  ${rolesText(roles)}  ${name} <${contact}>  ${pseudonyms} pseudonyms`);
+  });
+}
+
+/** Approves, refuses or revokes an application. */
+export async function decide(
+  outcome: 'approve' | 'refuse' | 'revoke',
+  text: string,
+  options: OperatorOptions & { readonly reason: string },
+): Promise<void> {
+  const id = hexArgument(text, 16, 'the id of an application');
+  await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
+    const { state } = await operator.decide(id, outcome, options.reason);
+    addResult({ applicationId: id, state });
+    print(`${id} is ${state}`);
+  });
+}
+
+const judgedSteps = { 1: 'the header', 2: 'the file', 3: 'the table', 4: 'the root' } as const;
+
+/** Checks whether an offer's data matches what the owner recorded. With `--decide`, also pays the owner or the buyer accordingly. */
+export async function judge(offer: string, options: OperatorOptions & { readonly decide?: boolean }): Promise<void> {
+  const offerId = offerIdArgument(offer);
+  await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
+    const judgement = await operator.judge(offerId, options.decide === true);
+    const { step, reason } = judgement.ok ? { step: null, reason: null } : judgement;
+    addResult({ offerId, asRecorded: judgement.ok, step, reason, decided: options.decide === true });
+    if (judgement.ok) print('The data matches what the owner recorded.');
+    else print(`Step ${judgement.step} fails, ${judgedSteps[judgement.step]}: ${judgement.reason}.`);
+    if (options.decide) print(judgement.ok ? 'The owner is paid.' : "The buyer received the price and the owner's deposit.");
+  });
+}
+
+/** Compares two datasets. */
+export async function compare(first: string, second: string, options: OperatorOptions): Promise<void> {
+  const datasets = [id32(first, 'dataset'), id32(second, 'dataset')] as const;
+  await asOperator({ ...options, lock: await lockOf(options) }, async (operator) => {
+    const { isSameFile, rows, common, columns } = await operator.compare(datasets);
+    addResult({ sameFile: isSameFile, rows, common, columns });
+    print(isSameFile ? 'Both were made from the same file.' : 'They were made from different files.');
+    print(`Compared: ${rows[0]} and ${rows[1]} rows, of which ${common} have the same time or row number.`);
+    for (const { titles, compared, equal } of columns)
+      print(`"${titles[0]}" and "${titles[1]}": ${equal} of ${compared} readings are equal`);
+    if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
+    else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
+  });
+}
+
+/** Returns the names of the roles in a bit mask. */
+export function namesOfRoles(roles: number): string[] {
+  return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
+}
+
+/** Formats roles for display. */
+export function rolesText(roles: number): string {
+  return namesOfRoles(roles).join('+') || 'no role';
+}
+
+async function serveKind(kind: Running['name'], homes: readonly string[], options: Parameters<typeof lockOf>[0]): Promise<void> {
+  for (const home of homes) {
+    const { service } = await readServiceDescription(home);
+    if (service !== kind) throw argumentInvalid(`the folder ${home} is the home of a ${service}, not of a ${kind}`);
+  }
+  await serveUntilStopped(homes, options);
+}

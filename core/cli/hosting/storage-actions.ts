@@ -1,0 +1,75 @@
+/** Implements `vouchsafe proxy storage ...`. */
+import { join } from 'node:path';
+import { homeDocuments } from '../../adapters/home/home-documents.ts';
+import { HomeStore } from '../../adapters/home/home-store.ts';
+import { readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { readServiceDescription } from '../../services/hosting/service-home.ts';
+import { type BucketChoice, bucketOf, moveStorage } from '../../services/proxy/storage.ts';
+import type { Documents } from '../../sharing/documents.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { addResult, printFields, tell } from '../output.ts';
+import { type HomeOptions, lockOf, secretFrom } from '../unlock.ts';
+
+interface BucketOptions extends HomeOptions {
+  readonly endpoint: string;
+  readonly region: string;
+  readonly bucket: string;
+  readonly virtualHosted?: boolean;
+  readonly credentialsFd?: string;
+}
+
+export function show(options: HomeOptions): Promise<void> {
+  return inProxyHome(options, async (documents) => {
+    const place = await placeOf(options.home, documents);
+    addResult(place);
+    printFields(place);
+  });
+}
+
+export function toDisk(options: HomeOptions): Promise<void> {
+  return inProxyHome(options, (documents) => move(options.home, documents, null));
+}
+
+export function toBucket(options: BucketOptions): Promise<void> {
+  const { home, endpoint, region, bucket: name, virtualHosted = false, credentialsFd } = options;
+  const ask = (prompt: string) =>
+    readPassphrase(secretFrom(credentialsFd, '--credentials-fd', prompt)).catch((error: unknown) => {
+      if (!isAppError(error)) throw error;
+      throw argumentInvalid('type the access key and the secret key at a terminal, or pass them as two lines through --credentials-fd');
+    });
+  return inProxyHome(options, async (documents) => {
+    const [accessKeyId, secretAccessKey] = [(await ask('Access key: ')).trim(), (await ask('Secret key: ')).trim()];
+    await move(home, documents, { endpoint, region, name, virtualHosted, accessKeyId, secretAccessKey });
+  });
+}
+
+async function move(home: string, documents: Documents, choice: BucketChoice | null): Promise<void> {
+  const before = await bucketOf(documents);
+  const { files, lost } = await moveStorage({ home, documents }, choice, (sha256) => tell(`copied: ${sha256}`));
+  const place = await placeOf(home, documents);
+  addResult({ ...place, files, lost });
+  printFields({ ...place, files });
+  for (const sha256 of lost) tell(`Missing or damaged before the move, and not copied: ${sha256}`);
+  if (before !== null && (before.name !== choice?.name || before.endpoint !== choice.endpoint))
+    tell(`Nothing was deleted from the bucket ${before.name} at ${before.endpoint}.`);
+  tell(`Save a new backup of this node.${choice === null ? '' : ' The backup contains the credentials, but not the files in the bucket.'}`);
+}
+
+/** Describes where the proxy stores its files. The result contains no credentials. */
+async function placeOf(home: string, documents: Documents): Promise<Record<string, string>> {
+  const bucket = await bucketOf(documents);
+  if (bucket === null) return { storage: 'disk', folder: join(home, 'ciphertexts') };
+  return { storage: 's3', endpoint: bucket.endpoint, region: bucket.region, bucket: bucket.name, prefix: bucket.prefix };
+}
+
+async function inProxyHome(options: HomeOptions, work: (documents: Documents) => Promise<void>): Promise<void> {
+  const { service } = await readServiceDescription(options.home);
+  if (service !== 'proxy') throw argumentInvalid(`the folder ${options.home} is the home of a ${service}, not of a proxy`);
+  const store = await HomeStore.open(options.home, await lockOf(options));
+  try {
+    await work(homeDocuments(store));
+  } finally {
+    await store.close();
+  }
+}

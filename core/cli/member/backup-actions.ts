@@ -1,0 +1,97 @@
+/** Implements `vouchsafe backup` and `vouchsafe identity restore`. */
+import { basename, dirname, resolve } from 'node:path';
+import { readNewPassphrase, readPassphrase } from '../../adapters/home/passphrase-input.ts';
+import { type BackupSummary, openForBackup, rehearseBackup, restoreBackup, saveBackup } from '../../services/backup/backup.ts';
+import { addResult, print, printFields, tell } from '../output.ts';
+import { command as commandLine, shellWord } from '../turns.ts';
+import { type HomeOptions, lockOf, newLockOf, secretFrom, servedOrAlone } from '../unlock.ts';
+
+interface BackupOptions {
+  readonly backupPassphraseFd?: string;
+}
+
+/** The texts for each kind of home. `holds` describes what its backup contains, and `next` tells the user what to do after a restore. */
+const kinds: Readonly<Record<BackupSummary['kind'], { readonly holds: string; readonly next: (home: string) => string }>> = {
+  person: {
+    holds: 'everything of yours: keys, trades, datasets and received data',
+    next: () => 'Stop using the original home. A recovery phrase must be used on only one installation at a time.',
+  },
+  operator: {
+    holds: "the operator's keys, including the treasury's key, and the files of the network",
+    next: (home) =>
+      basename(resolve(home)) === 'operator'
+        ? `Use it with: vouchsafe pkg list --network-home ${shellWord(dirname(home))}`
+        : "Move the restored home into the network's folder and name it `operator`. The operator's commands expect it there.",
+  },
+  pkg: {
+    holds: 'everything of the PKG: its share or master secret, who has applied, and which keys it issued',
+    next: (home) => `Never run the original PKG at the same time. Run this one with: ${commandLine('pkg', home)}`,
+  },
+  proxy: {
+    holds: 'everything of the proxy: its keys and its shares; ciphertexts and proving keys unless they were left out',
+    next: (home) => `Never run the original proxy at the same time. Run this one with: ${commandLine('proxy', home)}`,
+  },
+  network: {
+    holds: 'everything of the network in this folder: operator, PKG, and any proxies, validators and chain',
+    next: (home) => `Never run the original network at the same time. Run this one with: ${commandLine('network start', home)}`,
+  },
+};
+
+/** Saves a backup of a home to a file. */
+export async function save(file: string, options: HomeOptions & BackupOptions & { readonly ciphertexts: boolean }): Promise<void> {
+  const store = await openForBackup(options.home, await lockOf(options));
+  const passphrase = await readNewPassphrase(backupSecret(options, 'New passphrase for the backup: '));
+  const { bytes, summary } = await saveBackup(store, file, passphrase, { ciphertexts: options.ciphertexts });
+  addResult({ file, ...summaryView(summary), bytes });
+  printFields({ backup: file, bytes, ...contentsOf(summary) });
+  print(`Check the backup now with: vouchsafe backup check ${shellWord(file)}`);
+}
+
+/** Verifies a backup without restoring it. */
+export async function check(file: string, options: BackupOptions): Promise<void> {
+  const summary = await rehearseBackup(file, await readPassphrase(backupSecret(options, 'Passphrase of the backup: ')));
+  addResult({ file, ...summaryView(summary) });
+  printFields({ saved: new Date(summary.createdAtMs).toISOString(), bytes: summary.bytes, ...contentsOf(summary) });
+  print('The backup is intact and can be restored.');
+}
+
+/** Restores a home from a backup. */
+export async function restore(file: string, options: HomeOptions & BackupOptions): Promise<void> {
+  const passphrase = await readPassphrase(backupSecret(options, 'Passphrase of the backup: '));
+  const summary = await restoreBackup(file, passphrase, options.home, await newLockOf(options, 'New passphrase for the home: '));
+  addResult({ file, home: options.home, ...summaryView(summary) });
+  printFields({ home: options.home, bytes: summary.bytes, ...contentsOf(summary) });
+  tell(kinds[summary.kind].next(options.home));
+}
+
+/** Restores a home's pseudonyms, datasets and trades from the network, using the recovery phrase. */
+export async function restoreIdentity(options: HomeOptions): Promise<void> {
+  const { report, hasPseudonyms } = await servedOrAlone(
+    options,
+    (running) => running.restore(),
+    async (lock) => (await import('../../services/member/running/kept-program.ts')).restored({ home: options.home, lock }),
+  );
+  addResult({ restored: report.restored, missing: report.missing });
+  for (const { kind, id, state, known } of report.restored) print(`${kind} ${id}  ${state}${known ? ' (already in this home)' : ''}`);
+  for (const { what, why } of report.missing) print(`Not restored: ${what}. ${why}`);
+  if (!hasPseudonyms) print(`This recovery phrase has no pseudonyms. Enrol some with: ${commandLine('identity enrol', options.home)}`);
+}
+
+function summaryView({ kind, createdAtMs, bytes, documents, datasets, received, ciphertexts }: BackupSummary) {
+  return { kind, savedAt: new Date(createdAtMs).toISOString(), bytes, documents, datasets, received, ciphertexts };
+}
+
+function contentsOf({ kind, documents, datasets, received, ciphertexts }: BackupSummary): Record<string, string | number> {
+  const { holds } = kinds[kind];
+  if (kind === 'person') return { holds, documents, datasets, received, ciphertexts };
+  if (kind === 'network') return { holds, ciphertexts };
+  return { holds, documents, ...(kind === 'proxy' ? { ciphertexts } : {}) };
+}
+
+/**
+ * Selects where the backup's passphrase is read from: a file descriptor or a prompt.
+ * A backup has its own passphrase, because the backup is stored apart from the home.
+ */
+function backupSecret({ backupPassphraseFd }: BackupOptions, prompt: string) {
+  return secretFrom(backupPassphraseFd, '--backup-passphrase-fd', prompt);
+}

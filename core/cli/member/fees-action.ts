@@ -1,0 +1,16 @@
+/** Implements `vouchsafe fees`. */
+import { formatCoins } from '../../base/coins.ts';
+import { parseCoins } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+export async function fees(options: HomeOptions & { readonly limit?: string }): Promise<void> {
+  const wanted = options.limit === undefined ? undefined : String(parseCoins(options.limit, '--limit'));
+  const view = await withMember(options, (call) =>
+    wanted === undefined ? call('fees.get', {}) : call('fees.setLimit', { limit: wanted }),
+  );
+  const limit = formatCoins(BigInt(view.limit));
+  addResult({ limit, chargesFees: view.chargesFees });
+  print(`The fee limit is ${limit} ${limit === '1' ? 'coin' : 'coins'} for one transaction.`);
+  if (!view.chargesFees) print('This network has its own chain, which charges no fees.');
+}

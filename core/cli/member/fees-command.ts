@@ -1,0 +1,9 @@
+/** Defines `vouchsafe fees`, which shows and changes the fee limit. */
+import type { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+export function addFeesCommand(program: Command): void {
+  homeCommand(program, 'fees', 'show or change the most that you pay for one transaction on an external chain')
+    .option('--limit <coins>', 'the new limit')
+    .action(async (options) => (await import('./fees-action.ts')).fees(options));
+}

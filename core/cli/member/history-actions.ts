@@ -1,0 +1,116 @@
+/** Implements `vouchsafe activity|history|people|outbox`. */
+import { resolve } from 'node:path';
+import { visibleLine } from '../../base/visible-text.ts';
+import { activityKind } from '../../operations/history.ts';
+import { addressArgument, argumentInvalid, formatCoins, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { isoTime, offerView } from '../json-views.ts';
+import { warnIfOld } from '../old-data.ts';
+import { addEntries, addResult, formatSeconds, print } from '../output.ts';
+import { printTimeline } from '../trades/timeline-words.ts';
+import { stateWord, turnWords } from '../trades/trade-words.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+
+interface ListOptions extends HomeOptions {
+  readonly search?: string;
+  readonly offset?: string;
+  readonly limit?: string;
+}
+
+function pageAsked({ search, offset, limit }: ListOptions) {
+  return {
+    search,
+    offset: offset === undefined ? undefined : wholeNumber(offset, '--offset'),
+    limit: limit === undefined ? undefined : wholeNumber(limit, '--limit'),
+  };
+}
+
+/** Shows the recorded events of an offer. */
+export async function showActivity(typed: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    if (await version1.showActivity(call, typed, options.home)) return;
+    const offerId = String(offerIdArgument(typed));
+    const events = await call('activity.offer', { offerId });
+    if (events === null) throw argumentInvalid(`there is no offer ${typed} on the chain`);
+    const offer = await call('offer.get', { offerId, everybody: true });
+    addResult(offerView(offer));
+    printTimeline(events);
+    const { pseudonyms } = await call('identity.stored', {});
+    const isOwn = (party: string) => pseudonyms.some(({ address }) => address === party);
+    const side = isOwn(offer.owner) ? 'owner' : 'buyer';
+    print(`now: ${stateWord(offer.sale?.state ?? 'none', side)}`);
+    if (isOwn(offer.owner) || isOwn(offer.consumer)) print(turnWords(offer, side, await call('offer.trust', {}), options.home));
+  });
+}
+
+/** Lists the member's history, newest first. */
+export async function listHistory(options: ListOptions & { readonly kind?: string }): Promise<void> {
+  const kind = activityKind.optional().safeParse(options.kind);
+  if (!kind.success) throw argumentInvalid(`--kind takes one of ${activityKind.options.join(', ')}, not "${options.kind}"`);
+  const asked = { ...pageAsked(options), kind: kind.data };
+  await withMember(options, async (call) => {
+    const { items } = await call('activity.list', asked);
+    addEntries(
+      items.map(
+        ({ atSeconds, blockNumber, event, step, transactionHash, offerId, requestId, datasetId, words, datasetName, other, moved }) => {
+          const coins = moved && { how: moved.how, coins: formatCoins(BigInt(moved.wei)) };
+          const title = words?.title || datasetName;
+          const subject = offerId === null ? (requestId ?? datasetId) : `offer ${offerId}`;
+          const parts = [
+            formatSeconds(BigInt(atSeconds)),
+            step.padEnd(16),
+            subject,
+            title && `"${title}"`,
+            coins && `${coins.how} ${coins.coins} coins`,
+          ];
+          print(parts.filter(Boolean).join('  ').trimEnd());
+          const ids = { transactionHash, offerId, requestId, datasetId };
+          return { time: isoTime(atSeconds), block: blockNumber, event, step, ...ids, title, other: other?.address ?? null, moved: coins };
+        },
+      ),
+    );
+    if (items.length === 0) print('No events.');
+    await warnIfOld(call);
+  });
+}
+
+/** Saves the member's history as CSV. */
+export async function exportHistory(file: string, options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => call('activity.export', { path: resolve(file) }));
+  addResult({ file });
+  print(`The history is saved as ${file}`);
+}
+
+export async function listPeople(options: ListOptions): Promise<void> {
+  const asked = pageAsked(options);
+  await withMember(options, async (call) => {
+    const { items } = await call('person.list', asked);
+    addEntries(items);
+    for (const { address, name, mine, roles, trades } of items) {
+      const parts = [address, (roles.join('+') || 'no role').padEnd(14), `${trades} ${trades === 1 ? 'trade' : 'trades'}`];
+      print([...parts, name && `"${name}"`, mine && '(yours)'].filter(Boolean).join('  '));
+    }
+    if (items.length === 0) print('Nobody.');
+    await warnIfOld(call);
+  });
+}
+
+/** Gives an address a name. Without `typed`, removes its name. */
+export async function namePerson(typedAddress: string, typed: string | undefined, options: HomeOptions): Promise<void> {
+  const address = addressArgument(typedAddress);
+  const name = visibleLine(typed ?? '').trim();
+  if (name.length > 80) throw argumentInvalid('a name has at most 80 characters');
+  await withMember(options, (call) => call('person.name', { address, name }));
+  addResult({ address, name: name || null });
+  print(name === '' ? `${address} has no name.` : `${address} is named "${name}". Only this home knows the name.`);
+}
+
+/** Lists the steps that are not recorded yet. */
+export async function listOutbox(options: HomeOptions): Promise<void> {
+  const steps = await withMember(options, (call) => call('outbox.list', {}));
+  addEntries(steps.map(({ name, kind, state, since }) => ({ name, kind, state, since: new Date(since).toISOString() })));
+  for (const { name, state, since } of steps)
+    print(`${state.padEnd(7)}  since ${formatSeconds(BigInt(Math.floor(since / 1000)))}  ${name}`);
+  print(steps.length === 0 ? 'No step is waiting.' : `To finish these steps, run: ${command('run', options.home)}`);
+}

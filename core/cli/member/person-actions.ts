@@ -1,0 +1,212 @@
+/** Implements `vouchsafe join` and `vouchsafe identity`. */
+
+import { readPhrase } from '../../adapters/home/passphrase-input.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { assert } from '../../base/assert.ts';
+import { english, say } from '../../base/sentence.ts';
+import type { AdmissionView, IdentityView } from '../../operations/identity.ts';
+import { type RoleName, roleName } from '../../operations/shapes.ts';
+import type { RequestOf, ResponseOf } from '../../operations/table.ts';
+import { identityDocument, identitySchema } from '../../services/member/home/person-home.ts';
+import type { Call } from '../../services/member/member.ts';
+import { applicantSchema } from '../../sharing/pkg-messages.ts';
+import { type Ask, askingOthers } from '../answers.ts';
+import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
+import { namesOfRoles, rolesText } from '../hosting/service-actions.ts';
+import { errorView, isoTime } from '../json-views.ts';
+import { addResult, formatSeconds, print, printFields, tell } from '../output.ts';
+import { command as commandLine } from '../turns.ts';
+import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
+
+interface ApplicantOptions {
+  readonly name: string;
+  readonly contact: string;
+  readonly roles: readonly string[];
+}
+
+interface JoinOptions extends HomeOptions, ApplicantOptions {
+  readonly network: string;
+  readonly restore?: boolean;
+  readonly phraseFd?: string;
+}
+
+/** Creates a home and applies for membership. */
+export async function join(options: JoinOptions): Promise<void> {
+  const applicant = applicantOf(options);
+  const networkFile = await textFile(options.network, say`the network file`);
+  const restored = options.restore || options.phraseFd !== undefined;
+  const lock = await newLockOf(options, 'New passphrase for this home: ');
+  const phrase = restored ? await readPhrase(secretFrom(options.phraseFd, '--phrase-fd', 'Your 24 words: ')) : undefined;
+  const joining = { home: options.home, lock, networkFile, ...(phrase === undefined ? {} : { phrase }) };
+  const { createParticipant, openUnfinishedParticipant } = await import('../../services/member/home/participant-home.ts');
+  const created = (await openUnfinishedParticipant(joining)) ?? (await createParticipant(joining)).participant;
+  await created.close();
+  addResult({ home: options.home, phrase: restored ? null : created.phrase });
+  if (!restored)
+    print('Write these 24 words down and keep them secret. They restore everything that is yours:', '', `  ${created.phrase}`, '');
+  // Opening the home fetches the latest network file. Companies that have left the network must not receive the application.
+  await withMember(options, (call) => apply(call, applicant, options.home, restored));
+}
+
+/** Submits the membership application again. This is needed if `join` could not submit it. */
+export async function applyAgain(options: HomeOptions & ApplicantOptions): Promise<void> {
+  const applicant = applicantOf(options);
+  await withMember(options, (call) => apply(call, applicant, options.home));
+}
+
+/** Shows the recovery phrase. No operation returns the phrase, so no window can ask for it. */
+export async function showPhrase(options: HomeOptions): Promise<void> {
+  const identity = await withDocuments(options, (documents) => documents.load(identityDocument, identitySchema));
+  assert(identity !== undefined, 'an open home must have an identity');
+  addResult({ phrase: identity.phrase });
+  print(identity.phrase);
+}
+
+/** Shows the application, the pseudonyms, their coins and their dates. */
+export async function show(options: HomeOptions): Promise<void> {
+  await withMember(options, (call) => askingOthers((ask) => showIdentity(call, ask, options.home)));
+}
+
+/** Enrols pseudonyms. */
+export async function enrol(options: HomeOptions & { readonly count: string }): Promise<void> {
+  await withMember(options, async (call) => {
+    const { pseudonyms } = await call('identity.enrol', { count: wholeNumber(options.count, '--count') }).catch((error: unknown) => {
+      if (!isAppError(error, 'CHAIN_INSUFFICIENT_FUNDS')) throw error;
+      addResult({ needCoins: String(error.data.accounts).split(' ') });
+      tell(`When the coins have arrived, run: ${commandLine(`identity enrol --count ${error.data.left}`, options.home)}`);
+      throw error;
+    });
+    addResult({ pseudonyms });
+    for (const { index, address } of pseudonyms) print(`pseudonym ${index}  ${address}`);
+    print('Trading needs coins. Ask the operator to send some to your pseudonym (vouchsafe network fund).');
+  });
+}
+
+/** Renews the enrolments of all pseudonyms, or of the one in `--pseudonym`. */
+export async function renew(options: HomeOptions & { readonly pseudonym?: string }): Promise<void> {
+  await withMember(options, async (call) => {
+    const stored = await call('identity.stored', {});
+    const first = ownPseudonym(stored, options.pseudonym ?? String(stored.pseudonyms[0]?.index ?? 0));
+    const { pseudonyms } = await call('identity.renew', options.pseudonym === undefined ? {} : { pseudonymIndex: first });
+    addResult({
+      pseudonyms: pseudonyms.map(({ index, address, expires, isRevoked, isRenewed }) => {
+        const words = isRevoked ? 'revoked' : `${isRenewed ? 'renewed' : 'unchanged'}, expires ${formatSeconds(BigInt(expires))}`;
+        print(`pseudonym ${index}  ${address}  ${words}`);
+        return { index, address, expires: isoTime(expires), revoked: isRevoked, renewed: isRenewed };
+      }),
+    });
+    if (pseudonyms.some(({ isRenewed, isRevoked }) => !isRenewed && !isRevoked))
+      print('An enrolment can be renewed only in its last six months.');
+  });
+}
+
+/** Withdraws the coins that the market keeps for a pseudonym, and sends them to the address in `--to`. */
+export async function withdraw(options: HomeOptions & { readonly to: string; readonly pseudonym: string }): Promise<void> {
+  await withMember(options, async (call) => {
+    const to = addressArgument(options.to);
+    const stored = await call('identity.stored', {});
+    const pseudonymIndex = ownPseudonym(stored, options.pseudonym);
+    const { wei, blockNumber } = await call(
+      'identity.withdraw',
+      { pseudonymIndex, to },
+      { onProgress: ({ note }) => note !== undefined && tell(`Paying out ${formatCoins(BigInt(String(note.wei)))} coins to ${to}.`) },
+    );
+    const coins = formatCoins(BigInt(wei));
+    addResult({ to, coins, block: blockNumber });
+    if (blockNumber !== null) print(`${coins} coins paid to ${to}, final in block ${blockNumber}`);
+    else print(`The market holds nothing for ${stored.pseudonyms.find(({ index }) => index === pseudonymIndex)?.address}.`);
+  });
+}
+
+/** Prints the person's identity, with its status from the PKG and the chain. */
+async function showIdentity(call: Call, ask: Ask, home: string): Promise<void> {
+  const stored = await call('identity.stored', {});
+  const application = () => call('identity.application', {});
+  // The error of a user who has not applied must end the command, and `ask` would catch it.
+  const status = stored.applicationId === null ? await application() : await ask(application);
+  if (status instanceof AppError) {
+    const { applicationId, roles } = stored;
+    addResult({ applicationId, state: null, roles: namesOfRoles(roles), reason: null, error: errorView(status) });
+    printFields({ application: String(applicationId), state: `not known. ${status.text.what}`, roles: rolesText(roles) });
+  } else {
+    const { applicationId, state, roles, reason } = status;
+    addResult({ applicationId, state, roles: namesOfRoles(roles), reason: reason || null });
+    printFields({ application: applicationId, state, roles: rolesText(roles), ...(reason ? { reason } : {}) });
+    printCompanies(status);
+  }
+  addResult({ expires: null, pseudonyms: [] });
+  if (stored.pseudonyms.length === 0 && (status instanceof AppError || status.state !== 'approved')) return;
+  const identity = await ask(() => call('identity.get', {}));
+  if (stored.pseudonyms.length === 0) {
+    if (identity instanceof AppError) print(`The pseudonyms of this recovery phrase could not be looked up. ${identity.text.what}`);
+    else if (identity.isRestorable)
+      print(`This recovery phrase has enrolled pseudonyms. Restore them with: ${commandLine('identity restore', home)}`);
+    else print(`No pseudonym yet: ${commandLine('identity enrol', home)}`);
+  } else if (identity instanceof AppError) {
+    addResult({ pseudonyms: stored.pseudonyms.map((pseudonym) => ({ ...pseudonym, error: errorView(identity) })) });
+    for (const { index, address } of stored.pseudonyms) print(`pseudonym ${index}  ${address}  coins not known. ${identity.text.what}`);
+  } else printPseudonyms(identity, home);
+}
+
+function printPseudonyms({ pseudonyms, isRenewalDue, problem }: IdentityView, home: string): void {
+  const accounts = pseudonyms.map(({ index, address, balance, credit, expires, isRevoked }) => {
+    const [coins, toWithdraw] = [balance, credit].map((wei) => formatCoins(BigInt(wei ?? 0)));
+    return { index, address, coins, toWithdraw, expires: expires === null ? null : isoTime(expires), revoked: isRevoked };
+  });
+  for (const { index, address, coins, toWithdraw } of accounts)
+    print(`pseudonym ${index}  ${address}  ${coins} coins, ${toWithdraw} to withdraw`);
+  const [earliest = null] = accounts.flatMap(({ expires, revoked }) => (revoked ? [] : (expires ?? []))).sort();
+  addResult({ expires: earliest, pseudonyms: accounts });
+  const dateOf = ({ expires, isRevoked }: (typeof pseudonyms)[number]) =>
+    isRevoked ? 'revoked' : `expires  ${expires === null ? 'not known' : formatSeconds(BigInt(expires))}`;
+  for (const [date, group] of Map.groupBy(pseudonyms, dateOf))
+    print(`${date}  (${group.length === 1 ? 'pseudonym' : 'pseudonyms'} ${group.map(({ index }) => index).join(', ')})`);
+  if (problem !== null) print(...[problem.what, problem.consequence, problem.remedy].map(english));
+  if (isRenewalDue) print(`The membership is due for renewal. To renew it now, run: ${commandLine('identity renew', home)}`);
+}
+
+/** Prints each company's decision on the application, if the network has several authorities. */
+function printCompanies({ needed, companies }: AdmissionView): void {
+  if (needed === 1) return;
+  addResult({ needed, companies });
+  print(`${needed} of these companies must approve:`);
+  for (const { name, state } of companies) print(`  ${(state ?? 'no answer').padEnd(9)}  ${name}`);
+}
+
+/** Validates the applicant's details before a home is created. */
+function applicantOf({ name, contact, roles: names }: ApplicantOptions): RequestOf<'identity.apply'> {
+  const roles = names.map(roleOf);
+  const parsed = applicantSchema.omit({ roles: true }).safeParse({ name, contact });
+  const place = parsed.error?.issues[0]?.path[0];
+  if (place !== undefined) throw argumentInvalid(`--${String(place)} takes one line of visible characters, not too long and not empty`);
+  return { realName: name, contact, roles };
+}
+
+async function apply(call: Call, applicant: RequestOf<'identity.apply'>, home: string, restored = false): Promise<void> {
+  const admission = await call('identity.apply', applicant);
+  const { applicationId, state } = admission;
+  addResult({ applicationId, state });
+  print(`application ${applicationId} is ${state}`);
+  printCompanies(admission);
+  if (restored) print(`Restore your pseudonyms, datasets and trades with: ${commandLine('identity restore', home)}`);
+  else if (state === 'approved') print(`Enrol pseudonyms with: ${commandLine('identity enrol', home)}`);
+  else print(`After the operator has approved the application, run: ${commandLine('identity enrol', home)}`);
+}
+
+/** Parses `--pseudonym`, and checks that the index belongs to an enrolled pseudonym. */
+export function ownPseudonym({ pseudonyms }: Pick<ResponseOf<'identity.stored'>, 'pseudonyms'>, text: string): number {
+  const index = wholeNumber(text, '--pseudonym');
+  if (pseudonyms.some((pseudonym) => pseudonym.index === index)) return index;
+  throw argumentInvalid(
+    pseudonyms.length === 0
+      ? 'this home has no enrolled pseudonym yet; see: vouchsafe identity enrol'
+      : `this home has no pseudonym ${index}, only 0 to ${pseudonyms.length - 1}`,
+  );
+}
+
+function roleOf(name: string): RoleName {
+  const role = roleName.safeParse(name).data;
+  if (role === undefined) throw argumentInvalid(`"${name}" is not a role of a person; the roles are ${roleName.options.join(' and ')}`);
+  return role;
+}

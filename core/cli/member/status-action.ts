@@ -1,0 +1,44 @@
+/** Implements `vouchsafe status`, a member's view of the network. */
+import { english } from '../../base/sentence.ts';
+import { isoTime } from '../json-views.ts';
+import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+const chainWords = {
+  current: 'answers',
+  busy: 'is busy',
+  offline: 'does not answer',
+  reading: 'answers, and its history is still being read',
+};
+
+export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
+  const [status, { state, checkedAtMs }] = await withMember(options, async (call) => {
+    if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
+    return [await call('network.status', { readsClock: true }), await call('network.freshness', {})] as const;
+  });
+  const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust } = status;
+  const warnings = status.warnings.map(({ company, warning, atMs }) => ({
+    company,
+    warning: english(warning),
+    time: isoTime(atMs / 1000),
+  }));
+  addResult({
+    ...{ name, chainId, chain: state, checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000), block: blockNumber },
+    ...{ makesBlocks, clockAheadSeconds, pkg, authorities: trust.authorities, needed: trust.needed, proxies, threshold, warnings },
+  });
+  const lastRead =
+    state === 'current' || checkedAtMs === null ? '' : `; last read ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
+  printFields({
+    network: name,
+    chain: `${chainWords[state]}${makesBlocks === false ? ', but cannot make blocks' : ''}${lastRead}`,
+    ...(blockSeconds !== null && { block: `${blockNumber}, made ${formatSeconds(BigInt(blockSeconds))}` }),
+    ...(clockAheadSeconds !== null && {
+      'your clock': `${Math.abs(clockAheadSeconds)} s ${clockAheadSeconds < 0 ? 'behind' : 'ahead of'} the chain`,
+    }),
+    ...(trust.authorities.length > 1
+      ? { authorities: `${pkg === 'reachable' ? 'a majority answers' : 'no majority answers'} (${trust.authorities.join(', ')})` }
+      : { PKG: pkg === 'reachable' ? 'answers' : 'does not answer' }),
+    'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
+  });
+  for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
+}

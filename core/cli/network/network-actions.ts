@@ -1,0 +1,202 @@
+/** Implements `vouchsafe network ...`. */
+
+import { existsSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { providerOf } from '../../adapters/chain/ethers-provider.ts';
+import { recordedMisbehaviour } from '../../adapters/chain/misbehaviour-client.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { isAppError } from '../../base/app-error.ts';
+import { english, say } from '../../base/sentence.ts';
+import type { DocumentLock } from '../../crypto/sealed-document.ts';
+import { addressOf, hasJoined } from '../../services/authority/home.ts';
+import { networkFolders } from '../../services/network/folders.ts';
+import { asOperator } from '../../services/operator/as-operator.ts';
+import { isUpgraded, upgradeNetwork } from '../../services/operator/changes/upgrade.ts';
+import { createNetwork, networkShape } from '../../services/operator/founding/creation.ts';
+import type { Founding } from '../../services/operator/founding/founding.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { retiredProxies } from '../../sharing/network-proxies.ts';
+import { signerCode } from '../../sharing/signer-code.ts';
+import { addressArgument, argumentInvalid, formatCoins, parseCoins, wholeNumber } from '../arguments.ts';
+import type { MetricsOptions } from '../hosting/metrics-option.ts';
+import { type ChangeOptions, change } from '../hosting/proxy-actions.ts';
+import { serveUntilStopped } from '../hosting/service-actions.ts';
+import { isoTime } from '../json-views.ts';
+import { addEntries, addResult, formatSeconds, print, printError, printFields, tell, warnIgnored } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
+import { chainIdOf, type ReachOptions, reachOf } from './network-source.ts';
+
+interface CreateOptions extends HomeOptions, ReachOptions {
+  readonly name: string;
+  readonly chain?: string;
+  readonly chainId: string;
+  readonly confirmations: string;
+  readonly groups: string;
+  readonly members: string;
+  readonly proxies: string;
+  readonly threshold: string;
+  readonly templates?: readonly string[];
+  readonly firstPort: string;
+  readonly founders?: string;
+  readonly company?: string;
+}
+
+/** Makes a network. */
+export async function create(options: CreateOptions): Promise<void> {
+  const reach = reachOf(options);
+  const founding = foundingOf(options);
+  warnIgnored('--templates', options.templates, 'every network supports all conditions');
+  const created = await createNetwork({
+    home: options.home,
+    lock: await newLockOf(options, 'New passphrase for the homes of the network: '),
+    name: options.name,
+    chainId: options.chain === undefined ? wholeNumber(options.chainId, '--chain-id') : await chainIdOf(options.chain),
+    groups: new Array<number>(wholeNumber(options.groups, '--groups')).fill(wholeNumber(options.members, '--members')),
+    proxies: wholeNumber(options.proxies, '--proxies'),
+    threshold: wholeNumber(options.threshold, '--threshold'),
+    firstPort: wholeNumber(options.firstPort, '--first-port'),
+    ...(reach === undefined ? {} : { reach }),
+    ...(founding && { founding }),
+    ...(options.chain
+      ? { externalChain: { rpcUrl: options.chain, confirmations: wholeNumber(options.confirmations, '--confirmations') } }
+      : {}),
+    onStep: (step) => tell(`made: ${english(step)}`),
+    onProvingKeys: (text) => tell(text),
+  });
+  addResult({ name: created.name, home: options.home, file: join(options.home, 'network.json') });
+  print('', `The network "${created.name}" is ready. Give this file to everyone who joins: ${join(options.home, 'network.json')}`);
+  print(`Run its services with: ${command('network start', options.home)}`);
+}
+
+function foundingOf({ founders, company }: CreateOptions): Founding | undefined {
+  if (founders === undefined) {
+    if (company !== undefined) throw argumentInvalid('--company needs --founders');
+    return undefined;
+  }
+  return {
+    company,
+    founders: founders.split(',').map((address) => address.trim()),
+    onWaiting(names, code) {
+      tell(`Waiting for the approval of ${names.join(', ')}. Tell their operators the code ${code}, for example by phone.`);
+      tell('They approve with `vouchsafe authorities approve`. You can interrupt this command and repeat it later.');
+    },
+  };
+}
+
+/** Runs the services in a network's folder. A version 1 network is upgraded to version 2 as soon as its chain is running. */
+export async function start(options: HomeOptions & MetricsOptions): Promise<void> {
+  const { home } = options;
+  const lock = await lockOf(options);
+  const address = await addressOf(home);
+  if (address !== null && !hasJoined(home)) {
+    tell(`This authority has not joined a network yet. Its address: ${address}`);
+    return serveUntilStopped([join(home, 'pkg')], options);
+  }
+  const folders = networkFolders(home, await networkShape(home));
+  const validators = folders.validators.flat();
+  const all = [...validators, folders.pkg, ...folders.proxies];
+  const absent = all.filter((folder) => !existsSync(folder));
+  if (absent.length === all.length) return serveUntilStopped(all, options);
+  // If a company joined the network by invitation, its folder contains only one service: the company's authority.
+  if (address !== null && absent.length === all.length - 1) return serveUntilStopped([folders.pkg], options);
+  // Homes can be missing after a validator was replaced, or after a partial restore.
+  if (absent.length > 0) tell(`Not in this folder, and not started: ${absent.map((folder) => basename(folder)).join(', ')}`);
+  await serveUntilStopped(validators.filter(existsSync), options, async () => {
+    if (absent.length === 0 && validators.length > 0 && !(await isUpgraded(home))) await upgradeWhileStarting(home, lock);
+    const { pkg, proxies } = networkFolders(home, await networkShape(home));
+    return [pkg, ...proxies].filter(existsSync);
+  });
+}
+
+/** Upgrades the network. If the upgrade fails, this function prints the error, and the network keeps running unchanged. */
+async function upgradeWhileStarting(home: string, lock: DocumentLock): Promise<void> {
+  try {
+    await upgradeHere(home, lock);
+  } catch (error) {
+    if (!isAppError(error)) throw error;
+    printError(error);
+  }
+}
+
+/**
+ * With `--proxy`, `--retire` or `--threshold`, changes the proxies or the threshold.
+ * Without these options, upgrades a running network to version 2.
+ */
+export async function upgrade(options: ChangeOptions): Promise<void> {
+  addResult({ upgraded: false });
+  if ((options.proxy ?? options.retire ?? options.threshold) !== undefined) return change(options);
+  if (await isUpgraded(options.home)) return print('The network is already at version 2.');
+  await upgradeHere(options.home, await lockOf(options));
+  addResult({ upgraded: true });
+  tell('Restart its PKG and its storage nodes, so that they read the new network file.');
+}
+
+async function upgradeHere(home: string, lock: DocumentLock): Promise<void> {
+  tell('Upgrading the network to version 2. Open trades keep the rules of version 1.');
+  await upgradeNetwork({ home, lock, onStep: (step) => tell(`made: ${english(step)}`), onProvingKeys: (text) => tell(text) });
+}
+
+/** Sends coins from the treasury. */
+export async function fund(account: string, coins: string, options: HomeOptions): Promise<void> {
+  const address = addressArgument(account);
+  const wei = parseCoins(coins);
+  tell(`Sending ${formatCoins(wei)} coins to ${address}.`);
+  await asOperator({ networkHome: options.home, lock: await lockOf(options) }, (operator) => operator.fund(address, wei));
+  addResult({ to: address, coins: formatCoins(wei) });
+  print(`sent ${formatCoins(wei)} coins to ${address}`);
+}
+
+/** Shows the misbehaviour that the chain has recorded. */
+export async function showMisbehaviour(options: { readonly home?: string; readonly network?: string }): Promise<void> {
+  if ((options.home === undefined) === (options.network === undefined))
+    throw argumentInvalid('specify the network with either --home or --network');
+  const file = options.network ?? join(options.home as string, 'network.json');
+  const { network } = readNetworkFile(await textFile(file, say`the network file`));
+  const provider = providerOf(network);
+  try {
+    const records = await recordedMisbehaviour(provider);
+    addEntries(
+      records.map(({ accused, kind, epoch, height, view, recordedAt, blockNumber }) => ({
+        accused,
+        kind,
+        epoch: Number(epoch),
+        height: Number(height),
+        view: Number(view),
+        recordedAt: isoTime(recordedAt),
+        block: Number(blockNumber),
+      })),
+    );
+    if (records.length === 0) print('Nothing was recorded.');
+    for (const { accused, kind, epoch, height, view, recordedAt, blockNumber } of records)
+      print(
+        `${accused}  ${kind.padEnd(13)}  epoch ${epoch}, height ${height}, view ${view}  recorded in block ${blockNumber}, ${formatSeconds(recordedAt)}`,
+      );
+  } finally {
+    provider.destroy();
+  }
+}
+
+/** Verifies a network file and shows its contents. */
+export async function show(file: string): Promise<void> {
+  const { network: content, signer } = readNetworkFile(await textFile(file, say`the network file`));
+  addResult({ ...content, signer, signerCode: signerCode(signer) });
+  const earlier = content.markets.slice(0, -1).map(({ address }) => address);
+  const retired = retiredProxies(content).map(({ url }) => url);
+  printFields({
+    name: content.name,
+    kind: content.markets.at(-1)?.ceremony
+      ? 'proving keys made in a ceremony (not checked; see `ceremony check`)'
+      : 'DEVELOPMENT: one party made the proving keys',
+    signer,
+    code: signerCode(signer),
+    chain: `${content.chain.chainId} at ${content.chain.rpcUrls.join(', ')}`,
+    genesis: content.chain.genesisHash ?? 'an existing chain',
+    market: content.contracts.tradeMarket ?? content.contracts.sharingMarket,
+    PKG: content.pkg.url,
+    proxies: `${content.threshold} of ${content.proxies.length}: ${content.proxies.map(({ url }) => url).join(', ')}`,
+    ...(earlier.length > 0 && { 'earlier markets': earlier.join(', ') }),
+    ...(retired.length > 0 && { 'retired proxies': retired.join(', ') }),
+    ...(content.templates.length > 0 ? { templates: content.templates.join(', ') } : { trade: 'version 2' }),
+  });
+}

@@ -1,0 +1,98 @@
+/** Defines `vouchsafe network ...`: create and run a network, fund accounts, inspect its file. */
+
+import { Command } from 'commander';
+import { metricsOption } from '../hosting/metrics-option.ts';
+import { membersCommand } from './validator-list-commands.ts';
+
+const actions = () => import('./network-actions.ts');
+
+const DEFAULT_CHAIN_ID = 76401;
+const DEFAULT_FIRST_PORT = 17600;
+
+export function networkCommand(): Command {
+  const network = new Command('network').description('make and run a network');
+  network
+    .command('create')
+    .description('make keys, chain, contracts, proving keys and the signed network file')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--name <name>', 'name of the network', 'Development network')
+    .option('--founders <addresses>', "create the network with other companies: their authorities' addresses, separated by commas")
+    .option('--company <name>', 'with --founders: name of your company (default: the name of the network)')
+    .option('--chain <url>', 'use an existing EVM chain over JSON-RPC instead of creating a chain')
+    .option('--chain-id <number>', 'id of the new chain', String(DEFAULT_CHAIN_ID))
+    .option('--confirmations <number>', 'on an existing chain: the number of later blocks that make a transaction final', '0')
+    .option('--groups <number>', 'number of validator groups of the new chain, at least 4', '4')
+    .option('--members <number>', 'validators in each group, at least 3', '3')
+    .option('--proxies <number>', 'number of storage nodes, at least 2 * threshold - 1', '4')
+    .option('--threshold <number>', 'number of storage nodes needed to deliver data', '2')
+    .option('--templates <names...>', 'has no effect: every network supports all conditions')
+    .option('--host <name>', 'public host name or IP address of this machine (default: serve only this machine)')
+    .option('--certificate <file>', 'certificate chain for --host (PEM); by default the network creates its own certificate authority')
+    .option('--private-key <file>', 'private key of the certificate (PEM)')
+    .option(
+      '--first-port <number>',
+      'PKG, storage nodes and validators listen on this port and the next ones; 0 picks free ports',
+      String(DEFAULT_FIRST_PORT),
+    )
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await actions()).create(options));
+  network
+    .command('start')
+    .description("run the network's services (chain, PKG, storage nodes) until stopped")
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .addOption(metricsOption())
+    .action(async (options) => (await actions()).start(options));
+  network
+    .command('upgrade')
+    .description('change the storage nodes by creating a new market, or upgrade a network of version 1')
+    .requiredOption('--home <folder>', 'folder of the network; its validators must be running')
+    .option('--proxy <files...>', 'add running storage nodes, using the files that `proxy init` wrote')
+    .option('--retire <addresses...>', 'leave these storage nodes out of new trades')
+    .option('--threshold <number>', 'number of storage nodes needed to deliver data in new trades (default: unchanged)')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await actions()).upgrade(options));
+  network
+    .command('fund')
+    .description('send coins from the treasury to an account')
+    .argument('<account>', 'address')
+    .argument('<coins>', 'amount, such as 100')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (account, coins, options) => (await actions()).fund(account, coins, options));
+  network.addCommand(membersCommand()).addCommand(nodesCommand()).addCommand(settlementCommand());
+  network
+    .command('misbehaviour')
+    .description('list the recorded proofs that validators broke the rules')
+    .option('--home <folder>', 'folder of the network')
+    .option('--network <file>', 'the network file')
+    .action(async (options) => (await actions()).showMisbehaviour(options));
+  network
+    .command('show')
+    .description('verify a network file and show its contents')
+    .argument('<file>', 'network file')
+    .action(async (file) => (await actions()).show(file));
+  return network;
+}
+
+function nodesCommand(): Command {
+  return new Command('nodes')
+    .description('list or change the chain nodes that members and services use')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--add <urls...>', 'add running nodes of this chain')
+    .option('--remove <urls...>', 'remove these nodes from the network file')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./network-file-actions.ts')).nodes(options));
+}
+
+function settlementCommand(): Command {
+  return new Command('settlement')
+    .description('show what each member bought, sold and is owed, month by month')
+    .requiredOption('--home <folder>', 'folder of the network')
+    .option('--month <month>', 'only this month, such as 2026-03')
+    .option('--paid <application>', "mark this member's total for --month as paid outside the network")
+    .option('--note <text>', 'a note for --paid, such as an invoice number', '')
+    .option('--unpaid <application>', 'undo --paid for this member and --month')
+    .option('--passphrase-fd <number>', 'read the passphrase from this file descriptor')
+    .action(async (options) => (await import('./settlement-action.ts')).settlement(options));
+}

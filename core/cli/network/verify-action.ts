@@ -1,0 +1,74 @@
+/** Implements `vouchsafe verify`. */
+
+import { chainFailure } from '../../adapters/chain/chain-failure.ts';
+import { ChainProvider } from '../../adapters/chain/ethers-provider.ts';
+import { certifiedBlockSchema, certifiedBytes, epochSchema } from '../../adapters/chain/validator-client.ts';
+import { readGenesisFile } from '../../adapters/ledger/genesis-file.ts';
+import { textFile } from '../../adapters/system/text-file.ts';
+import { say } from '../../base/sentence.ts';
+import { type BlockSource, committeesOf, lastBlocksBefore, verifyBlock } from '../../services/operator/inspection/block-verification.ts';
+import { readNetworkFile } from '../../sharing/network-file.ts';
+import { argumentInvalid, wholeNumber } from '../arguments.ts';
+import { isoTime } from '../json-views.ts';
+import { addResult, formatSeconds, print, printFields } from '../output.ts';
+
+/** Verifies and prints a block's certificate. */
+export async function verify(options: {
+  readonly block: string;
+  readonly genesis: string;
+  readonly node: string;
+  readonly network?: string;
+}): Promise<void> {
+  const height = wholeNumber(options.block, '--block');
+  if (height < 1) throw argumentInvalid('--block must be at least 1, because the genesis block has no certificate');
+  if (!URL.canParse(options.node)) throw argumentInvalid(`"${options.node}" is not an address such as http://127.0.0.1:17604`);
+  const document = await readGenesisFile(options.genesis);
+  const file = options.network === undefined ? undefined : readNetworkFile(await textFile(options.network, say`the network file`));
+  const provider = new ChainProvider([options.node], document.chainId, { authority: file?.network.authority });
+  const source = sourceAt(provider);
+  try {
+    const certified = await source.certifiedBlock(height);
+    if (certified === null) throw argumentInvalid(`there is no final block ${height} yet`);
+    const committees = committeesOf(document, await lastBlocksBefore(source, height));
+    const { hash, block, signers } = verifyBlock(document, height, certified, committees);
+    const { header, transactions } = block;
+    addResult({
+      block: height,
+      hash,
+      final: true,
+      parentHash: header.parentHash,
+      time: isoTime(header.timestampSeconds),
+      epoch: header.epoch,
+      view: header.view,
+      transactions: transactions.length,
+      stateRoot: header.stateRoot,
+      signers: signers.map(({ group, keys }) => ({ group: group + 1, keys })),
+    });
+    printFields({
+      block: `${height}  ${hash}`,
+      final: `yes: ${signers.length} of ${committees[block.header.epoch]?.groups} groups signed it, which is a quorum`,
+      parent: header.parentHash,
+      time: formatSeconds(BigInt(header.timestampSeconds)),
+      'epoch, view': `${header.epoch}, ${header.view}`,
+      transactions: transactions.length,
+      'state root': header.stateRoot,
+    });
+    for (const { group, keys } of signers) print(`group ${group + 1}: ${keys.join(', ')}`);
+  } catch (error) {
+    throw chainFailure(error);
+  } finally {
+    provider.destroy();
+  }
+}
+
+function sourceAt(provider: ChainProvider): BlockSource {
+  return {
+    async certifiedBlock(height) {
+      const answer = certifiedBlockSchema.parse(await provider.send('vouchsafe_certifiedBlock', [height]));
+      return answer === null ? null : certifiedBytes(answer);
+    },
+    async epochStart(epoch) {
+      return epochSchema.parse(await provider.send('vouchsafe_validators', [epoch]))?.startHeight ?? null;
+    },
+  };
+}

@@ -1,0 +1,80 @@
+/** Defines the buyer's commands, `vouchsafe requirement|purchase ...`. To resume an interrupted command, the user runs it again. */
+
+import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+import { purchaseCommand } from '../trades/purchase-commands.ts';
+
+const own = () => import('./request-actions.ts');
+const open = () => import('./open-request-actions.ts');
+
+export function consumerCommands(): Command[] {
+  return [requirementCommand(), purchaseCommand()];
+}
+
+function requirementCommand(): Command {
+  const requirement = new Command('requirement').description('publish requests for data, and see their offers');
+  withConditions(homeCommand(requirement, 'publish', 'publish a request; no money is locked until you buy'))
+    .option('--scale <places>', 'has no effect: every decimal place counts')
+    .option('--width <bits>', 'has no effect')
+    .requiredOption('--price <coins>', 'the price that you pay for one offer')
+    .option('--offers <number>', 'has no effect: the price is locked when you buy')
+    .option('--bond <coins>', "has no effect: the owner's deposit is a tenth of the price")
+    .option('--days <number>', 'days until the deadline', '7')
+    .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
+    .option('--grant-hours <number>', 'has no effect')
+    .option('--deliver-hours <number>', 'has no effect')
+    .option('--confirm-hours <number>', 'has no effect')
+    .option('--pseudonym <index>', 'index of the pseudonym that publishes the request', '0')
+    .action(async (options) => (await own()).publish(options));
+  const onRequest = (name: string, description: string) =>
+    homeCommand(requirement, name, description).argument('<requirement>', 'id of the request');
+  onRequest('continue', 'resume publishing a request after an interruption').action(async (id, options) => (await own()).goOn(id, options));
+  homeCommand(requirement, 'list', 'list your requests').action(async (options) => (await own()).list(options));
+  homeCommand(requirement, 'open', 'list the open requests of all buyers')
+    .option('--can-meet', 'list only the requests that one of your datasets meets, the best fit first')
+    .action(async (options) => (await open()).listOpen(options));
+  onRequest('offers', 'list the offers made for a request').action(async (id, options) =>
+    (await import('./request-offers-action.ts')).listOffers(id, options),
+  );
+  onRequest('show', 'show one request of any buyer').action(async (id, options) => (await open()).show(id, options));
+  onRequest('close', 'close your request before its deadline').action(async (id, options) => (await own()).close(id, options));
+  onRequest('discard', 'delete a request that is not published yet').action(async (id, options) => (await own()).discard(id, options));
+  withConditions(homeCommand(requirement, 'check', 'check that data can meet conditions; nothing is published')).action(async (options) =>
+    (await own()).check(options),
+  );
+  withConditions(homeCommand(requirement, 'prices', 'show what buyers paid lately for similar requests')).action(async (options) =>
+    (await open()).prices(options),
+  );
+  homeCommand(requirement, 'past', 'list the latest requests of all buyers, also ended ones, with their paid sales')
+    .argument('[words...]', 'show only requests that contain all of these words')
+    .option('--limit <number>', 'the most requests to list', '50')
+    .action(async (words, options) => (await open()).past(words, options));
+  onRequest('matches', 'show how well each of your datasets fits a request').action(async (id, options) =>
+    (await open()).matches(id, options),
+  );
+  homeCommand(requirement, 'wanted', 'count the open requests that your datasets meet')
+    .argument('<datasets...>', 'ids of the datasets')
+    .action(async (ids, options) => (await open()).wanted(ids, options));
+  onRequest('fund', 'has no effect: the price is locked when you buy')
+    .argument('<coins>', 'amount, such as 5')
+    .action(async (_, __, options) => (await own()).fund(options));
+  onRequest('reclaim', 'version 1 only: take back unused locked money after the deadline').action(async (id, options) =>
+    (await own()).reclaim(id, options),
+  );
+  return requirement;
+}
+
+function withConditions(command: Command): Command {
+  return command
+    .option('--file <file>', 'the conditions as JSON, for up to eight columns (docs/data-and-proofs.md, section 7)')
+    .option('--title <title>', 'title of the request')
+    .option('--column <name>', 'name of the column')
+    .option('--unit <unit>', 'unit of the bounds, such as bar, kWh or °C', '')
+    .option('--between <bounds...>', 'lower and upper bound for every value, such as -1 3.5')
+    .option('--mean <bounds...>', 'lower and upper bound for the mean')
+    .option('--min-rows <number>', 'minimum number of rows', '1')
+    .option('--time-from <time>', 'earliest allowed date or time of a row, by default in UTC')
+    .option('--time-to <time>', 'latest allowed date or time of a row; a date includes that day')
+    .option('--min-days <number>', 'minimum number of days from the first row to the last', '0')
+    .option('--keyword <words...>', 'keywords that describe the request; they are not checked', []);
+}

@@ -1,0 +1,134 @@
+/** Implements the commands on the requests of all buyers: `vouchsafe requirement open|show|matches|wanted|past|prices`. */
+
+import { AppError } from '../../base/app-error.ts';
+import { formatCoins } from '../../base/coins.ts';
+import type { MatchView, RequirementView } from '../../operations/requests.ts';
+import { askingOthers } from '../answers.ts';
+import { id32, wholeNumber } from '../arguments.ts';
+import { errorView, isoTime } from '../json-views.ts';
+import { addEntries, addResult, formatSeconds, print, tell } from '../output.ts';
+import { printMisread, requirementLine } from '../trades/trade-words.ts';
+import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { closedWords } from './request-actions.ts';
+import { type ConditionOptions, requirementAsked } from './requirement-options.ts';
+
+const coins = (wei: string) => formatCoins(BigInt(wei));
+
+const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
+  meets: 'meets all conditions',
+  'other-names': 'meets all conditions, but a column has another name',
+  'no-unit': 'meets all conditions if a column without a unit has the requested unit',
+  answered: 'is already offered for this request',
+  unchecked: 'must be published again before it can be checked',
+  offered: 'is offered elsewhere, and this request is exclusive',
+  reserved: 'is reserved for an exclusive buyer',
+  sold: 'was sold before, and this request is exclusive',
+  doubt: 'meets the conditions only through a doubtful conversion of units',
+  fails: 'does not meet all conditions',
+  'no-column': 'lacks a requested column',
+  unreadable: 'cannot be read',
+};
+
+function requestJson({ requestId, publisher, terms: { price, deadline, exclusiveUntil }, words }: RequirementView) {
+  return {
+    requestId,
+    buyer: publisher,
+    price: coins(price),
+    deadline: isoTime(deadline),
+    exclusiveUntil: exclusiveUntil === 0 ? null : isoTime(exclusiveUntil),
+    requirement: words,
+  };
+}
+
+function printRequest({ requestId, terms: { price, deadline, exclusiveUntil }, words }: RequirementView): void {
+  const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
+  print(`${requestId}  ${coins(price)} coins, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
+  print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
+  if (words !== null) printMisread(words);
+}
+
+/** Columns are numbered from 1, as in `--columns`. */
+function matchJson({ datasetId, datasetName: name, verdict, ready, columns }: MatchView) {
+  return { datasetId, name, verdict, ready, columns: columns.map((position) => (position === null ? null : position + 1)) };
+}
+
+const matchLine = ({ datasetId, datasetName, verdict, ready }: MatchView) =>
+  `${datasetId}  "${datasetName}" ${verdictWords[verdict]}${ready || verdict === 'unchecked' ? '' : ' (not published yet)'}`;
+
+export async function listOpen(options: HomeOptions & { readonly canMeet?: boolean }): Promise<void> {
+  const { home, canMeet } = options;
+  await withMember(options, async (call) => {
+    const { items } = await call('requirement.open', canMeet ? { filter: 'can-meet' } : { unranked: true });
+    const entries: object[] = [];
+    await askingOthers(async (ask) => {
+      for (const { requirement, best } of items) {
+        const { requestId } = requirement;
+        // The list has no words for a request that contradicts its hash. Asking for that request gives the error.
+        const view = requirement.words === null ? await ask(() => call('requirement.get', { requestId })) : requirement;
+        if (view instanceof AppError) {
+          entries.push({ requestId, error: errorView(view) });
+          print(`${requestId}  Its conditions are unknown. ${view.text.what}`);
+          continue;
+        }
+        entries.push({ ...requestJson(view), ...(best && { match: matchJson(best) }) });
+        printRequest(view);
+        if (best !== null) print(`  ${matchLine(best)}`);
+        else if (view.mine) print(`  This is your request. See its offers with: ${command(`requirement offers ${requestId}`, home)}`);
+        else print(`  Import data for it with: ${command(`dataset import FILE --for ${requestId}`, home)}`);
+      }
+    });
+    addEntries(entries);
+    if (items.length > 0) await tellBeforeFirstTrade(call);
+    else print(canMeet ? 'None of your datasets meets an open request.' : 'No request is open.');
+  });
+}
+
+export async function show(typed: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    const view = await call('requirement.get', { requestId: id32(typed, 'request') });
+    const { state, mine, offers, terms, marketClosed } = view;
+    addResult({ ...requestJson(view), state, mine, offers, deposit: coins(terms.deposit), ...(marketClosed && { marketClosed }) });
+    printRequest(view);
+    print(`  State: ${state}. Offers: ${offers}. Deposit: ${coins(terms.deposit)} coins. Buyer: ${mine ? 'you' : view.publisher}`);
+    if (marketClosed) print(`  ${closedWords}`);
+  });
+}
+
+export async function matches(typed: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(typed, 'request');
+  const { items } = await withMember(options, (call) => call('requirement.matches', { requestId }));
+  addEntries(items.map(matchJson));
+  print(...items.map(matchLine));
+  if (items.length === 0) print('You have no dataset to offer for this request.');
+  else tell(`See each condition with: ${command(`offer check ${requestId} DATASET`, options.home)}`);
+}
+
+export async function wanted(typed: readonly string[], options: HomeOptions): Promise<void> {
+  const datasetIds = typed.map((text) => id32(text, 'dataset'));
+  await withMember(options, async (call) => {
+    const counts = await call('requirement.wanted', { datasetIds });
+    addEntries(datasetIds.map((datasetId, at) => ({ datasetId, requests: counts[at] })));
+    for (const [at, count] of counts.entries()) print(`${datasetIds[at]}  meets ${count} open ${count === 1 ? 'request' : 'requests'}`);
+  });
+}
+
+export async function past(words: readonly string[], options: HomeOptions & { readonly limit: string }): Promise<void> {
+  const limit = wholeNumber(options.limit, '--limit', 1);
+  const { items, total } = await withMember(options, (call) => call('market.requests', { search: words.join(' '), limit }));
+  addEntries(items.map(({ requestId, price, paid, words: requirement }) => ({ requestId, price: coins(price), paid, requirement })));
+  for (const { requestId, price, paid, words: requirement } of items)
+    print(`${requestId}  ${coins(price)} coins, ${paid} paid ${paid === 1 ? 'sale' : 'sales'}`, `  ${requirementLine(requirement)}`);
+  if (total === 0) print(words.length === 0 ? 'No request has been published.' : 'No request has these words.');
+  if (total > limit) print(`These are the latest ${limit} of ${total} requests. To see more, raise --limit.`);
+}
+
+export async function prices(options: HomeOptions & ConditionOptions): Promise<void> {
+  const words = await requirementAsked(options);
+  const found = await withMember(options, (call) => call('market.prices', { words }));
+  const [low, median, high] = found === null ? [null, null, null] : [found.low, found.median, found.high].map(coins);
+  addResult({ sales: found?.sales ?? 0, low, median, high });
+  if (found === null) print('No similar request has led to a paid sale lately.');
+  else print(`Paid sales for similar requests: ${found.sales}`, `Price in coins: lowest ${low}, median ${median}, highest ${high}`);
+}

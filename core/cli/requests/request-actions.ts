@@ -1,0 +1,138 @@
+/** Implements the commands on the user's own requests: `vouchsafe requirement publish|continue|list|close|discard|...`. */
+
+import { isAppError } from '../../base/app-error.ts';
+import { formatCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import type { Requirement } from '../../proofs/conditions/words.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
+import { ownPseudonym } from '../member/person-actions.ts';
+import { addEntries, addResult, print, tell } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { notNeeded, printMisread, requirementLine } from '../trades/trade-words.ts';
+import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import {
+  type ConditionOptions,
+  type PublishOptions,
+  requirementAsked,
+  tellConditions,
+  tellTerms,
+  termsAsked,
+} from './requirement-options.ts';
+
+export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
+
+export async function publish(options: PublishOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    const words = await requirementAsked(options);
+    const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
+    const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
+    addResult({ requestId });
+    print(`requirement ${requestId}`);
+    tellConditions(words);
+    tellTerms(terms);
+    if (lacksCoins)
+      tell(
+        `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,
+      );
+    tell(`If this is interrupted, go on with: ${command(`requirement continue ${requestId}`, options.home)}`);
+    await tellBeforeFirstTrade(call);
+    await finish(call, requestId, options.home);
+  });
+}
+
+/** Saves the draft. Only the program knows the chain's time, from which the deadline is counted. */
+async function draft(call: Call, asked: RequestOf<'requirement.publish'>) {
+  try {
+    return await call('requirement.publish', asked);
+  } catch (error) {
+    if (!isAppError(error, 'EXCLUSIVITY_TOO_SHORT')) throw error;
+    const deadline = timeInWords(Number(error.data.deadline) * 1000);
+    throw argumentInvalid(`--exclusive-until must be after the request's deadline, which is ${deadline}`);
+  }
+}
+
+/** Resumes publishing a request. */
+export async function goOn(typed: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    if (!(await version1.continueRequest(call, typed))) await finish(call, typed, options.home);
+  });
+}
+
+async function finish(call: Call, typed: string, home: string): Promise<void> {
+  const view = await call('requirement.continue', { requestId: id32(typed, 'request') }, { onProgress: tellProgress });
+  const { requestId, publishedInBlock: block } = view;
+  addResult({ requestId, state: block === null ? view.state : 'published', block });
+  if (block === null) return;
+  if (view.marketClosed) return tell(closedWords);
+  print(`Open since block ${block}. Owners can now make offers. List them with: ${command(`requirement offers ${typed}`, home)}`);
+}
+
+/** Lists the requests that are stored in this home. */
+export async function list(options: HomeOptions): Promise<void> {
+  await withMember(options, (call) =>
+    version1.listRequests(call, options.home, async () => {
+      const { items } = await call('requirement.mine', { stored: true });
+      const entries = items
+        .toSorted((left, right) => (left.requestId < right.requestId ? -1 : 1))
+        .map(({ requestId, state, publishedInBlock, words, marketClosed }) => ({
+          requestId,
+          state: publishedInBlock === null ? state : 'published',
+          requirement: words as Requirement,
+          ...(marketClosed && { marketClosed }),
+        }));
+      addEntries(entries);
+      if (entries.length === 0)
+        print(
+          `No request yet. Publish one with: ${command('requirement publish --column NAME --between LOW HIGH --price COINS', options.home)}`,
+        );
+      for (const { requestId, state, requirement, marketClosed } of entries) {
+        print(`${requestId}  ${state.padEnd(9)}  ${requirementLine(requirement)}`);
+        printMisread(requirement);
+        if (marketClosed) print(`  ${closedWords}`);
+      }
+    }),
+  );
+}
+
+/** Checks that some data can meet the conditions. Publishes nothing. */
+export async function check(options: HomeOptions & ConditionOptions): Promise<void> {
+  const words = await requirementAsked(options);
+  const { problem } = await withMember(options, (call) => call('requirement.check', { words }));
+  addResult({ possible: problem === null, problem: problem && english(problem), requirement: words });
+  tellConditions(words);
+  print(problem === null ? 'Data can meet these conditions. Nothing was published.' : english(problem));
+  if (problem !== null) process.exitCode = 1;
+}
+
+export async function close(typed: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(typed, 'request');
+  await withMember(options, (call) => call('requirement.close', { requestId }));
+  addResult({ requestId, closed: true });
+  print('The request is closed. Its open offers can no longer be bought. Purchases that have begun go on.');
+}
+
+export async function discard(typed: string, options: HomeOptions): Promise<void> {
+  const requestId = id32(typed, 'request');
+  await withMember(options, (call) => call('requirement.discard', { requestId }));
+  addResult({ requestId, discarded: true });
+  print('The draft was deleted. It was never published.');
+}
+
+/** Reports that a request needs no funding. The command exists so that older scripts keep working. */
+export async function fund(options: HomeOptions): Promise<void> {
+  // This call only fails on a network of version 1, where a request did need funding.
+  await withMember(options, (call) => call('requirement.mine', { stored: true, limit: 0 }));
+  notNeeded('requirement fund is not needed: the price is locked when you buy.');
+}
+
+/** Refunds the buyer's unspent coins that are still locked for a version 1 request. */
+export async function reclaim(requestId: string, options: HomeOptions): Promise<void> {
+  await withMember(options, async (call) => {
+    if (!(await version1.reclaim(call, requestId))) notNeeded('requirement reclaim is not needed: a request locks no money.');
+  });
+}

@@ -1,0 +1,56 @@
+/** Implements `vouchsafe requirement offers`. */
+
+import type { Hex } from '../../base/bytes.ts';
+import type { TradeTrustView } from '../../operations/offers.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import { id32 } from '../arguments.ts';
+import { offerView } from '../json-views.ts';
+import { addEntries, print, tell } from '../output.ts';
+import { notesView, offerLines } from '../trades/offer-words.ts';
+import { printMisread, stateWord, turnWords } from '../trades/trade-words.ts';
+import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import { extentWords, termsWords } from './catalogue-actions.ts';
+import { closedWords } from './request-actions.ts';
+
+/** Shows the offers for a request, and remembers what the user has seen of the open ones. */
+export function listOffers(request: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    if (await version1.listOffersFor(call, request, options.home)) return;
+    const requestId = id32(request, 'request');
+    const offers = await call('requirement.offers', { requestId, everybody: true });
+    const { words, marketClosed } = await call('requirement.get', { requestId });
+    const read = offers.flatMap(({ offerId, chainState, stated }) =>
+      chainState === 'open' && stated?.described !== undefined ? { offerId, described: stated.described } : [],
+    );
+    await call('purchase.read', { offers: read });
+    if (words !== null) printMisread(words);
+    if (marketClosed) tell(closedWords);
+    else if (offers.length === 0) print('No offer yet: waiting for owners.');
+    const trust = await call('offer.trust', {});
+    addEntries(offers.map((offer) => showOffer(offer, trust, options.home)));
+    if (offers.length > 0) await tellBeforeFirstTrade(call);
+  });
+}
+
+/** Prints an offer, and returns its JSON form. */
+function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: TradeTrustView, home: string): object {
+  const { offerId, owner, words, sale, stated, sales } = offer;
+  print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
+  if (!stated?.columns || !words || !sale || !sales) {
+    print('  Do not buy this offer. Its description does not match the proved columns.');
+    return { ...offerView(offer), columns: null, extent: null, terms: null, sales: null, ...notesView(null) };
+  }
+  const { columns, extent, notes } = stated;
+  const terms = (stated.terms?.hash ?? null) as Hex | null;
+  for (const line of offerLines(words, stated)) print(`  ${line}`);
+  if (extent !== null) print(`  Stated by the owner, not proved: ${extentWords(extent)}`);
+  print(`  Sales under this pseudonym: ${sales.paid} paid, ${sales.atFault} in which the data differed from its record`);
+  print(`  ${termsWords(terms, home)}`);
+  // Only the two sides of an offer have a next step.
+  const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
+  if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
+  if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
+  return { ...offerView(offer), columns, extent, terms, sales, ...notesView(notes) };
+}

@@ -1,0 +1,145 @@
+/** Turns the options of `vouchsafe requirement publish` into a requirement and its terms, and repeats them in words. */
+
+import { english } from '../../base/sentence.ts';
+import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
+import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
+import { numberSlot, timeSlot } from '../../proofs/conditions/simple-slots.ts';
+import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../../proofs/conditions/words.ts';
+import { readFirstRequirement } from '../../version-1/door.ts';
+import {
+  argumentInvalid,
+  formatCoins,
+  jsonFile,
+  numberArgument,
+  parseCoins,
+  timeArgument,
+  timeInWords,
+  wholeNumber,
+} from '../arguments.ts';
+import { tell, warn, warnIgnored } from '../output.ts';
+import { claimWords, DAY_SECONDS, slotName } from '../trades/trade-words.ts';
+import type { HomeOptions } from '../unlock.ts';
+
+/** Options that describe a requirement for one column. */
+export interface ConditionOptions {
+  readonly file?: string;
+  readonly title?: string;
+  readonly column?: string;
+  readonly unit: string;
+  readonly scale?: string;
+  readonly width?: string;
+  readonly between?: readonly string[];
+  readonly mean?: readonly string[];
+  readonly minRows: string;
+  readonly keyword: readonly string[];
+  readonly timeFrom?: string;
+  readonly timeTo?: string;
+  readonly minDays: string;
+}
+
+export interface PublishOptions extends HomeOptions, ConditionOptions {
+  readonly price: string;
+  readonly offers?: string;
+  readonly bond?: string;
+  readonly days: string;
+  readonly exclusiveUntil?: string;
+  readonly grantHours?: string;
+  readonly deliverHours?: string;
+  readonly confirmHours?: string;
+  readonly pseudonym: string;
+}
+
+/** Reads the price and the periods, as `requirement.publish` takes them. */
+export function termsAsked(options: PublishOptions) {
+  const days = wholeNumber(options.days, '--days', 1, DAYS_MAX);
+  const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
+  const price = parseCoins(options.price, '--price').toString();
+  return { price, days, exclusiveDays: 0, ...(exclusive && { exclusiveUntil: Math.floor(exclusive.atMs / 1000) }) };
+}
+
+/** Says how the options were understood. A published request cannot be changed. */
+export function tellConditions({ title, slots, keywords }: Requirement): void {
+  tell(`You ask for${title ? ` "${title}"` : ''}:`);
+  for (const slot of slots) {
+    tell(`  ${slotName(slot)}${slot.kind === 'number' && slot.unit === '' ? ', without a unit' : ''}`);
+    for (const claim of slot.claims) tell(`    ${claimWords(slot, claim)}`);
+  }
+  if (keywords.length > 0) tell(`  Keywords: ${keywords.join(', ')}`);
+}
+
+export function tellTerms({ price, deadline, exclusiveUntil }: Omit<TermsView, 'deposit'>): void {
+  tell(`You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${timeInWords(deadline * 1000)}.`);
+  if (exclusiveUntil > 0) tell(`Data that you buy may be sold to nobody else until ${timeInWords(exclusiveUntil * 1000)}.`);
+}
+
+/**
+ * Reads the requirement from the file given with `--file`, or builds it from the other options. Warns about options that have no effect.
+ */
+export async function requirementAsked(options: ConditionOptions & Partial<PublishOptions>): Promise<Requirement> {
+  warnIgnored('--scale', options.scale, 'all decimal places are compared');
+  warnIgnored('--width', options.width, 'all numbers have the same width');
+  warnIgnored('--offers', options.offers, 'you can buy any number of offers, and the price is locked each time you buy');
+  warnIgnored('--bond', options.bond, "the owner's deposit is a tenth of the price");
+  for (const step of ['grant', 'deliver', 'confirm'] as const)
+    warnIgnored(`--${step}-hours`, options[`${step}Hours`], 'the market sets the time limits');
+  const asked = await conditionsAsked(options);
+  const requirement = checked({ ...asked, slots: asked.slots.map(understood), ...(options.title ? { title: options.title } : {}) });
+  if (requirement.keywords.length > 0) warn('Keywords only help owners find the request. Offered data is not checked against them.');
+  return requirement;
+}
+
+/** Reads the unit and the times of a slot as the app's form does. */
+function understood(slot: RequirementSlot): RequirementSlot {
+  if (slot.kind !== 'number') return { ...slot, claims: slot.claims.map(withExactTime) };
+  const { unit, choices, note } = askedUnit(slot.asks, slot.unit);
+  if (choices.length > 0)
+    throw argumentInvalid(`the unit of "${slot.asks}" has more than one meaning. Give one of these units: "${choices.join('", "')}"`);
+  if (note !== null) warn(english(note));
+  return { ...slot, unit };
+}
+
+function withExactTime(claim: Claim): Claim {
+  const { fact } = claim;
+  if (fact !== 'earliest' && fact !== 'latest') return claim;
+  const { text } = timeArgument(boundOf(claim), `the condition "${fact}"`, 'atMost' in claim ? 'end' : 'start');
+  return 'atMost' in claim ? { fact, atMost: text } : { fact, atLeast: text };
+}
+
+async function conditionsAsked(options: ConditionOptions): Promise<Requirement> {
+  const { column, unit, between, mean, timeFrom, timeTo, minRows, minDays } = options;
+  if (options.file !== undefined) {
+    const others = { column, unit: unit || undefined, between, mean, 'time-from': timeFrom, 'time-to': timeTo };
+    for (const [name, value] of Object.entries(others)) warnIgnored(`--${name}`, value, 'the conditions come from --file');
+    const content = await jsonFile(options.file, 'a request');
+    if ((content as { version?: unknown } | null)?.version === 1) return fromFirstVersion(content);
+    return checked(content);
+  }
+  if (column === undefined || between?.length !== 2)
+    throw argumentInvalid('a request needs --column NAME and --between LOW HIGH, or --file');
+  if (mean !== undefined && mean.length !== 2) throw argumentInvalid('--mean takes two numbers');
+  if ((timeFrom === undefined) !== (timeTo === undefined)) throw argumentInvalid('--time-from and --time-to must be used together');
+  const days = wholeNumber(minDays, '--min-days');
+  const from = timeFrom === undefined ? undefined : timeArgument(timeFrom, '--time-from', 'start');
+  const to = timeTo === undefined ? undefined : timeArgument(timeTo, '--time-to', 'end');
+  if (from && to && from.atMs > to.atMs) throw argumentInvalid('--time-from must not be after --time-to');
+  const time = timeSlot(from?.text, to?.text, days * DAY_SECONDS);
+  const bounds = {
+    between: between.map((bound) => numberArgument(bound, '--between')),
+    mean: mean?.map((bound) => numberArgument(bound, '--mean')),
+  };
+  const number = numberSlot({ name: column, unit, ...bounds }, wholeNumber(minRows, '--min-rows'));
+  return checked({ version: 2, slots: [number, ...(time === null ? [] : [time])], keywords: options.keyword });
+}
+
+/** Converts a version 1 requirement to version 2. */
+async function fromFirstVersion(content: unknown): Promise<Requirement> {
+  const requirement = await readFirstRequirement(content);
+  if (requirement === null) throw argumentInvalid('this request asks for more columns than the market allows');
+  return requirement;
+}
+
+function checked(content: unknown): Requirement {
+  const read = parseRequirement(content);
+  if ('problem' in read) throw argumentInvalid(`this is not a request: ${read.problem}`);
+  return read.requirement;
+}

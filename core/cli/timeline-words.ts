@@ -1,8 +1,0 @@
-/** Prints the recorded events of an offer. */
-import { addResult, print } from './output.ts';
-
-export function printTimeline(timeline: readonly { event: string; blockNumber: number; transactionHash: string }[]): void {
-  addResult({ events: timeline.map(({ event, blockNumber, transactionHash }) => ({ event, block: blockNumber, transactionHash })) });
-  for (const { event, blockNumber, transactionHash } of timeline)
-    print(`block ${String(blockNumber).padStart(6)}  ${event.padEnd(22)}  ${transactionHash}`);
-}

@@ -1,0 +1,29 @@
+/** Implements `offer revoke|claim|expire|post` and `purchase refund|acknowledge|not-delivered`. */
+import type { OfferView } from '../../operations/offers.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import type { Progress } from '../../services/member/progress.ts';
+import { offerIdArgument } from '../arguments.ts';
+import { offerView, purchaseView } from '../json-views.ts';
+import { addResult, print } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import { notNeeded } from './trade-words.ts';
+import { checkClause } from './trust-words.ts';
+
+export function takeStep(step: RequestOf<'offer.step'>['step'], offer: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    if (await version1.takeStep(call, step, offer)) return;
+    if (step === 'post') return notNeeded('offer post is not needed: the storage nodes have all that the buyer needs.');
+    if (step === 'acknowledge' || step === 'notDelivered') {
+      const trust = await call('offer.trust', {});
+      const found = trust.isSplit ? await call('offer.list', { offerId: String(offerIdArgument(offer)) }) : undefined;
+      return notNeeded(`Not needed: if you do not confirm, ${checkClause(trust, found?.items[0]?.sale?.isEarlierMarket)}.`);
+    }
+    const onProgress = ({ note }: Progress) => {
+      if (note?.trade !== undefined) addResult((step === 'refund' ? purchaseView : offerView)(note.trade as OfferView));
+    };
+    const { blockNumber } = await call('offer.step', { offerId: String(offerIdArgument(offer)), step }, { onProgress });
+    addResult({ block: blockNumber, ...(step === 'revoke' && { revoked: true }) });
+    print(`${step}: final in block ${blockNumber}`);
+  });
+}

@@ -1,0 +1,144 @@
+/** Implements `vouchsafe offer check|make|continue|list`. */
+
+import { formatCoins } from '../../base/coins.ts';
+import type { Sentence } from '../../base/sentence.ts';
+import type { OfferView } from '../../operations/offers.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
+import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
+import type { Claim, RequirementSlot } from '../../proofs/conditions/words.ts';
+import type { Call } from '../../services/member/member.ts';
+import type { Progress } from '../../services/member/progress.ts';
+import { argumentInvalid, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
+import { currentId } from '../datasets/dataset-actions.ts';
+import { errorView, offerView, trialView } from '../json-views.ts';
+import { addEntries, addResult, print, tell, warnIgnored } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import { showRecords } from './trade-records.ts';
+import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
+import { tellBeforeFirstTrade } from './trust-words.ts';
+
+interface OfferOptions extends HomeOptions {
+  readonly columns?: string;
+  readonly acceptUnits?: boolean;
+  readonly shortWindows?: boolean;
+}
+
+/** Converts the column numbers in `--columns`, which start at 1, to positions that start at 0. */
+function chosenColumns(text: string | undefined): number[] | null {
+  const positions = text?.split(',').map((number) => wholeNumber(number.trim(), '--columns') - 1);
+  if (positions?.includes(-1)) throw argumentInvalid('--columns counts from 1');
+  return positions ?? null;
+}
+
+/** Reads the arguments, and checks the dataset against the request. */
+async function tryOffer(call: Call, request: string, dataset: string, { columns, home }: OfferOptions) {
+  const asked = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
+  return { asked, slots: triedSlots(await call('offer.dryRun', asked)) };
+}
+
+/** Joins the result for each column with the conditions of the request. */
+function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): TriedSlot[] {
+  return slots.map(({ column: position, fits, doubt, claims }, place) => {
+    const slot = words.slots[place] as RequirementSlot;
+    return {
+      slot,
+      position,
+      unit: columns[position ?? -1]?.unit ?? '',
+      fits,
+      doubt: fits ? (doubt as Sentence | null) : misreadUnit(slot),
+      claims: claims.map((tried, index) => ({ claim: slot.claims[index] as Claim, ...tried })),
+    };
+  });
+}
+
+/** Checks locally whether a dataset meets a request. */
+export function check(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const { slots } = await tryOffer(call, requestId, datasetId, options);
+    const holds = isMet(slots);
+    printTrial(slots);
+    addResult({ holds, trial: trialView(slots) });
+    if (!holds) process.exitCode = 1;
+    if (holds) print('The data meets the requirement.');
+    else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
+    else print('The data does not meet the requirement, so no proof can be made.');
+    if (holds) await tellBeforeFirstTrade(call);
+  });
+}
+
+/** Proves that a dataset meets a request, and offers the dataset. */
+export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
+  const { home, acceptUnits = false } = options;
+  warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
+  return withMember(options, async (call) => {
+    const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
+    const holds = isMet(slots, acceptUnits);
+    addResult({ holds, trial: trialView(slots, acceptUnits) });
+    if (!holds) {
+      printTrial(slots, acceptUnits);
+      print('The data does not meet the requirement; nothing was offered.');
+      process.exitCode = 1;
+      return;
+    }
+    await tellBeforeFirstTrade(call);
+    const onProgress = (progress: Progress) => {
+      const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;
+      if (drafted === undefined) return tellProgress(progress);
+      const [offerId, deposit] = [drafted.offerId, formatCoins(BigInt(drafted.deposit))];
+      addResult({ offerId, deposit });
+      print(`offer ${offerId}`);
+      printTrial(slots, acceptUnits);
+      tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
+      print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
+    };
+    await printOffer(call, await call('offer.make', { ...asked, acceptUnits }, { onProgress }), home);
+  });
+}
+
+/** Resumes the work on an offer after an interruption. */
+export function goOn(offer: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    if (await version1.continueOffer(call, offer, options.home)) return;
+    const offerId = String(offerIdArgument(offer));
+    await printOffer(call, await call('offer.continue', { offerId }, { onProgress: tellProgress }), options.home);
+  });
+}
+
+async function printOffer(call: Call, offer: OfferView, home: string): Promise<void> {
+  addResult(offerView(offer));
+  print(turnWords(offer, 'owner', await call('offer.trust', {}), home));
+}
+
+/** Lists the offers that are stored in this home. */
+export function list(options: HomeOptions): Promise<void> {
+  return withMember(options, (call) => version1.listOffers(call, options.home, () => listOffers(call, options.home)));
+}
+
+async function listOffers(call: Call, home: string): Promise<void> {
+  const trust = await call('offer.trust', {});
+  await showRecords(
+    call,
+    'owner',
+    () => true,
+    (offers, failure) => {
+      if (offers.length === 0) print('No offer yet.');
+      const entries = offers.map((offer) => {
+        const { offerId, workState, datasetId, sale } = offer;
+        if (failure !== null) {
+          print(`${offerId}  ${workState} (last known state)  dataset ${datasetId}`, `  ${unanswered(failure)}`);
+          return { offerId, datasetId, error: errorView(failure) };
+        }
+        print(
+          `${offerId}  ${stateWord(sale?.state ?? 'none', 'owner')}  dataset ${datasetId}`,
+          `  ${turnWords(offer, 'owner', trust, home)}`,
+        );
+        return { ...offerView(offer), datasetId };
+      });
+      addEntries(entries);
+    },
+  );
+}

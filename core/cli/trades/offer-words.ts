@@ -1,0 +1,36 @@
+/** Describes the columns of an offer to its buyer. */
+import { english } from '../../base/sentence.ts';
+import { stepOf } from '../../dataset/table/rounding.ts';
+import type { StatedView } from '../../operations/offers.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
+import type { Requirement, RequirementSlot } from '../../proofs/conditions/words.ts';
+import { claimWords } from './trade-words.ts';
+
+/** Returns the offered columns with their steps and the bounds in their own units, then all doubts and all rounding. */
+export function offerLines({ slots }: Requirement, { columns: offered, notes }: StatedView): string[] {
+  if (offered === null || notes === null) return [];
+  const columns = offered.flatMap(({ title, unit, decimals, rounded }, index) => {
+    const slot = slots[index] as RequirementSlot;
+    const steps = slot.kind === 'text' ? '' : `, in steps of ${stepOf({ decimals, unit })}`;
+    const converted = slot.claims.filter((claim) => boundInUnit(slot, claim, unit) !== null);
+    return [
+      `${title}${steps}${rounded ? ', ROUNDED to these steps' : ''}`,
+      ...converted.map((claim) => `  ${slot.asks}: ${claimWords(slot, claim, unit)}`),
+    ];
+  });
+  return [...columns, ...notes.doubts.map((doubt) => `WARNING  ${english(doubt)}`), ...notes.rounding.map(english)];
+}
+
+/** Converts the notes of an offer to their JSON form. */
+export function notesView(notes: StatedView['notes']) {
+  return { doubts: notes?.doubts.map(english) ?? null, rounding: notes?.rounding.map(english) ?? null };
+}
+
+/** Says how received data differs from what its offer stated. */
+export function differences({ isAsStated, concealed }: NonNullable<ResponseOf<'market.origin'>>): string[] {
+  return [
+    ...(isAsStated === false ? ['Rows or period differ from what the offer stated.'] : []),
+    ...concealed.map((note) => `The offer did not state this rounding: ${english(note)}`),
+  ];
+}

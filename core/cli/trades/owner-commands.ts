@@ -1,0 +1,45 @@
+/** Defines the owner's commands, `vouchsafe dataset|offer ...`. To resume an interrupted command, the user runs it again. */
+
+import { Command } from 'commander';
+import { datasetCommand } from '../datasets/dataset-commands.ts';
+import { homeCommand } from '../home-command.ts';
+
+const offerActions = () => import('./offer-actions.ts');
+
+export function ownerCommands(): Command[] {
+  return [datasetCommand(), offerCommand()];
+}
+
+function offerCommand(): Command {
+  const offer = new Command('offer').description('check your data against a request, and offer it');
+  homeCommand(offer, 'check', 'dry run: show which conditions of a request your data meets; nothing leaves this home')
+    .argument('<requirement>', 'id of the request')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
+  homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
+    .argument('<requirement>', 'id of the request')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
+    .option('--short-windows', 'has no effect')
+    .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
+  homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
+    .argument('<offer>', 'id of the offer')
+    .action(async (offerId, options) => (await offerActions()).goOn(offerId, options));
+  homeCommand(offer, 'list', 'list your offers and their next steps').action(async (options) => (await offerActions()).list(options));
+  homeCommand(offer, 'earnings', 'show what you earned in each month, or list the paid sales of one period')
+    .argument('[period]', 'a month such as 2026-03, or a year')
+    .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('owner', period, options));
+  const steps = {
+    revoke: 'take back an offer',
+    claim: 'collect the payment for a sold offer; fails if the sale did not end as paid',
+    expire: 'take the deposit back after the offer’s deadline',
+    post: 'version 1 only: deliver on chain after the buyer reports that nothing arrived',
+  } as const;
+  for (const [step, description] of Object.entries(steps))
+    homeCommand(offer, step, description)
+      .argument('<offer>', 'id of the offer')
+      .action(async (offerId, options) => (await import('./ending-actions.ts')).takeStep(step as keyof typeof steps, offerId, options));
+  return offer;
+}

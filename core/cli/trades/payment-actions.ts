@@ -1,0 +1,42 @@
+/** Implements `vouchsafe offer earnings` and `vouchsafe purchase spending`. */
+
+import { formatCoins } from '../../base/coins.ts';
+import { periodText } from '../../operations/offers.ts';
+import type { RoleName } from '../../operations/shapes.ts';
+import type { Call } from '../../services/member/member.ts';
+import { argumentInvalid } from '../arguments.ts';
+import { isoTime } from '../json-views.ts';
+import { addEntries, formatSeconds, print } from '../output.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+const coins = (wei: string) => formatCoins(BigInt(wei));
+const inWords = (amount: string) => `${amount} ${amount === '1' ? 'coin' : 'coins'}`;
+const trades = (count: number) => `${count} paid ${count === 1 ? 'trade' : 'trades'}`;
+
+/** Shows the sum of each month and year, or the paid trades of `period`. */
+export function showPayments(side: RoleName, period: string | undefined, options: HomeOptions): Promise<void> {
+  if (period !== undefined && !periodText.safeParse(period).success) throw argumentInvalid('write a month as 2026-03, or a year as 2026');
+  return withMember(options, (call) => (period === undefined ? printSums(call, side) : printStatement(call, side, period)));
+}
+
+async function printSums(call: Call, side: RoleName): Promise<void> {
+  const sums = await call('offer.earnings', { side });
+  addEntries(sums.map(({ period, count, wei }) => ({ period, trades: count, sum: coins(wei) })));
+  if (sums.length === 0) print('No paid trade yet.');
+  for (const { period, count, wei } of sums) print(`${period.padEnd(7)}  ${inWords(coins(wei))}, ${trades(count)}`);
+}
+
+async function printStatement(call: Call, side: RoleName, period: string): Promise<void> {
+  const { items, total, wei } = await call('offer.payments', { side, period });
+  const entries = items.toReversed().map(({ atSeconds, offer }) => {
+    const { offerId, requestId, datasetId, owner, consumer: buyer, datasetName, words } = offer;
+    const [price, subject] = [coins(offer.price), datasetName ?? words?.title ?? `dataset ${datasetId}`];
+    print(
+      `${formatSeconds(BigInt(atSeconds))}  ${inWords(price)}  ${subject}`,
+      `  offer ${offerId}, ${side === 'owner' ? `buyer ${buyer}` : `owner ${owner}`}`,
+    );
+    return { offerId, requestId, datasetId, owner, buyer, price, paidAt: isoTime(atSeconds) };
+  });
+  addEntries(entries);
+  print(`${period}: ${inWords(coins(wei))}, ${trades(total)}`);
+}

@@ -1,0 +1,124 @@
+/** Implements `vouchsafe purchase fetch|accept|receive|confirm|list`. */
+
+import { AppError, isAppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
+import type { Call } from '../../services/member/member.ts';
+import { hexArgument, offerIdArgument } from '../arguments.ts';
+import { errorView, purchaseView } from '../json-views.ts';
+import { addEntries, addResult, print, tell } from '../output.ts';
+import { tellProgress } from '../progress.ts';
+import { termsWords } from '../requests/catalogue-actions.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import { differences, notesView, offerLines } from './offer-words.ts';
+import { showRecords } from './trade-records.ts';
+import { endWords, turnWords, unanswered } from './trade-words.ts';
+import { checkClause, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
+
+/** Runs the next steps of a purchase. Only `accept` buys, and only `confirm` confirms. */
+export function goOn(
+  step: 'fetch' | 'accept' | 'receive' | 'confirm',
+  offer: string,
+  options: HomeOptions & { readonly terms?: string },
+): Promise<void> {
+  const { home } = options;
+  return withMember(options, async (call) => {
+    if (await version1.continuePurchase(call, offer, { accept: step === 'accept', confirm: step === 'confirm' }, home)) return;
+    const offerId = String(offerIdArgument(offer));
+    await tellBeforeFirstTrade(call);
+    const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
+    await tellOffer(call, offerId);
+    const watch = { onProgress: tellProgress };
+    const running =
+      step === 'accept'
+        ? call('purchase.accept', { offerId, ...agreed, confirms: false }, watch)
+        : call(`purchase.${step}`, { offerId }, watch);
+    const purchase = await running.catch((error: unknown) => {
+      if (isAppError(error, 'TERMS_OF_USE_NOT_AGREED'))
+        tell(termsWords(error.data.terms as Hex, home), `To agree to them, buy with: --terms ${error.data.terms}`);
+      throw error;
+    });
+    addResult(purchaseView(purchase));
+    const trust = await call('offer.trust', {});
+    if (purchase.record?.reason != null)
+      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
+        what: `The data is not as recorded: ${purchase.record.reason.replace(/\.$/, '')}.`,
+        consequence: `The purchase was not confirmed. The price stays locked until ${judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data'}.`,
+        remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
+      });
+    if (purchase.record?.received) await tellDifferences(call, offerId);
+    print(nextStep(purchase, trust, home));
+  });
+}
+
+/** Shows an offer that is not bought yet. */
+async function tellOffer(call: Call, offerId: string): Promise<void> {
+  const offer = await call('offer.get', { offerId, everybody: true }).catch((error: unknown) => {
+    // The step itself reports an unknown offer.
+    if (!isAppError(error, 'OFFER_UNKNOWN')) throw error;
+  });
+  if (offer?.chainState !== 'open' || offer.words === null) return;
+  const stated = await call('market.stated', { offerId });
+  addResult(notesView(stated.notes));
+  tell(...offerLines(offer.words, stated));
+}
+
+/** Warns if received data differs from what its offer stated. */
+async function tellDifferences(call: Call, offerId: string): Promise<void> {
+  const origin = await call('market.origin', { offerId });
+  if (origin === null) return;
+  const warnings = differences(origin);
+  addResult({ warnings });
+  tell(...warnings.map((warning) => `WARNING  ${warning}`));
+}
+
+/** Describes the buyer's next step, or whose turn it is. */
+function nextStep(purchase: OfferView, trust: TradeTrustView, home: string): string {
+  const { offerId, workState, record, sale } = purchase;
+  if (record?.outcome != null) {
+    const end = endWords(record.outcome, 'buyer');
+    return record.received ? `${end} Copy the file with: ${command(`purchase save ${offerId} FILE`, home)}` : end;
+  }
+  if (workState === 'received')
+    return `Received and checked against the chain. If you do nothing, ${checkClause(trust, sale?.isEarlierMarket)}. Your turn: ${command(`purchase confirm ${offerId}`, home)}`;
+  if (workState === 'refused') {
+    const judges = judgesClause(trust, sale?.isEarlierMarket);
+    const alone = "Do nothing: the operator of this network checks it, and you get your price and the owner's deposit.";
+    return `The data is not as recorded: ${record?.reason}. ${judges === null ? alone : `If you do nothing, ${judges}.`}`;
+  }
+  const turn = turnWords(purchase, 'buyer', trust, home);
+  return workState === 'fetched' && sale?.state === 'open' ? `The encrypted file is here and checked; nothing is paid. ${turn}` : turn;
+}
+
+/** Translates a purchase's state to the name that version 1 uses for that state. Users' scripts depend on those names. */
+function listedState({ workState, record }: OfferView): string | null {
+  if (workState === 'fetched') return 'keyed';
+  if (workState === 'bought') return 'accepted';
+  return workState === 'ended' && !record?.received ? 'closed' : workState;
+}
+
+/** Lists the purchases that are stored in this home. */
+export function list(options: HomeOptions): Promise<void> {
+  return withMember(options, (call) => version1.listPurchases(call, options.home, () => listPurchases(call, options.home)));
+}
+
+async function listPurchases(call: Call, home: string): Promise<void> {
+  const trust = await call('offer.trust', {});
+  // After a split, only the chain says which judge a delivered purchase has.
+  const needsChain = ({ workState }: OfferView) =>
+    workState !== 'ended' && (trust.isSplit || (workState !== 'received' && workState !== 'refused'));
+  await showRecords(call, 'consumer', needsChain, (purchases, failure) => {
+    if (purchases.length === 0) print(`No purchase yet. See the offers with: ${command('requirement offers REQUIREMENT', home)}`);
+    const entries = purchases.map((purchase) => {
+      const error = needsChain(purchase) ? failure : null;
+      print(
+        `${purchase.offerId}  ${listedState(purchase)}  dataset ${purchase.datasetId}`,
+        `  ${error ? unanswered(error) : nextStep(purchase, trust, home)}`,
+      );
+      return { ...purchaseView(purchase), ...(error && { error: errorView(error) }) };
+    });
+    addEntries(entries);
+  });
+}

@@ -1,0 +1,61 @@
+/** Defines `vouchsafe purchase ...`. To resume an interrupted command, the user runs it again. */
+
+import { Command } from 'commander';
+import { homeCommand } from '../home-command.ts';
+
+const purchaseActions = () => import('./purchase-actions.ts');
+const receivedActions = () => import('./received-actions.ts');
+
+export function purchaseCommand(): Command {
+  const purchase = new Command('purchase').description('buy a verified offer, receive the data, check it, pay');
+  const step = (name: 'fetch' | 'accept' | 'receive' | 'confirm', description: string) =>
+    homeCommand(purchase, name, description)
+      .argument('<offer>', 'id of the offer')
+      .action(async (offerId, options) => (await purchaseActions()).goOn(name, offerId, options));
+  step('fetch', 'download and check the encrypted file; nothing is paid');
+  step('accept', 'download the encrypted file, then lock the price for this offer').option(
+    '--terms <hash>',
+    'agree to the terms of use with this hash; needed if the offer has any',
+  );
+  step('receive', 'decrypt the data of a bought offer, and check it against its record');
+  step('confirm', 'receive the data, then release the price to the owner');
+  homeCommand(purchase, 'save', 'copy the received original file')
+    .argument('<offer>', 'id of the offer')
+    .argument('<file>', 'the file to write')
+    .action(async (offerId, file, options) => (await receivedActions()).save(offerId, file, options));
+  homeCommand(purchase, 'export', 'write the received data as a table: .csv, .xlsx or .parquet, with a datapackage.json beside it')
+    .argument('<offer>', 'id of the offer')
+    .argument('<file>', 'the file to write')
+    .option('--decimal-comma', 'CSV with a decimal comma and semicolons, for spreadsheets that expect them')
+    .option('--as-requested', 'give the requested columns the names and units of your request')
+    .action(async (offerId, file, options) => (await receivedActions()).exportTo(offerId, file, options));
+  homeCommand(purchase, 'list', 'list your purchases and their next steps').action(async (options) =>
+    (await purchaseActions()).list(options),
+  );
+  homeCommand(purchase, 'received', 'list the data that you have received').action(async (options) =>
+    (await receivedActions()).list(options),
+  );
+  homeCommand(purchase, 'check', 'check again that received data is what the owner recorded')
+    .argument('<offer>', 'id of the offer')
+    .action(async (offerId, options) => (await receivedActions()).check(offerId, options));
+  homeCommand(purchase, 'origin', 'show the request, price, terms of use and rounding of received data')
+    .argument('<offer>', 'id of the offer')
+    .action(async (offerId, options) => (await receivedActions()).origin(offerId, options));
+  homeCommand(purchase, 'spending', 'show what you paid in each month, or list the paid purchases of one period')
+    .argument('[period]', 'a month such as 2026-03, or a year')
+    .action(async (period, options) => (await import('./payment-actions.ts')).showPayments('consumer', period, options));
+  const steps = {
+    acknowledge: 'version 1 only: report that the data has arrived, before checking it',
+    notDelivered: 'version 1 only: report that nothing arrived, pay a deposit, and ask the owner to deliver on chain',
+    refund: 'take the price back after the sale has timed out',
+  } as const;
+  for (const [name, description] of Object.entries(steps))
+    homeCommand(
+      purchase,
+      name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
+      description,
+    )
+      .argument('<offer>', 'id of the offer')
+      .action(async (offerId, options) => (await import('./ending-actions.ts')).takeStep(name as keyof typeof steps, offerId, options));
+  return purchase;
+}

@@ -1,0 +1,121 @@
+/** Implements `vouchsafe purchase received|check|origin|save|export`. */
+
+import { basename, dirname, join, resolve } from 'node:path';
+import { exportFormatOf } from '../../adapters/export/export-table.ts';
+import { AppError } from '../../base/app-error.ts';
+import type { Hex } from '../../base/bytes.ts';
+import { formatCoins } from '../../base/coins.ts';
+import { english } from '../../base/sentence.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import { notePathOf } from '../../operations/purchases.ts';
+import type { Call } from '../../services/member/member.ts';
+import { offerIdArgument } from '../arguments.ts';
+import { addEntries, addResult, print } from '../output.ts';
+import { extentWords, termsWords } from '../requests/catalogue-actions.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import * as version1 from '../version-1/commands.ts';
+import { differences } from './offer-words.ts';
+import { requirementLine } from './trade-words.ts';
+
+/** Lists the data that this home has received. */
+export function list(options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const { items } = await call('received.list', {});
+    if (items.length === 0) print(`No data received yet. See your purchases with: ${command('purchase list', options.home)}`);
+    const entries = items.map(({ offerId, requestId, datasetId, fileName: name, fileBytes: bytes, fileSha256, rows, columns }) => {
+      const titled = columns.map(({ name: title, unit }) => ({ title, unit }));
+      print(`${offerId}  ${name}, ${extentWords({ rows, period: null })}`, `  ${titled.map(nameForPeople).join(', ')}`);
+      return { offerId, requestId, datasetId, name, bytes, sha256: fileSha256.slice(2), rows, columns: titled };
+    });
+    addEntries(entries);
+  });
+}
+
+/** Compares received data with its record again. */
+export function check(offer: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const { checks } = await call('received.check', { offerId: String(offerIdArgument(offer)) });
+    const holds = checks.every((each) => each.holds);
+    addResult({ holds, checks: checks.map(({ what, local, chain, holds }) => ({ what, found: local, recorded: chain, holds })) });
+    for (const { what, local, chain, holds } of checks)
+      print(holds ? `  matches  ${what}: ${local}` : `  DIFFERS  ${what}: ${local}, recorded: ${chain}`);
+    print(
+      holds
+        ? 'The data is exactly what the owner recorded.'
+        : 'The data has changed since it was received. Restore the home from a backup, and check the disk.',
+    );
+    if (!holds) process.exitCode = 1;
+  });
+}
+
+/** Shows where received data comes from. */
+export function origin(offer: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    const offerId = String(offerIdArgument(offer));
+    const found = await call('market.origin', { offerId });
+    if (found === null)
+      throw new AppError('PURCHASE_NOT_RECEIVED', {
+        what: `This home has no origin for the data of offer ${offerId}.`,
+        consequence: 'Nothing was changed.',
+        remedy: 'Receive the data first. A trade of version 1 records no origin.',
+      });
+    const { words, extent } = found;
+    const [price, terms] = [formatCoins(BigInt(found.price)), (found.terms?.hash ?? null) as Hex | null];
+    const [doubts, rounding, warnings] = [found.doubts.map(english), found.rounding.map(english), differences(found)];
+    addResult({ offerId, requirement: words, price, extent, terms, doubts, rounding, warnings });
+    print(
+      `Request: ${requirementLine(words)}`,
+      `Price: ${price} coins`,
+      `Received: ${extentWords(extent)}`,
+      termsWords(terms, options.home),
+    );
+    print(...rounding, ...[...doubts, ...warnings].map((warning) => `WARNING  ${warning}`));
+  });
+}
+
+/** Copies the owner's original file, which the buyer has received, to the path `file`. */
+export function save(offer: string, file: string, options: HomeOptions): Promise<void> {
+  return withMember(options, async (call) => {
+    if (await version1.savePurchase(call, offer, file)) return;
+    const saved = await call('received.save', await saving(call, offer, file));
+    const [name, bytes, sha256] = [saved.name, saved.bytes, saved.sha256?.slice(2)];
+    addResult({ file, name, bytes, sha256 });
+    print(`${name}: ${bytes} bytes, SHA-256 ${sha256}, saved as ${file}`);
+    printNotePath(file);
+  });
+}
+
+/** Writes the received data as a table. */
+export function exportTo(
+  offer: string,
+  file: string,
+  options: HomeOptions & { readonly decimalComma?: boolean; readonly asRequested?: boolean },
+): Promise<void> {
+  const choices = {
+    format: exportFormatOf(file, options.decimalComma === true),
+    asRequested: options.asRequested === true,
+    forPrograms: true,
+  };
+  return withMember(options, async (call) => {
+    const { bytes, notes = [], description: written } = await call('received.export', { ...(await saving(call, offer, file)), ...choices });
+    const description = written ? join(dirname(file), basename(written)) : null;
+    addResult({ file, bytes, description, notes: notes.map(english) });
+    print(`${bytes} bytes, saved as ${file}`, ...notes.map((note) => `  ${english(note)}`));
+    if (description !== null) print(`Its columns are described in ${description}`);
+    printNotePath(file);
+  });
+}
+
+/** Asks for a new file, with a note on its origin beside it. */
+async function saving(call: Call, offer: string, file: string) {
+  const offerId = String(offerIdArgument(offer));
+  const words = (await call('market.origin', { offerId }))?.words;
+  const conditions = words === undefined ? '' : requirementLine({ version: words.version, slots: words.slots, keywords: [] });
+  return { offerId, path: resolve(file), keepsExisting: true, note: { language: 'en' as const, conditions } };
+}
+
+function printNotePath(file: string): void {
+  addResult({ origin: notePathOf(file) });
+  print(`Its origin and terms of use are in ${notePathOf(file)}`);
+}

@@ -1,0 +1,22 @@
+/** Reads the home's offers or purchases for a `list` command, which shows them even while the chain is offline. */
+import { AppError } from '../../base/app-error.ts';
+import type { OfferView } from '../../operations/offers.ts';
+import type { RoleName } from '../../operations/shapes.ts';
+import type { Call } from '../../services/member/member.ts';
+import { askingOthers } from '../answers.ts';
+
+/** Asks the chain only if a record `needsChain`. If that fails, `show` gets the stored records and the error. */
+export async function showRecords(
+  call: Call,
+  side: RoleName,
+  needsChain: (record: OfferView) => boolean,
+  show: (records: readonly OfferView[], failure: AppError | null) => void,
+): Promise<void> {
+  const stored = (await call('offer.list', { side, records: 'alone' })).items;
+  if (!stored.some(needsChain)) return show(stored, null);
+  await askingOthers(async (ask) => {
+    const read = await ask(() => call('offer.list', { side, records: 'with-chain' }));
+    if (read instanceof AppError) show(stored, read);
+    else show(read.items, null);
+  });
+}

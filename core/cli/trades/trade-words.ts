@@ -1,0 +1,167 @@
+/** Formats requests and trades for display. */
+
+import type { AppError } from '../../base/app-error.ts';
+import { english } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import { FIRST_MEASURE, placeOfFact } from '../../dataset/table/facts.ts';
+import { unitForPeople } from '../../dataset/units/for-people.ts';
+import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
+import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
+import { timeOfBound } from '../../proofs/conditions/encoding.ts';
+import { boundInUnit } from '../../proofs/conditions/in-unit.ts';
+import { isMet, type TriedSlot } from '../../proofs/conditions/trial.ts';
+import { boundOf, type Claim, type Requirement, type RequirementSlot, unitAsked } from '../../proofs/conditions/words.ts';
+import type { SaleState } from '../../sharing/trade/market.ts';
+import { stateSentences, type TradeSide } from '../../sharing/trade/turn.ts';
+import { timeInWords } from '../arguments.ts';
+import { addResult, formatSeconds, print, tell } from '../output.ts';
+import { command } from '../turns.ts';
+import { checkClause, judgesClause } from './trust-words.ts';
+
+/** Reports that a command has nothing to do. This is not a failure. */
+export function notNeeded(why: string): void {
+  addResult({ needed: false });
+  tell(why);
+}
+
+/**
+ * Translates a version 2 state to the name that version 1 uses, because users' scripts depend on the version 1 names.
+ * For the state 'sold', an owner's script expects "accepted", and a buyer's script expects "granted".
+ */
+export function stateWord(state: SaleState, side: TradeSide): string {
+  return {
+    none: 'not on the chain yet',
+    open: 'verified',
+    sold: side === 'owner' ? 'accepted' : 'granted',
+    paid: 'paid',
+    'at-fault': 'refunded',
+    'no-verdict': 'refunded',
+    unsold: 'expired',
+  }[state];
+}
+
+/** Describes how a trade has ended. */
+export function endWords(state: SaleState, side: TradeSide): string {
+  return `The trade is over: ${stateWord(state, side)}.${state === 'paid' ? '' : ` ${english(stateSentences[state])}`}`;
+}
+
+/** Describes an offer's next step. `side` says whether the text is for the owner or for the buyer. */
+export function turnWords({ offerId, sale }: OfferView, side: TradeSide, trust: TradeTrustView, home: string): string {
+  const run = (words: string) => command(`${words} ${offerId}`, home);
+  if (sale === undefined) return `Not on the chain yet. ${side === 'owner' ? `Your turn: ${run('offer continue')}` : "The owner's turn."}`;
+  const { state, hasTimedOut, isEarlierMarket } = sale;
+  if (hasTimedOut) return `The offer has timed out. Settle it with: ${run(side === 'owner' ? 'offer continue' : 'purchase receive')}`;
+  if (state === 'open' || state === 'sold') {
+    const by = `, until ${formatSeconds(BigInt(sale.atSeconds))}`;
+    if (state === 'open' && side === 'buyer') return `Your turn${by}: ${run('purchase accept')}`;
+    if (state === 'open')
+      return `Verified by the contract. The buyer's turn${by}. You may be offline. To take it back: ${run('offer revoke')}`;
+    if (side === 'buyer') return `If you do nothing, ${checkClause(trust, isEarlierMarket)}. Your turn${by}: ${run('purchase confirm')}`;
+    return `Granted. The buyer's turn to confirm${by}. You may be offline. If the buyer does nothing, ${judgesClause(trust, isEarlierMarket) ?? 'the operator checks the data'}.`;
+  }
+  const end = state === 'paid' ? 'Paid.' : endWords(state, side);
+  if (repaid[side].includes(state)) return `${end} Withdraw your balance with: ${command('identity withdraw --to ADDRESS', home)}`;
+  return state === 'paid' ? `${end} Get the data with: ${run('purchase receive')}` : end;
+}
+
+/** The outcomes in which the market credits coins to each side. */
+const repaid: Readonly<Record<TradeSide, readonly SaleState[]>> = {
+  owner: ['paid', 'no-verdict', 'unsold'],
+  buyer: ['at-fault', 'no-verdict'],
+};
+
+export const DAY_SECONDS = 24 * 3600;
+
+const factWords: Readonly<Record<string, string>> = {
+  values: 'values',
+  empty: 'empty cells',
+  emptyPerMillion: 'empty cells per million',
+  least: 'the least value',
+  greatest: 'the greatest value',
+  low1: 'the 1st percentile',
+  low5: 'the 5th percentile',
+  lowerMedian: 'the median',
+  upperMedian: 'the median',
+  high5: 'the 95th percentile',
+  high1: 'the 99th percentile',
+  meanDown: 'the mean',
+  meanUp: 'the mean',
+  different: 'different values',
+  hours: 'hours with a row',
+  earliest: 'the earliest time',
+  latest: 'the latest time',
+  longestGap: 'the longest gap',
+  span: 'the time from first to last row',
+  mostFrequent: 'the most frequent text',
+  share: 'rows per million with the most frequent text',
+};
+
+/** Formats a figure of a claim. A time gets its zone, and a measurement gets `unit`. */
+function figureWords(figure: string, { kind }: RequirementSlot, { fact }: Claim, unit: string): string {
+  if (fact === 'earliest' || fact === 'latest') return Number.isNaN(timeOfBound(figure)) ? figure : timeInWords(timeOfBound(figure));
+  if ((placeOfFact(kind, fact) ?? 0) < FIRST_MEASURE || unit === '') return figure;
+  const days = kind === 'time' ? Number(figure) / DAY_SECONDS : 0;
+  return Number.isInteger(days) && days > 0 ? `${days} ${days === 1 ? 'day' : 'days'}` : `${figure} ${unitForPeople(unit)}`;
+}
+
+/** Describes one condition. If the column's `unit` gives another number, adds that number: "at most 3 bar (43.51 psi)". */
+export function claimWords(slot: RequirementSlot, claim: Claim, unit = unitAsked(slot), own = boundInUnit(slot, claim, unit)): string {
+  const bound = figureWords(boundOf(claim), slot, claim, unitAsked(slot));
+  const converted = own === null ? '' : ` (${figureWords(own, slot, claim, unit)})`;
+  return `${factWords[claim.fact] ?? claim.fact} ${'atMost' in claim ? 'at most' : 'at least'} ${bound}${converted}`;
+}
+
+/** Names a requested column, with its unit. */
+export function slotName(slot: RequirementSlot): string {
+  return nameForPeople({ title: slot.asks || slot.kind, unit: slot.kind === 'number' ? slot.unit : '' });
+}
+
+/** Describes a requirement in one line. */
+export function requirementLine({ title, slots, keywords }: Requirement): string {
+  const lines = slots.map((slot) => `${slotName(slot)}: ${slot.claims.map((claim) => claimWords(slot, claim)).join(', ') || 'any'}`);
+  return [...(title ? [title] : []), ...lines, ...(keywords.length === 0 ? [] : [`about ${keywords.join(', ')}`])]
+    .map(visibleLine)
+    .join('; ');
+}
+
+/** Warns about a published request whose units keep the right data from fitting. */
+export function printMisread({ slots }: Requirement): void {
+  for (const sentence of slots.flatMap((slot) => misreadUnit(slot) ?? [])) print(`  ${english(sentence)}`);
+}
+
+/**
+ * Prints the result of a dry run, which is a local check of a dataset against a request.
+ * `unitsAccepted` says that the owner accepts how the proof converts doubtful units.
+ */
+export function printTrial(tried: readonly TriedSlot[], unitsAccepted = false): void {
+  const line = (mark: string, text: string) => print(`  ${mark}  ${text}`);
+  for (const { slot, position, unit, fits, doubt, claims } of tried) {
+    const inWords = (code: string) => (code === '' ? 'no unit' : unitForPeople(code));
+    if (doubt !== null) line(fits ? 'DOUBT' : 'FAILS', english(doubt));
+    else if (position === null) line('FAILS', `no ${slot.kind} column "${slot.asks}"; choose another with --columns`);
+    else if (!fits)
+      line(
+        'FAILS',
+        `column ${position + 1} (${inWords(unit)}) does not measure what "${slot.asks}" (${inWords(unitAsked(slot))}) asks for`,
+      );
+    for (const { claim, holds, found, own } of fits ? claims : []) {
+      const asked = found === null ? null : figureWords(found, slot, claim, unitAsked(slot));
+      const recorded = own === null ? null : figureWords(own.found, slot, claim, unit);
+      const value = recorded === null ? asked : doubt === null ? `${asked} (${recorded})` : recorded;
+      const mark = !holds ? 'FAILS' : doubt === null || unitsAccepted ? 'meets' : 'DOUBT';
+      line(mark, `${slot.asks}: ${claimWords(slot, claim, unit, own?.bound ?? null)}${value === null ? '' : `; found: ${value}`}`);
+    }
+  }
+  if (isMet(tried, true) && !isMet(tried, unitsAccepted))
+    print('The units are in doubt. If the buyer does mean the converted bounds above, make the offer with --accept-units.');
+}
+
+/** Returns the text to show if an offer's state could not be fetched. */
+export function unanswered(error: AppError): string {
+  return `The next step is unknown. ${error.text.what}`;
+}
+
+export function reportFaultyProxy(index: number): void {
+  tell(`Proxy ${index} sent invalid data, which was not used. Tell the network's operator.`);
+}

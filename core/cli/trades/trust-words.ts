@@ -1,0 +1,51 @@
+/** Describes the parties that owners and buyers must trust: the judges, and the contributors to the proving keys. */
+
+import type { TradeTrustView } from '../../operations/offers.ts';
+import type { Call } from '../../services/member/member.ts';
+import { tell } from '../output.ts';
+
+/**
+ * Returns part of a sentence that says who checks a sale if the buyer does not confirm it.
+ * Returns null if the network has a single operator.
+ */
+export function judgesClause({ judges: { names, needed, days }, earlierJudge }: TradeTrustView, isEarlierMarket = false): string | null {
+  if (names.length === 1) return null;
+  if (!isEarlierMarket) return `${needed} of these companies check the data ${days} days after the sale: ${names.join(', ')}`;
+  return earlierJudge === null
+    ? 'the sale times out, because its judge has left the network'
+    : `${earlierJudge} checks the data one day after the sale`;
+}
+
+/** Like {@link judgesClause}, but never returns null. If the network has a single operator, the text names that operator as the judge. */
+export function checkClause(trust: TradeTrustView, isEarlierMarket = false): string {
+  return judgesClause(trust, isEarlierMarket) ?? 'the operator of this network checks the data and decides';
+}
+
+/**
+ * Returns lines that describe the judges and the proving keys.
+ * The list is empty if the network has only one authority and has held no ceremony.
+ */
+export function trustLines(trust: TradeTrustView): string[] {
+  const { names, needed } = trust.judges;
+  const { contributors } = trust;
+  if (names.length === 1 && contributors.length === 0) return [];
+  const judges = [
+    `If a buyer does not confirm, ${checkClause(trust)}.`,
+    names.length === 1
+      ? 'The operator can read all traded data.'
+      : `If any ${needed} of these companies worked together, they could read all traded data.`,
+  ];
+  if (contributors.length === 0) return [...judges, 'The network uses development keys. The party that made them could forge proofs.'];
+  return [
+    ...judges,
+    'The network file lists these contributors to the proving keys. The contributors chose their own names.',
+    ...contributors.map(({ phase, code, name }) => `  phase ${phase}  ${code}  "${name}"`),
+    'Vouchsafe checks the contributions before you offer or buy. To check them now, run `vouchsafe ceremony check`.',
+  ];
+}
+
+/** Prints {@link trustLines} unless the home already has an offer or a purchase. */
+export async function tellBeforeFirstTrade(call: Call): Promise<void> {
+  const trust = await call('offer.trust', {});
+  if (!trust.hasTraded) tell(...trustLines(trust));
+}
