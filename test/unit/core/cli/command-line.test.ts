@@ -24,7 +24,7 @@ it('lists datasets without loading the chain client, service clients or prover',
   const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
   expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
   expect(
-    loaded.filter((url) => /\/core\/(?:adapters\/chain|adapters\/proving|services\/participant)|\/ethers\/lib.esm\/providers\//.test(url)),
+    loaded.filter((url) => /\/core\/(?:adapters\/chain|adapters\/proving|services\/member\/home\/participant)|\/ethers\/lib.esm\/providers\//.test(url)),
   ).toEqual([]);
 });
 
