@@ -16,7 +16,7 @@ it('the help text of every command matches help.txt', async () => {
 
 it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {
   const loaded = loadedBy(line);
-  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/owner-commands.ts'));
+  expect(loaded).toContainEqual(expect.stringContaining('/core/cli/trades/owner-commands.ts'));
   expect(loaded.filter((url) => !/\/core\/(?:cli|base)\/|\/core-files\.ts$|\/node_modules\/commander\//.test(url))).toEqual([]);
 });
 
@@ -24,7 +24,9 @@ it('lists datasets without loading the chain client, service clients or prover',
   const loaded = loadedBy('dataset list --home nowhere --passphrase-fd 0');
   expect(loaded).toContainEqual(expect.stringContaining('/core/services/member/home/person-home.ts'));
   expect(
-    loaded.filter((url) => /\/core\/(?:adapters\/chain|adapters\/proving|services\/participant)|\/ethers\/lib.esm\/providers\//.test(url)),
+    loaded.filter((url) =>
+      /\/core\/(?:adapters\/chain|adapters\/proving|services\/member\/home\/participant)|\/ethers\/lib.esm\/providers\//.test(url),
+    ),
   ).toEqual([]);
 });
 
