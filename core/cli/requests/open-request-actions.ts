@@ -1,32 +1,17 @@
 /** Implements the commands on the requests of all buyers: `vouchsafe requirement open|show|matches|wanted|past|prices`. */
 
-<<<<<<< HEAD:core/cli/requests/open-request-actions.ts
-
 import { AppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
 import type { MatchView, RequirementView } from '../../operations/requests.ts';
 import { askingOthers } from '../answers.ts';
 import { id32, wholeNumber } from '../arguments.ts';
 import { errorView, isoTime } from '../json-views.ts';
+import { warnIfOld } from '../old-data.ts';
 import { addEntries, addResult, formatSeconds, print, tell } from '../output.ts';
 import { printMisread, requirementLine } from '../trades/trade-words.ts';
 import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
-
-=======
-
-import { AppError } from '../base/app-error.ts';
-import { formatCoins } from '../base/coins.ts';
-import type { MatchView, RequirementView } from '../operations/requests.ts';
-import { askingOthers } from './answers.ts';
-import { id32, wholeNumber } from './arguments.ts';
-import { errorView, isoTime } from './json-views.ts';
-import { warnIfOld } from './old-data.ts';
-import { addEntries, addResult, formatSeconds, print, tell } from './output.ts';
-
->>>>>>> requests:core/cli/open-request-actions.ts
-
 import { closedWords } from './request-actions.ts';
 import { type ConditionOptions, requirementAsked } from './requirement-options.ts';
 

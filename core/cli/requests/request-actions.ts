@@ -1,41 +1,23 @@
 /** Implements the commands on the user's own requests: `vouchsafe requirement publish|continue|list|close|discard|...`. */
 
-<<<<<<< HEAD:core/cli/requests/request-actions.ts
-
 import { isAppError } from '../../base/app-error.ts';
 import { formatCoins } from '../../base/coins.ts';
 import { english } from '../../base/sentence.ts';
 import type { RequestOf } from '../../operations/table.ts';
+import { trySample } from '../../proofs/conditions/sample-trial.ts';
+import { isMet } from '../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, id32, timeInWords } from '../arguments.ts';
+import { trialView } from '../json-views.ts';
 import { ownPseudonym } from '../member/person-actions.ts';
 import { addEntries, addResult, print, tell } from '../output.ts';
 import { tellProgress } from '../progress.ts';
-import { notNeeded, printMisread, requirementLine } from '../trades/trade-words.ts';
+import { notNeeded, printMisread, printTrial, requirementLine } from '../trades/trade-words.ts';
 import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
-
-=======
-
-import { isAppError } from '../base/app-error.ts';
-import { formatCoins } from '../base/coins.ts';
-import { english } from '../base/sentence.ts';
-import type { RequestOf } from '../operations/table.ts';
-import { trySample } from '../proofs/conditions/sample-trial.ts';
-import { isMet } from '../proofs/conditions/trial.ts';
-import type { Requirement } from '../proofs/conditions/words.ts';
-import type { Call } from '../services/member/member.ts';
-import { argumentInvalid, id32, timeInWords } from './arguments.ts';
-import { trialView } from './json-views.ts';
-import { addEntries, addResult, print, tell } from './output.ts';
-import { ownPseudonym } from './person-actions.ts';
-import { tellProgress } from './progress.ts';
-
->>>>>>> requests:core/cli/request-actions.ts
-
 import {
   type ConditionOptions,
   type PublishOptions,
@@ -44,17 +26,6 @@ import {
   tellTerms,
   termsAsked,
 } from './requirement-options.ts';
-
-<<<<<<< HEAD:core/cli/requests/request-actions.ts
-=======
-
-import { notNeeded, printMisread, printTrial, requirementLine } from './trade-words.ts';
-import { tellBeforeFirstTrade } from './trust-words.ts';
-import { command } from './turns.ts';
-import { type HomeOptions, withMember } from './unlock.ts';
-import * as version1 from './version-1/commands.ts';
-
->>>>>>> requests:core/cli/request-actions.ts
 
 export const closedWords = 'This request gets no more offers, because its market closed when the PKG was split. Publish a new request.';
 
@@ -143,7 +114,7 @@ export async function check(options: HomeOptions & ConditionOptions & { readonly
 }
 
 async function checkSamples(words: Requirement, files: readonly string[]): Promise<void> {
-  const { readSample } = await import('../services/data/samples.ts');
+  const { readSample } = await import('../../services/data/samples.ts');
   const samples = [];
   for (const file of files) {
     const tried = trySample(words, await readSample(file));
