@@ -75,6 +75,7 @@ interface Items {
 
 /** A condition in SQL, and the value of each `?` in it. A condition without a value is left out. */
 type Condition = readonly [sql: string, value: SQLInputValue | readonly string[] | undefined];
+const KEPT_MAX = 256;
 const among = 'IN (SELECT value FROM json_each(?))';
 
 /** Returns the name under which an account or id is stored. An offer's id is written as 32 bytes, like the other ids. */
@@ -84,6 +85,8 @@ export function subjectOf(id: Hex | bigint): Hex {
 
 export class IndexTables {
   readonly file: IndexFile;
+  /** Recent results of `#positionsOf`, and their subjects. Finding a member's events takes longer with every trade. */
+  readonly #kept = { positions: new Map<string, readonly number[]>(), subjects: new Set<Hex>() };
 
   constructor(path: string | null) {
     this.file = new IndexFile(path, FORMAT, schema);
@@ -107,11 +110,11 @@ export class IndexTables {
       [`buyer ${among}`, buyers],
       [`market ${among}`, markets],
     ];
-    return this.#found('request', 'request', conditions, page);
+    return this.#found('request', conditions, page);
   }
 
   offers(filter: OfferFilter, page?: IndexPage): Found<IndexedOffer> {
-    return this.#found('offer', 'offer', offerConditions(filter), page);
+    return this.#found('offer', offerConditions(filter), page);
   }
 
   offerCounts(filter: OfferFilter): Partial<Record<SaleState, number>> {
@@ -128,16 +131,13 @@ export class IndexTables {
       ['seconds >= ?', sinceSeconds],
       ['seconds < ?', beforeSeconds],
     ];
-    return this.#found('payment', 'payment', conditions, page);
+    return this.#found('payment', conditions, page);
   }
 
-  events({ about, names, except }: EventFilter, page?: IndexPage): Found<StoredEvent> {
-    const conditions: Condition[] = [
-      [`subject ${among}`, about.map(subjectOf)],
-      [`name ${among}`, names],
-      [`name NOT ${among}`, except],
-    ];
-    return this.#found('event', 'concern', conditions, page);
+  events(filter: EventFilter, { offset = 0, limit = Number.POSITIVE_INFINITY }: IndexPage = {}): Found<StoredEvent> {
+    const positions = this.#positionsOf(filter);
+    const sql = `SELECT body FROM event WHERE seq ${among} ORDER BY seq DESC`;
+    return { items: this.file.bodies(sql, JSON.stringify(positions.slice(offset, offset + limit))), total: positions.length };
   }
 
   /** Returns the events of one name that concern `subject`, oldest first. */
@@ -173,7 +173,7 @@ export class IndexTables {
 
   /** Returns a number that grows with each event that concerns `subject`. */
   eventCount(subject: Hex | bigint): number {
-    return Number(this.file.rows('SELECT COUNT(*) AS total FROM concern WHERE subject = ?', subjectOf(subject))[0]?.total);
+    return this.#positionsOf({ about: [subject] }).length;
   }
 
   putItem<Kind extends keyof Items>(kind: Kind, id: string, item: Items[Kind]): void {
@@ -204,16 +204,19 @@ export class IndexTables {
   }
 
   addConcern(subject: Hex | bigint, name: string, seq: number): void {
+    if (this.#kept.subjects.has(subjectOf(subject))) this.#forget();
     this.file.rows('INSERT OR IGNORE INTO concern VALUES (?, ?, ?)', subjectOf(subject), name, seq);
   }
 
   /** Records that the events of one name that concern `subject` also concern `other`. */
   shareConcern(subject: Hex, name: string, other: Hex): void {
+    if (this.#kept.subjects.has(other)) this.#forget();
     this.file.rows('INSERT OR IGNORE INTO concern SELECT ?, name, seq FROM concern WHERE subject = ? AND name = ?', other, subject, name);
   }
 
   /** Deletes the events above a block, and all state. Yields the remaining events with their positions, oldest first. */
   *cutAt(block: number): Generator<readonly [StoredEvent, number]> {
+    this.#forget();
     this.file.rows('DELETE FROM event WHERE block > ?', block);
     for (const table of ['concern', 'request', 'offer', 'payment', 'item']) this.file.rows(`DELETE FROM ${table}`);
     for (let seq = 1; ; seq++) {
@@ -223,11 +226,35 @@ export class IndexTables {
     }
   }
 
-  /** Finds the matching positions in `searched`, and reads only one page of them from `table`. */
-  #found<Item>(table: string, searched: string, conditions: readonly Condition[], { offset = 0, limit }: IndexPage = {}): Found<Item> {
+  /** Returns the positions of the matching events, newest first. */
+  #positionsOf({ about, names, except }: EventFilter): readonly number[] {
+    const subjects = about.map(subjectOf);
+    const key = JSON.stringify([subjects, names, except]);
+    const known = this.#kept.positions.get(key);
+    if (known !== undefined) return known;
+    const { where, values } = whereOf([
+      [`subject ${among}`, subjects],
+      [`name ${among}`, names],
+      [`name NOT ${among}`, except],
+    ]);
+    const rows = this.file.rows(`SELECT DISTINCT +seq AS position FROM concern WHERE ${where} ORDER BY position DESC`, ...values);
+    const positions = rows.map(({ position }) => Number(position));
+    if (this.#kept.positions.size >= KEPT_MAX) this.#forget();
+    this.#kept.positions.set(key, positions);
+    for (const subject of subjects) this.#kept.subjects.add(subject);
+    return positions;
+  }
+
+  #forget(): void {
+    this.#kept.positions.clear();
+    this.#kept.subjects.clear();
+  }
+
+  /** Finds the positions of the matching rows, and reads only one page of them. */
+  #found<Item>(table: string, conditions: readonly Condition[], { offset = 0, limit }: IndexPage = {}): Found<Item> {
     const { where, values } = whereOf(conditions);
     // The plus sign keeps SQLite from walking the whole table in the order of `seq` instead of using an index.
-    const matching = `SELECT ${values.length === 0 ? 'seq' : 'DISTINCT +seq'} AS position FROM ${searched} WHERE ${where}`;
+    const matching = `SELECT ${values.length === 0 ? 'seq' : 'DISTINCT +seq'} AS position FROM ${table} WHERE ${where}`;
     const sql = `SELECT body FROM ${table} WHERE seq IN (${matching} ORDER BY position DESC LIMIT ? OFFSET ?) ORDER BY seq DESC`;
     const items = this.file.bodies<Item>(sql, ...values, limit ?? -1, offset);
     if (offset === 0 && items.length < (limit ?? Number.POSITIVE_INFINITY)) return { items, total: items.length };
