@@ -129,6 +129,8 @@ export class Outbox {
         const nonce = await this.#sender.nextNonce(account.address);
         await this.#finishBelow(nonce, account, signal);
         transaction = await this.#sender.prepare(call, account.privateKey, nonce);
+        // A stored transaction is always sent, so this is the last moment to cancel.
+        signal?.throwIfAborted();
         await this.#store(name, transaction);
       } else await this.#finishBelow(transaction.nonce, account, signal);
       const isOther = times === 'again' && !this.#sender.carries(transaction, call);

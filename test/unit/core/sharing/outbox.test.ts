@@ -156,6 +156,18 @@ test('signs nothing if a transaction cannot be prepared, and allows a retry', as
   expect(log).toEqual(['sign claim 0', 'send 0']);
 });
 
+test('keeps no transaction of a step that was cancelled before the transaction was stored', async () => {
+  const stop = new AbortController();
+  const cancelling: TransactionSender = {
+    ...sender,
+    prepare: (...values) => sender.prepare(...values).finally(() => stop.abort()),
+    deliver: () => Promise.reject(stop.signal.reason),
+  };
+  await expect(new Outbox(documents, cancelling).perform('buy', account, step, stop.signal)).rejects.toMatchObject({ name: 'AbortError' });
+  await outbox().finish();
+  expect(delivered).toEqual([]);
+});
+
 test('reports that a recovery phrase is in use on two machines, instead of retrying forever', async () => {
   onDelivery = () => ({ kind: 'replaced' });
   await expect(outbox().perform('step', account, step)).rejects.toMatchObject({
