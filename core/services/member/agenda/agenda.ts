@@ -12,6 +12,8 @@ import { type Job, type JobName, jobDocument, loadJobs, saveJob, splitJobList } 
 
 /** The number of background runs of one kind. Each kind has its own limit, so that long proofs cannot delay a trade. */
 const RUNS_MAX = 4;
+/** The pause before a failed job runs again, if money is locked in its trade. */
+const LOCKED_RETRY_MS = 10 * 60_000;
 const undecided: Job['decided'] = { accept: false, confirm: false };
 
 export interface JobView {
@@ -198,7 +200,7 @@ export class Agenda {
     const { state } = verdictOf(end, 0);
     const isGivenUp = caller.isCommand === true && this.#phase !== 'closed' && (state === 'failed' || state === 'paused');
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
-    const isDropped = state === 'gone' || (isGivenUp && !(await this.#ports.isUnderWay(item.job).catch(() => true)));
+    const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
     item.callers.delete(caller);
     if (this.#phase === 'closed' || item.callers.size > 0 || this.#items.get(jobDocument(item.job)) !== item) return;
     if (isDropped) return this.#drop(item);
@@ -252,6 +254,7 @@ export class Agenda {
     item.error = end.kind === 'error' && !isCancelled(end.error) ? end.error : null;
     item.progress = null;
     if (this.#phase === 'closed') return end;
+    if (state === 'failed' && againMs === null) void this.#retryIfLocked(item);
     // A refusal ends the decision to buy. Otherwise a restart could buy an offer that has changed since.
     if (state === 'failed' && againMs === null && item.job === ran) item.job = { ...ran, decided: { ...ran.decided, accept: false } };
     if (item.callers.size > 0) return end;
@@ -261,6 +264,17 @@ export class Agenda {
     await (isGone ? this.#drop(item) : this.#store(item, item.stored !== undefined)).catch(this.#ports.onFault);
     this.#startWanted();
     return end;
+  }
+
+  /** Without another run, nothing would end the trade after its deadline and bring the money back. */
+  async #retryIfLocked(item: Item): Promise<void> {
+    const { rest } = item;
+    if ((await this.#isLocked(item)) && item.rest === rest) item.rest = { ...rest, againMs: LOCKED_RETRY_MS };
+  }
+
+  /** In doubt, money counts as locked. */
+  #isLocked({ job }: Item): Promise<boolean> {
+    return this.#ports.isUnderWay(job).catch(() => true);
   }
 
   async #drop(item: Item): Promise<void> {

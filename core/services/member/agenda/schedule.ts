@@ -14,7 +14,7 @@ const processErrors = ['SERVICE_ENDED', 'PROOF_PROVER_CRASHED'];
 /** These obstacles can end without the user, such as high fees. The job shows the error, and keeps trying. */
 const changingErrors = ['CHAIN_FEE_TOO_HIGH', 'CHAIN_ACCOUNT_IN_USE'];
 
-/** A failed job runs again when the user retries it or the program restarts. */
+/** A failed job runs again when the user retries it or the program restarts. If money is locked, the agenda retries it too. */
 export type JobState = 'running' | 'waiting-for-network' | 'waiting-for-other' | 'failed' | 'paused';
 
 /** `done`: no automatic step is left. `waits`: another party must act before `dueAt`, a time of the chain. It is null if unknown or past. */

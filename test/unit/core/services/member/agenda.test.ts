@@ -204,6 +204,17 @@ describe("the agenda's loop", () => {
     expect((await open(stored)).view(purchase)?.entry.decided.accept).toBe(false);
   });
 
+  it.each([false, true])('retries a failed job only if money is locked (%s)', async (isLocked) => {
+    const agenda = await open();
+    isUnderWay = isLocked;
+    run = () => Promise.reject(new AppError('CHAIN_INSUFFICIENT_FUNDS', text));
+    agenda.begin();
+    await agenda.attend(purchase, silent, { accept: true }).catch(() => undefined);
+    await vi.advanceTimersByTimeAsync(600_000);
+    agenda.tick({ seconds: 0, isBackOnline: false });
+    expect(runs.map(({ decided }) => decided.accept)).toEqual(isLocked ? [true, false] : [true]);
+  });
+
   describe.each(['alone', 'through a running program'])('for a command that works %s', (how) => {
     const command = { ...silent, isCommand: true };
     const buy = { accept: true, confirm: true };
