@@ -13,6 +13,9 @@ import { type Repeats, withRepeats } from './repeats.ts';
 /** The pause between two polls: `busy` while the agenda has work, and `quiet` otherwise. */
 export const POLL_MS = { busy: 2000, quiet: 10_000 };
 
+/** A transaction that is pending for this long may belong to a step that was cancelled or has failed. */
+const RESEND_MS = 60_000;
+
 /** The topics that an event of the member's own pseudonyms can change. */
 export const ownTopics: readonly Topic[] = ['offers', 'requirements', 'datasets', 'activity', 'people', 'identity', 'outbox'];
 
@@ -25,6 +28,8 @@ export class ChainWatch {
   readonly #resuming = takeTurns();
   #timer: NodeJS.Timeout | undefined;
   #isOnline: boolean | undefined;
+  /** When the outbox was last empty or was last resumed. It is infinite while the outbox is being resumed. */
+  #outboxTendedMs = 0;
 
   constructor(member: Member, onFault: (error: unknown) => void) {
     const { participant, host, closing } = member;
@@ -80,11 +85,21 @@ export class ChainWatch {
       // A newer network file may list chain nodes that answer.
       this.#follow.now();
     }
-    if (isBackOnline) {
-      this.#notify();
-      this.#resuming(() => this.#resume()).catch(this.#onFault);
-    }
+    if (isBackOnline) this.#notify();
     agenda.tick({ seconds: Math.max(seconds, Math.floor(participant.clock.nowMs() / 1000)), isBackOnline });
+    if (isBackOnline || (this.#isOnline && (await this.#isOutboxOverdue()))) {
+      this.#outboxTendedMs = Number.POSITIVE_INFINITY;
+      const tended = () => {
+        this.#outboxTendedMs = performance.now();
+      };
+      this.#resuming(() => this.#resume().finally(tended)).catch(this.#onFault);
+    }
+  }
+
+  async #isOutboxOverdue(): Promise<boolean> {
+    const isEmpty = (await this.#member.participant.outbox.pending()).length === 0;
+    if (isEmpty) this.#outboxTendedMs = Math.max(this.#outboxTendedMs, performance.now());
+    return !this.#member.closing.aborted && performance.now() >= this.#outboxTendedMs + RESEND_MS;
   }
 
   #hear(changes: ChainChanges): void {
@@ -94,10 +109,19 @@ export class ChainWatch {
     for (const id of trades) for (const kind of ['offer', 'purchase'] as const) agenda.wake({ kind, id });
     const topics = topicsOfChanges(changes, participant.pseudonyms);
     if (topics.length > 0) changed(...topics);
+    if (topics === ownTopics) this.#takeUp(changes.offers).catch(this.#onFault);
     if (this.#isOnline && changes.events.length > 0) this.#notify();
     // Several authorities approve a network file on the chain. A single one can just sign it, and asking that one needs no chain call.
     if (changes.authorities) this.#follow.now();
     else if ((participant.network.authorities?.members.length ?? 1) === 1) this.#follow.soon();
+  }
+
+  /** A payment can reach the chain after its command has ended. Its trade has no job then. */
+  async #takeUp(offers: ChainChanges['offers']): Promise<void> {
+    const { participant, agenda } = this.#member;
+    for (const id of [...offers].map(String))
+      for (const kind of ['offer', 'purchase'] as const)
+        if (agenda.view({ kind, id }) === undefined) agenda.takeUp(await underWay(participant, { kind, id }));
   }
 
   #notify(): void {
@@ -111,7 +135,7 @@ export class ChainWatch {
     try {
       await participant.outbox.finish(closing);
     } catch (error) {
-      // The pending transactions are retried when the chain is reachable again, or at the next start.
+      // The pending transactions are retried when the chain is reachable again.
       if (!isAppError(error, 'CHAIN_UNREACHABLE')) this.#onFault(error);
     }
     if (closing.aborted) return;
