@@ -67,6 +67,8 @@ export class KeptProgram {
     await cancelCalls();
     const ended = Promise.all([jobs, this.#calls.idle(), this.#gate.idle()]);
     await Promise.race([ended, delay(STOP_MS, undefined, { ref: false })]);
+    // Some steps cannot be cancelled while they wait for a transaction. Without the chain they fail, and the outbox keeps the transaction.
+    this.#program?.member.participant.index.provider.destroy();
     await this.#close();
   }
 
