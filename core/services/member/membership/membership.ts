@@ -14,6 +14,7 @@ import type { Admission } from '../../../sharing/authorities/admission.ts';
 import { type ChainReader, entityRoles } from '../../../sharing/chain-reader.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { enrolmentBatchMax, type SignedEnrolment } from '../../../sharing/enrolment.ts';
+import { isDamage } from '../../../sharing/finished-steps.ts';
 import type { Outbox } from '../../../sharing/outbox.ts';
 import type { Applicant } from '../../../sharing/pkg-messages.ts';
 import { bring } from '../../../sharing/workflow.ts';
@@ -181,7 +182,10 @@ export class Membership {
   async due(): Promise<Term[]> {
     const { clock, documents, keysOf } = this.#parts;
     const [nowSeconds, count] = [clock.nowMs() / 1000, this.#identity.pseudonyms.length];
-    const next = await documents.load(nextDocument, nextSchema);
+    const next = await documents.load(nextDocument, nextSchema).catch((error: unknown) => {
+      // The chain has the same dates, and the document is written again below.
+      if (!isDamage(error)) throw error;
+    });
     if (count === 0 || (next?.count === count && nowSeconds < next.seconds)) return [];
     const timeOf = ({ index, expires }: Term) => renewalSeconds(keysOf(index).account.privateKey, expires);
     const terms = await this.terms();
