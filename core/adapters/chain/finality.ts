@@ -3,16 +3,17 @@ import type { ChainProvider } from './ethers-provider.ts';
 
 /** Full nodes keep the state of about 128 blocks. The rest is a margin for the blocks that arrive during a query. */
 const STATE_DEPTH_MAX = 100;
-/** If the tag `finalized` is missing or older than the confirmed block, we save the call for this long. */
-const TAG_PAUSE_MS = 60_000;
-const tagUnusedUntilMs = new WeakMap<ChainProvider, number>();
+/** After comparing the tag `finalized` with the confirmed block, we ask only for the newer of the two for this long. */
+const COMPARED_MS = 60_000;
+const comparisons = new WeakMap<ChainProvider, { readonly isTagNewer: boolean; readonly untilMs: number }>();
 
 /**
  * Returns the number of the newest final block. A block is final if `confirmations` blocks follow it, or if the chain has finalized it.
  * The number can go down, because a node may lag behind.
  */
 export async function finalBlock(provider: ChainProvider, confirmations: number): Promise<number> {
-  return (await heights(provider, confirmations)).final;
+  const finalized = confirmations > 0 && isTagNewer(provider) ? await provider.finalizedNumber() : 0;
+  return finalized > 0 ? finalized : (await heights(provider, confirmations)).final;
 }
 
 /**
@@ -25,9 +26,15 @@ export async function finalStateTag(provider: ChainProvider, confirmations: numb
   return final === newest ? 'latest' : Math.max(final, newest - STATE_DEPTH_MAX);
 }
 
+/** Returns the result of the last comparison, or undefined if a new one is due. */
+function isTagNewer(provider: ChainProvider): boolean | undefined {
+  const last = comparisons.get(provider);
+  return last !== undefined && performance.now() < last.untilMs ? last.isTagNewer : undefined;
+}
+
 async function heights(provider: ChainProvider, confirmations: number): Promise<{ newest: number; final: number }> {
-  const asksTag = confirmations > 0 && performance.now() >= (tagUnusedUntilMs.get(provider) ?? 0);
+  const asksTag = confirmations > 0 && isTagNewer(provider) !== false;
   const [newest, finalized] = await Promise.all([provider.getBlockNumber(), asksTag ? provider.finalizedNumber() : 0]);
-  if (asksTag && finalized < newest - confirmations) tagUnusedUntilMs.set(provider, performance.now() + TAG_PAUSE_MS);
+  if (asksTag) comparisons.set(provider, { isTagNewer: finalized >= newest - confirmations, untilMs: performance.now() + COMPARED_MS });
   return { newest, final: Math.min(newest, Math.max(finalized, newest - confirmations)) };
 }

@@ -145,6 +145,19 @@ test.each<[string, number, Answer, number, number | string]>([
   expect([await finalBlock(provider, confirmations), await finalStateTag(provider, confirmations)]).toEqual([block, stateTag]);
 });
 
+test.each([3, 200])('after the first look, finds the final block with one call, given %i confirmations', async (confirmations) => {
+  let calls = 0;
+  let finalized: Answer = { result: { number: 936 } };
+  const provider = await nodeThat(({ method }) => {
+    calls++;
+    return method === 'eth_blockNumber' ? { result: 1000 } : finalized;
+  });
+  const first = await finalBlock(provider, confirmations);
+  expect([await finalBlock(provider, confirmations), calls]).toEqual([first, 3]);
+  finalized = { refusal: 'invalid block tag' };
+  expect(await finalBlock(provider, confirmations)).toBe(1000 - confirmations);
+});
+
 test.each(['AlreadyKnown', 'already known'])('keeps waiting for a transaction if the node answers "%s"', async (refusal) => {
   const enough = new AbortController();
   let sent = 0;
