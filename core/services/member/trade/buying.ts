@@ -10,7 +10,7 @@ import { type Sentence, say } from '../../../base/sentence.ts';
 import { type Answer, readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
 import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
-import { tradeBinding, tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
+import { tradeBinding } from '../../../proofs/conditions/identifiers.ts';
 import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import { isEarlierMarket } from '../../../sharing/authorities/split.ts';
@@ -37,7 +37,7 @@ import { requireAgreed } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
-import { requestNamed } from './requests-seen.ts';
+import { marketOfRequest, requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
 /** Returns an error if no data can meet the requirement, or if one of its bounds is invalid. Otherwise returns null. */
@@ -88,10 +88,6 @@ export async function publishRequest(participant: Participant, requestId: Hex, w
   return advance(requestMachine(tools, prove), work, {
     onState: ({ state }) => watch.onState?.(state),
   });
-}
-
-function marketOfRequest({ network: { markets, chain } }: Participant, { requestId, buyer, salt }: RequestWork): Hex | undefined {
-  return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
 }
 
 /**

@@ -3,11 +3,12 @@ import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
-import { readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
+import { encodeSlots, requirementHash as hashOfSlots, readPublishedRequirement } from '../../../proofs/conditions/encoding.ts';
+import { tradeRequestId } from '../../../proofs/conditions/identifiers.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import type { IndexedRequest } from '../../../sharing/chain-index.ts';
 import type { TradeRequest } from '../../../sharing/trade/market.ts';
-import { requirementOf } from '../../../sharing/trade/request-workflow.ts';
+import { type RequestWork, requestDocument, requestWorkSchema, requirementOf } from '../../../sharing/trade/request-workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import { copiedRequest } from './request-copies.ts';
 
@@ -62,6 +63,7 @@ async function publishedRequest(participant: Participant, requestId: Hex): Promi
   let found = await read().catch(noteOutage);
   if (outage !== undefined) found = await participant.index.reading(read, { orOld: true }).catch(noteOutage);
   found ??= await copiedRequest(participant, requestId);
+  if (outage !== undefined) found ??= await ownRequest(participant, requestId);
   if (found !== null) return found;
   throw (
     outage ??
@@ -75,6 +77,27 @@ async function publishedRequest(participant: Participant, requestId: Hex): Promi
       { data: { id: requestId } },
     )
   );
+}
+
+/** A home that was restored from a backup has no index. Its buyer must still be able to save bought data offline. */
+async function ownRequest(participant: Participant, requestId: Hex): Promise<PublishedRequest | null> {
+  const work = await participant.documents.load(requestDocument(requestId), requestWorkSchema);
+  if (work?.state !== 'published') return null;
+  const market = marketOfRequest(participant, work);
+  if (market === undefined) return null;
+  const { buyer, words, terms } = work;
+  return {
+    ...{ requestId, market, buyer, words },
+    price: BigInt(terms.price),
+    deadline: BigInt(terms.deadline),
+    exclusiveUntil: BigInt(terms.exclusiveUntil),
+    everyReading: terms.everyReading,
+    requirementHash: hashOfSlots(encodeSlots(requirementOf(work)), await loadPoseidon()),
+  };
+}
+
+export function marketOfRequest({ network: { markets, chain } }: Participant, { requestId, buyer, salt }: RequestWork): Hex | undefined {
+  return markets.find(({ address }) => tradeRequestId(BigInt(chain.chainId), address, buyer, salt) === requestId)?.address;
 }
 
 /** The results of the latest checks, by hash and words. One check takes some milliseconds. */
