@@ -106,8 +106,10 @@ export class WatchedFolder {
     this.#kept = kept;
   }
 
+  /** An unreadable record is reported, and no folder is watched. It must not keep the member from trading. */
   static async open(ports: WatchPorts): Promise<WatchedFolder> {
-    return new WatchedFolder(ports, (await ports.participant.documents.load(documentName, documentShape)) ?? off);
+    const [kept = off] = await ports.participant.records(documentName, documentShape);
+    return new WatchedFolder(ports, kept);
   }
 
   /** Starts scanning the folder every few seconds. */

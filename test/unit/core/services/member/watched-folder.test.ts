@@ -8,7 +8,7 @@ import type { z } from 'zod';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
 import { inspectTable } from '../../../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
-import type { AppError } from '../../../../../core/base/app-error.ts';
+import { AppError } from '../../../../../core/base/app-error.ts';
 import type { Hex } from '../../../../../core/base/bytes.ts';
 import { say } from '../../../../../core/base/sentence.ts';
 import { requireSettled, topicsOf } from '../../../../../core/dataset/import/doubts.ts';
@@ -20,6 +20,7 @@ import { sharedRowsFinder } from '../../../../../core/services/member/datasets/s
 import { importTable } from '../../../../../core/services/member/datasets/tables.ts';
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
+import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
@@ -340,4 +341,14 @@ test('reports a missing folder, and imports its files when the folder reappears'
   await watched.watch(null);
   await write('late.csv');
   expect(await later(watched)).toEqual([]);
+});
+
+test('opens without a folder if its record is damaged, and reports the damage', async () => {
+  await watching();
+  const damaged = new AppError('SEALED_DAMAGED', { what: 'Damaged.', consequence: 'Not used.', remedy: 'Restore it.' });
+  vi.spyOn(documents, 'load').mockRejectedValue(damaged);
+  const onUnreadable = vi.fn();
+  participant.records = (prefix, shape) => recordsIn(documents, prefix, shape, onUnreadable);
+  expect((await open()).folder).toBeNull();
+  expect(onUnreadable.mock.calls).toEqual([[damaged]]);
 });
