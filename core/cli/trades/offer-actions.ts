@@ -44,10 +44,12 @@ async function tryOffer(call: Call, request: string, dataset: string, { columns,
 function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): TriedSlot[] {
   return slots.map(({ column: position, fits, doubt, claims }, place) => {
     const slot = words.slots[place] as RequirementSlot;
+    const column = columns[position ?? -1];
     return {
       slot,
       position,
-      unit: columns[position ?? -1]?.unit ?? '',
+      // The view gives a time column no unit.
+      unit: column?.type === 'time' ? 's' : (column?.unit ?? ''),
       fits,
       doubt: fits ? (doubt as Sentence | null) : misreadUnit(slot),
       claims: claims.map((tried, index) => ({ claim: slot.claims[index] as Claim, ...tried })),
