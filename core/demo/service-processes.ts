@@ -1,3 +1,4 @@
+/** Starts and stops services as child processes. */
 import type { ChildProcess } from 'node:child_process';
 import { startOwnProcess } from '../adapters/system/own-process.ts';
 import { AppError } from '../base/app-error.ts';

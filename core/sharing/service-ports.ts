@@ -1,4 +1,4 @@
-/** Interfaces (ports) for calling the PKG and the proxies. pkg-client.ts and proxy-client.ts implement them over HTTP. */
+/** Interfaces (ports) for calling the PKG and the proxies. core/adapters/http/clients implements them over HTTP. */
 import { AppError } from '../base/app-error.ts';
 import type { Hex } from '../base/bytes.ts';
 import type { PseudonymKeys } from '../crypto/key-derivation.ts';

@@ -95,7 +95,7 @@ function readerOf(socket: Socket): Read {
   return async (length) => {
     const held = [rest];
     for (let bytes = rest.length; bytes < length; ) {
-      const next = await pieces.next().catch(() => null);
+      const next = await pieces.next().catch(() => null); // a broken connection counts as its end
       if (next === null || next.done) return null;
       held.push(next.value);
       bytes += next.value.length;

@@ -93,7 +93,7 @@ export class ProxyUploads {
   readonly #tus: TusServer;
   /** Uploads whose hash is being checked. */
   readonly #finishing = new Map<string, Promise<void>>();
-  /** The files that the proxy is removing. A storage bucket (proxy-storage.ts) reports such a file as present until the removal ends. */
+  /** The files that the proxy is removing. A storage bucket (storage.ts) reports such a file as present until the removal ends. */
   readonly #removing = new Map<Hex, Promise<void>>();
   /** One entry for each chunk that is being written. */
   readonly #writing = new Set<UploadRow>();

@@ -198,7 +198,9 @@ export class Agenda {
   /** Decides what stays of a job when its caller leaves. */
   async #leave(item: Item, end: RunEnd, caller: Caller): Promise<void> {
     const { state } = verdictOf(end, 0);
-    const isGivenUp = caller.isCommand === true && this.#phase !== 'closed' && (state === 'failed' || state === 'paused');
+    // A script that sees its purchase fail may buy elsewhere. So even a network error ends a command's decision to buy.
+    const hasFailed = state === 'failed' || state === 'paused' || (state === 'waiting-for-network' && item.job.decided.accept);
+    const isGivenUp = caller.isCommand === true && this.#phase !== 'closed' && hasFailed;
     // A trade with locked money must come to its end, even if the command was refused or cancelled.
     const isDropped = state === 'gone' || (isGivenUp && !(await this.#isLocked(item)));
     item.callers.delete(caller);

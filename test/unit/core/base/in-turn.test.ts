@@ -1,3 +1,4 @@
+/** Tests the order and the limits of the queues for asynchronous steps. */
 import { setImmediate as settle } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { mapInTurns, takeTurns, takeTurnsByKey } from '../../../../core/base/in-turn.ts';

@@ -1,3 +1,4 @@
+/** Tests the pauses, limits and cancelling of repeated steps. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { keepDoing, poll, retry } from '../../../../../core/adapters/system/polling.ts';
 

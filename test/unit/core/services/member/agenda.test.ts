@@ -209,7 +209,7 @@ describe("the agenda's loop", () => {
     isUnderWay = isLocked;
     run = () => Promise.reject(new AppError('CHAIN_INSUFFICIENT_FUNDS', text));
     agenda.begin();
-    await agenda.attend(purchase, silent, { accept: true }).catch(() => undefined);
+    await agenda.attend(purchase, silent, { accept: true }).catch(() => undefined); // only what is stored matters here
     await vi.advanceTimersByTimeAsync(600_000);
     agenda.tick({ seconds: 0, isBackOnline: false });
     expect(runs.map(({ decided }) => decided.accept)).toEqual(isLocked ? [true, false] : [true]);
@@ -230,12 +230,19 @@ describe("the agenda's loop", () => {
 
     it('throws a network error and keeps the job, until a later command decides otherwise', async () => {
       run = () => Promise.reject(unreachable.error);
-      await expect(agenda.attend(purchase, command, buy)).rejects.toBe(unreachable.error);
-      expect(await left()).toEqual([buy]);
+      await expect(agenda.attend(purchase, command, { confirm: true })).rejects.toBe(unreachable.error);
+      expect(await left()).toEqual([{ accept: false, confirm: true }]);
       run = async () => waits;
       await agenda.attend(purchase, command);
       expect(runs.at(-1)?.decided).toEqual(undecided);
       expect(await left()).toEqual([undecided]);
+    });
+
+    it('does not buy later if the command to buy fails because the network is down', async () => {
+      isUnderWay = false;
+      run = () => Promise.reject(unreachable.error);
+      await expect(agenda.attend(purchase, command, buy)).rejects.toBe(unreachable.error);
+      expect(await left()).toEqual([]);
     });
 
     it.each([false, true])('keeps a refused job only if money is locked (%s), and without decisions', async (isLocked) => {
