@@ -1,7 +1,7 @@
 /** A member's operations on its membership, pseudonyms and coins. */
 
 import { z } from 'zod';
-import { applicationStates } from '../sharing/pkg-messages.ts';
+import { applicationStates } from '../sharing/enrolment.ts';
 import { query, task } from './operation.ts';
 import { address, applicationIdText, errorView, line, nothing, roleName, seconds, wei } from './shapes.ts';
 

@@ -19,6 +19,8 @@ export const hexUpTo = (byteLengthMax: number) =>
 /** A bit mask with at least one role. */
 export const rolesSchema = z.int().min(1).max(entityRolesAll);
 
+export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
+
 /** The maximum number of pseudonyms in one enrolment request. */
 export const enrolmentBatchMax = 32;
 

@@ -8,7 +8,15 @@ import { utf8 } from '../base/bytes.ts';
 import { isVisibleName } from '../base/names.ts';
 import { identityLengthMax } from '../crypto/identity.ts';
 import { type BoxLabel, boxOverheadBytes } from '../crypto/message-box.ts';
-import { enrolmentBatchMax, hexOfLength, hexUpTo, pseudonymSchema, rolesSchema, signedEnrolmentSchema } from './enrolment.ts';
+import {
+  applicationStates,
+  enrolmentBatchMax,
+  hexOfLength,
+  hexUpTo,
+  pseudonymSchema,
+  rolesSchema,
+  signedEnrolmentSchema,
+} from './enrolment.ts';
 
 export const pkgMessagesVersion = 1;
 const version = z.literal(pkgMessagesVersion);
@@ -41,7 +49,6 @@ export const applicationRequestSchema = z.strictObject({
 export const applicantSchema = applicationRequestSchema.omit({ version: true });
 export type Applicant = z.infer<typeof applicantSchema>;
 
-export const applicationStates = ['pending', 'approved', 'refused', 'revoked'] as const;
 export type ApplicationState = (typeof applicationStates)[number];
 
 /** The status that an applicant can see. */

@@ -113,6 +113,8 @@ test('`run` publishes a watched file, buys only what the user decided, and ends 
     });
   for (const proxy of net.services.proxies) await net.start(proxy);
   await start(buyer);
+  expect(await entryOf(owner, 'offer', wanted)).toMatchObject({ state: 'open' });
+  await buyer.types('purchase', 'accept', wanted);
   await expect.poll(async () => (await entryOf(buyer, 'purchase', wanted)).state, patience).toBe('received');
   await expect.poll(() => jobsOf(buyer), patience).toEqual([`job-purchase-${wanted}.sealed`]);
   expect(await entryOf(owner, 'offer', wanted)).toMatchObject({ state: 'sold' });

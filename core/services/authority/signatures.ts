@@ -156,7 +156,8 @@ export class Signatures {
     const made = { contract: 'authorities', address: this.#domain.contract, method: 'make', arguments: [call, signatures] } as const;
     const send = async () => {
       try {
-        return await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
+        await outbox.perform(`make-${this.idOf(call).slice(2, 34)}`, keys.account, made, stopped);
+        return 'made';
       } catch (error) {
         if (!isAppError(error, 'CHAIN_TRANSACTION_REJECTED')) throw error;
         if (await this.isMade(call)) return 'made';

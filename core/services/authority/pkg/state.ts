@@ -8,8 +8,7 @@ import { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';
 import { takeTurns } from '../../../base/in-turn.ts';
 import type { Documents } from '../../../sharing/documents.ts';
-import { hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
-import { applicationStates } from '../../../sharing/pkg-messages.ts';
+import { applicationStates, hexOfLength, signedEnrolmentSchema } from '../../../sharing/enrolment.ts';
 
 const applicationPrefix = 'pkg-application-';
 
