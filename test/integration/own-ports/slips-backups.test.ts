@@ -11,8 +11,8 @@ import { homeDocuments } from '../../../core/adapters/home/home-documents.ts';
 import { HomeStore } from '../../../core/adapters/home/home-store.ts';
 import { openServiceDatabase } from '../../../core/adapters/home/service-database.ts';
 import type { Hex } from '../../../core/base/bytes.ts';
-import { type OfferWork, offerDocument, offerWorkSchema } from '../../../core/version-1/offer-workflow.ts';
-import { type PurchaseWork, purchaseDocument, purchaseWorkSchema } from '../../../core/version-1/purchase-workflow.ts';
+import { saleDocument, saleWorkSchema } from '../../../core/sharing/trade/offer-workflow.ts';
+import { boughtDocument, boughtWorkSchema } from '../../../core/sharing/trade/purchase-workflow.ts';
 import { type Service, serve, vouchsafe } from '../../kit/command-line.ts';
 import { smallDisk } from '../../soak/small-disk.ts';
 
@@ -23,7 +23,7 @@ let home: string;
 
 const hex = (digits: string, bytes: number): Hex => `0x${digits.repeat(bytes)}`;
 /** The fields common to all trade documents. */
-const facts = { version: 1, requestId: hex('11', 32), datasetId: hex('22', 32), pseudonymIndex: 0 } as const;
+const facts = { version: 2, requestId: hex('11', 32), datasetId: hex('22', 32), pseudonymIndex: 0 } as const;
 const run = (args: readonly string[]) => vouchsafe(args, { passphrase });
 
 beforeAll(async () => {
@@ -39,10 +39,8 @@ beforeAll(async () => {
   const pseudonyms = [{ index: 0, address: hex('33', 20) }];
   await store.write('identity', { ...identity, applicationId: hex('44', 16), roles: 3, pseudonyms });
   for (const offerId of ['7', '8']) {
-    const purchase: PurchaseWork = { ...facts, state: 'found', offerId };
-    await documents.save(purchaseDocument(offerId), purchaseWorkSchema, purchase);
-    const offer: OfferWork = { ...facts, state: 'verified', offerId, bond: '0' };
-    await documents.save(offerDocument(offerId), offerWorkSchema, offer);
+    await documents.save(boughtDocument(offerId), boughtWorkSchema, { ...facts, state: 'found', offerId });
+    await documents.save(saleDocument(offerId), saleWorkSchema, { ...facts, state: 'drafted', offerId, positions: [0] });
   }
   await store.close();
 });
