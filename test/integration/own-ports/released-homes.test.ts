@@ -70,9 +70,17 @@ test('the commands list what they listed', async () => {
   await Promise.all([expectShown('ada'), expectShown('carl')]);
 });
 
+/** The list of offers has another order than the released one, and leaves an offer's columns to `offer.get`. */
+async function wholeOffers(shown: readonly { readonly offerId: string }[]): Promise<object[]> {
+  const ids = shown.map(({ offerId }) => offerId);
+  expect((await app.call('offer.list', {})).items.map(({ offerId }) => offerId).sort()).toEqual(ids.toSorted());
+  return Promise.all(ids.map((offerId) => app.call('offer.get', { offerId })));
+}
+
 test('the app lists what it listed', async () => {
   for (const [name, shown] of Object.entries(homes.contents.channels) as [OperationName, object][]) {
     const listed = async () => {
+      if (name === 'offer.list') return wholeOffers(shown as { offerId: string }[]);
       const answer: object = operations[name].response.parse(await app.call(name, {})) as object;
       // The released app answers with a whole list, and this program with a page.
       return Array.isArray(shown) && 'items' in answer ? answer.items : answer;
