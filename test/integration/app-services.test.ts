@@ -278,7 +278,8 @@ describe('two profiles of the app', () => {
     const waiting = await owner.ask('dataset.publish', { datasetId });
     expect(waiting).toMatchObject({ state: 'encrypted', publishing: true, obstacle: { code: 'SERVICE_UNREACHABLE' } });
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
-    expect(await owner.ask('network.status', {})).toMatchObject({ online: false, pkg: 'unreachable' });
+    // A window's answer may rest on a look at the chain that is two seconds old.
+    await expect.poll(() => owner.ask('network.status', {}), { timeout: 60_000 }).toMatchObject({ online: false, pkg: 'unreachable' });
     expect(JSON.stringify(await owner.ask('offer.payments', {}))).toContain(`"wei":"${5n * ether}"`);
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
