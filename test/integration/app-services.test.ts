@@ -280,7 +280,9 @@ describe('two profiles of the app', () => {
     expect(await owner.ask('outbox.list', {})).toContainEqual(expect.objectContaining({ kind: 'dataset', state: 'waiting' }));
     // A window's answer may rest on a look at the chain that is two seconds old.
     await expect.poll(() => owner.ask('network.status', {}), { timeout: 60_000 }).toMatchObject({ online: false, pkg: 'unreachable' });
-    expect(JSON.stringify(await owner.ask('offer.payments', {}))).toContain(`"wei":"${5n * ether}"`);
+    expect(await owner.ask('offer.payments', { limit: 50 })).toMatchObject({ wei: String(5n * ether) });
+    // A whole statement never comes from old data.
+    await expect(owner.ask('offer.payments', {})).rejects.toMatchObject({ code: 'CHAIN_UNREACHABLE' });
     expect((await owner.ask('dataset.list', {})).items.map(({ name }) => name)).toEqual(['Offline', 'Machine']);
 
     await owner.service.stop();
