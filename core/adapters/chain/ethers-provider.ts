@@ -40,6 +40,8 @@ const busyPauses = { firstMs: 250, mostMs: 4_000, queuedMs: 1_000, totalMs: 60_0
 /** A refusal that takes this long comes from the node's queue. Longer pauses would only cost us turns in that queue. */
 const queuedMsMin = 2_000;
 const redirectsMax = 3;
+/** A node may close an idle connection just as we use it again. Every call is safe to repeat, so we try a new connection. */
+const resetsMax = 2;
 
 /** Methods that return an object, a list or null. */
 const answeredWithObjects = new Set<PerformActionRequest['method']>(['getBlock', 'getLogs', 'getTransaction', 'getTransactionReceipt']);
@@ -209,6 +211,7 @@ export class ChainProvider extends JsonRpcProvider {
   async #askPatiently(payload: JsonRpcPayload | JsonRpcPayload[], answerMs: number): Promise<JsonRpcResult[]> {
     const answered: JsonRpcResult[] = [];
     let open = payload;
+    let resets = 0;
     for (let pausedMs = 0, backoffMs = busyPauses.firstMs; ; backoffMs = Math.min(2 * backoffMs, busyPauses.mostMs)) {
       const begunMs = performance.now();
       let askedMs: number | undefined = 0;
@@ -219,7 +222,8 @@ export class ChainProvider extends JsonRpcProvider {
         answered.push(...answers.filter((answer) => !isBusyAnswer(answer)));
         if (Array.isArray(open)) open = open.filter((call) => !answered.some((answer) => answer?.id === call.id));
       } catch (error) {
-        askedMs = askedPauseMs(error);
+        const isReset = (error as NodeJS.ErrnoException).code === 'ECONNRESET';
+        askedMs = isReset && resets++ < resetsMax ? 0 : askedPauseMs(error);
         if (askedMs === undefined) throw error;
       }
       if (performance.now() - begunMs > queuedMsMin) backoffMs = busyPauses.queuedMs;
