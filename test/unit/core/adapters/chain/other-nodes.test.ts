@@ -29,12 +29,14 @@ interface Answer {
   readonly headers?: Record<string, string>;
   readonly result?: unknown;
   readonly refusal?: string;
+  readonly hangsUp?: boolean;
 }
 
 async function nodeThat(answer: (call: Call, path?: string) => Answer | Promise<Answer>): Promise<ChainProvider> {
   const server = createServer(async (request, response) => {
     const call = (await json(request)) as Call;
-    const { status = 200, headers = { 'retry-after': '3' }, result, refusal } = await answer(call, request.url);
+    const { status = 200, headers = { 'retry-after': '3' }, result, refusal, hangsUp } = await answer(call, request.url);
+    if (hangsUp) return void request.socket.destroy();
     const error = refusal && { code: -32010, message: refusal };
     response.writeHead(status, headers).end(JSON.stringify({ jsonrpc: '2.0', id: call.id, result, error }));
   });
@@ -65,6 +67,14 @@ test.each([
 
 test('gives up if the node refuses even a range of one block', async () => {
   await expect(logsUpTo(await nodeThat(() => ({ refusal: 'bad range' })), {}, 80_000)).rejects.toThrow('bad range');
+});
+
+test('repeats a call whose connection the node has closed, but not for ever', async () => {
+  let calls = 0;
+  const provider = await nodeThat(() => (calls++ === 1 ? { result: '0x7' } : { hangsUp: true }));
+  expect(await provider.getBlockNumber()).toBe(7);
+  await expect(provider.getBlockNumber()).rejects.toMatchObject({ code: 'NETWORK_ERROR' });
+  expect(calls).toBe(5);
 });
 
 test('reads Retry-After as seconds', async () => {
