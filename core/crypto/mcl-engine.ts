@@ -4,10 +4,9 @@
  * This file therefore creates a separate WebAssembly instance for the curve BLS12-381.
  * Invariant: group elements are kept in JavaScript arrays, not in WebAssembly memory. The arrays hold mcl's internal representation.
  */
-import { bls12_381 } from '@noble/curves/bls12-381.js';
 import createModule from 'mcl-wasm/dist/mcl_c.js';
 import { assert } from '../base/assert.ts';
-import { equalBytes, utf8 } from '../base/bytes.ts';
+import { equalBytes, fromHex, utf8 } from '../base/bytes.ts';
 import { DecodeError } from '../base/codec.ts';
 import { decodeGroupElement } from './gt-membership.ts';
 import { type G1Element, type G2Element, type GtElement, g1Bytes, g2Bytes, type PairingEngine } from './pairing-engine.ts';
@@ -190,8 +189,13 @@ function instantiate(module: MclModule): PairingEngine {
   };
 
   /** The generators in their standard encodings (draft-irtf-cfrg-pairing-friendly-curves, section 4.2.1). */
-  const g1 = decodeG1(bls12_381.G1.Point.BASE.toBytes(true));
-  const g2 = decodeG2(bls12_381.G2.Point.BASE.toBytes(true));
+  const g1 = decodeG1(fromHex('0x97f1d3a73197d7942695638c4fa9ac0fc3688c4f9774b905a14e3a3f171bac586c55e83ff97a1aeffb3af00adb22c6bb'));
+  const g2 = decodeG2(
+    fromHex(
+      '0x93e02b6052719f607dacd3a088274f65596bd0d09920b61ab5da61bbdc7f5049334cf11213945d57e5ac7d055d042b7e' +
+        '024aa2b2f08f0a91260805272dc51051c6e47ad4fa403b02b4510b647ae3d1770bac0326a805bbefd48056c8c121bdb8',
+    ),
+  );
 
   return {
     name: 'mcl',

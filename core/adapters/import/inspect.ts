@@ -14,10 +14,8 @@ import type { TransferOptions } from '../../sharing/service-ports.ts';
 import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 import { type Inputs, inputFiles, type SourceFile } from './input-file.ts';
 import { isJson, jsonRows } from './json-file.ts';
-import { parquetRows } from './parquet-file.ts';
 import { withScratchFile } from './scratch-file.ts';
 import { delimitedRows, openTextFile } from './text-file.ts';
-import { workbookRows } from './workbook-file.ts';
 
 /**
  * Inspects the input files. If there are several files, their rows are treated as one table.
@@ -101,8 +99,9 @@ function requireFit({ header, sheets }: RowSource, { sheet, delimiter, range, he
 
 async function openRows(file: SourceFile, answers: ReadingAnswers): Promise<RowSource> {
   const begin = Buffer.from(await firstBytes(file)).toString('latin1');
-  if (begin === 'PAR1' || begin === 'PARE') return parquetRows(file, answers);
-  if (begin === 'PK\x03\x04') return workbookRows(file, answers);
+  // These two readers load only when needed, because their libraries would slow the start of every command.
+  if (begin === 'PAR1' || begin === 'PARE') return (await import('./parquet-file.ts')).parquetRows(file, answers);
+  if (begin === 'PK\x03\x04') return (await import('./workbook-file.ts')).workbookRows(file, answers);
   const text = await openTextFile(file, answers.encoding);
   const source = isJson(text.beginning) && answers.delimiter === undefined ? await jsonRows(text, answers) : delimitedRows(text, answers);
   return { ...source, questions: [...text.questions, ...(source.questions ?? [])] };

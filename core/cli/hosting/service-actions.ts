@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { type Running, readServiceDescription, startService } from '../../services/hosting/service-home.ts';
 import { asOperator } from '../../services/operator/as-operator.ts';
 import { createValidator, genesisAt } from '../../services/validator/creation.ts';
-import { entityRoles } from '../../sharing/chain-reader.ts';
 import { argumentInvalid, hexArgument, id32, offerIdArgument, wholeNumber } from '../arguments.ts';
 import { addEntries, addResult, print, printEvent, printFields, printLog } from '../output.ts';
+import { namesOfRoles, rolesText } from '../role-words.ts';
 import { stopSignals } from '../stop-signals.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, lockOf, newLockOf } from '../unlock.ts';
@@ -176,16 +176,6 @@ export async function compare(first: string, second: string, options: OperatorOp
     if (columns.length === 0) print('No pair of columns has equal values in at least half of the readings.');
     else print('If an owner broke an exclusive sale, `pkg revoke` stops them from starting new trades.');
   });
-}
-
-/** Returns the names of the roles in a bit mask. */
-export function namesOfRoles(roles: number): string[] {
-  return Object.entries(entityRoles).flatMap(([name, bit]) => ((roles & bit) === 0 ? [] : [name]));
-}
-
-/** Formats roles for display. */
-export function rolesText(roles: number): string {
-  return namesOfRoles(roles).join('+') || 'no role';
 }
 
 async function serveKind(kind: Running['name'], homes: readonly string[], options: Parameters<typeof lockOf>[0]): Promise<void> {

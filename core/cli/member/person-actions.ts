@@ -13,9 +13,9 @@ import type { Call } from '../../services/member/member.ts';
 import { applicantSchema } from '../../sharing/pkg-messages.ts';
 import { type Ask, askingOthers } from '../answers.ts';
 import { addressArgument, argumentInvalid, formatCoins, wholeNumber } from '../arguments.ts';
-import { namesOfRoles, rolesText } from '../hosting/service-actions.ts';
 import { errorView, isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields, tell } from '../output.ts';
+import { namesOfRoles, rolesText } from '../role-words.ts';
 import { command as commandLine } from '../turns.ts';
 import { type HomeOptions, newLockOf, secretFrom, withDocuments, withMember } from '../unlock.ts';
 

@@ -25,7 +25,6 @@ import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../..
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
-import { uploadFile } from '../connection/resumable-upload.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
 
@@ -94,6 +93,8 @@ export class ProxyClient {
   }): Promise<void> {
     const signer = this.#signer();
     const { path, sha256, bytes, signal, onProgress } = file;
+    // Few commands upload, and the library would slow the start of all.
+    const { uploadFile } = await import('../connection/resumable-upload.ts');
     try {
       await uploadFile(this.#connection, {
         file: path,
