@@ -9,8 +9,8 @@ import { type Answers, type Member, whileOnline } from '../member.ts';
 
 /** How long the chain's clock is carried forward before it is read again. */
 const CLOCK_MS = 10 * 60_000;
-/** How long a new block counts as proof that the chain makes blocks. */
-const BLOCK_MS = 5000;
+/** A block of at most this age shows that the chain makes blocks. */
+const BLOCK_SECONDS = 3;
 
 export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexStatus): FreshnessView {
   const fraction = reading === null ? null : Math.min(1, reading.done / Math.max(1, reading.total));
@@ -23,7 +23,7 @@ export function freshnessOf({ isCurrent, trouble, reading, checkedAtMs }: IndexS
 export function networkStatusOf({ participant, warnings }: Member): Answers<'network.status'>['network.status'] {
   const { network, clock, index } = participant;
   let chainClock: { readonly seconds: number; readonly atMs: number; readonly aheadSeconds: number } | undefined;
-  let newest: { readonly block: number | null; readonly atMs: number } | undefined;
+  let reportedBlock: number | null | undefined;
 
   const clockAhead = async (): Promise<number> => {
     const sinceMs = performance.now() - (chainClock?.atMs ?? 0);
@@ -39,9 +39,12 @@ export function networkStatusOf({ participant, warnings }: Member): Answers<'net
     return chainClock.aheadSeconds;
   };
 
-  const makesBlocks = async (block: number | null): Promise<boolean | null> => {
-    if (newest?.block !== block) newest = { block, atMs: newest === undefined ? Number.NEGATIVE_INFINITY : performance.now() };
-    return network.chain.genesisHash !== null && performance.now() - newest.atMs < BLOCK_MS ? true : networkMakesBlocks(network);
+  /** A block that was just made answers once. Every other call asks the validators. */
+  const makesBlocks = async (block: number | null, blockSeconds: number | null): Promise<boolean | null> => {
+    const isNew = reportedBlock !== undefined && reportedBlock !== block;
+    reportedBlock = block;
+    const age = clock.nowMs() / 1000 - (chainClock?.aheadSeconds ?? 0) - (blockSeconds ?? 0);
+    return network.chain.genesisHash !== null && isNew && age < BLOCK_SECONDS ? true : networkMakesBlocks(network);
   };
 
   return async ({ readsClock }, { isCommand }) => {
@@ -54,7 +57,7 @@ export function networkStatusOf({ participant, warnings }: Member): Answers<'net
     const [answering, clockAheadSeconds, blocks] = await Promise.all([
       participant.servicesThatAnswer(),
       isAskable ? whileOnline(clockAhead, null) : null,
-      isAskable ? makesBlocks(block) : null,
+      isAskable ? makesBlocks(block, blockSeconds) : null,
     ]);
     return {
       name: network.name,
