@@ -8,6 +8,7 @@ import { ceremonyCommand } from './authorities/ceremony-commands.ts';
 import { completionCommand } from './completion.ts';
 import { expandHomeFolder } from './home-folder.ts';
 import { serviceCommands } from './hosting/service-commands.ts';
+import { jsonFields, jsonSentences } from './json-fields.ts';
 import { errorView } from './json-views.ts';
 import { backupCommand, identityRestoreCommand } from './member/backup-commands.ts';
 import { addFeesCommand } from './member/fees-command.ts';
@@ -54,14 +55,15 @@ export function commandLine(): Command {
 }
 
 /** Adds `--json` and `~` to every command. Also makes the `commander` library throw an error instead of exiting the process. */
-function addSharedRules(command: Command): void {
+function addSharedRules(command: Command, names: readonly string[] = []): void {
   const isOnlyGroup = command.commands.length > 0 && command.options.length === 0;
   if (!isOnlyGroup) command.option('--json', 'print JSON; messages go to standard error');
+  for (const sentence of jsonSentences(jsonFields[names.join(' ')] ?? {})) command.addHelpText('after', `\n${sentence}`);
   command.exitOverride();
   // A usage error repeats an argument, which may be the name of a received file.
   command.configureOutput({ outputError: (text) => warn(...text.trimEnd().split(/\n(?=\(Did you mean)/)) });
   expandHomeFolder(command);
-  command.commands.forEach(addSharedRules);
+  for (const below of command.commands) addSharedRules(below, [...names, below.name()]);
 }
 
 /** Runs the command for these arguments, and sets `process.exitCode` on failure. */

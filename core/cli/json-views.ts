@@ -1,5 +1,5 @@
 /**
- * Builds the `--json` values that several commands share (docs/scripting.md).
+ * Builds the `--json` values that several commands share (docs/manual/scripts.md).
  * Each function copies only selected fields, because printing a whole stored record would reveal secret keys.
  */
 import { AppError } from '../base/app-error.ts';

@@ -1,5 +1,5 @@
 /**
- * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (docs/scripting.md).
+ * Prints results to standard output and errors to standard error. With `--json`, standard output is one JSON value (json-fields.ts).
  * A command must therefore report its result twice: as text with `print`, and as data with `addResult` or `addEntries`.
  * All output goes through this file, which makes it plain text. Each argument is one line, so a title cannot forge another line.
  */

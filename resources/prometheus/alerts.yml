@@ -1,4 +1,4 @@
-# Example alerts for the job "vouchsafe". docs/monitoring.md describes the metrics.
+# Example alerts for the job "vouchsafe". docs/operate/monitor.md describes the metrics.
 groups:
   - name: vouchsafe
     rules:

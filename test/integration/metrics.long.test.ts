@@ -41,7 +41,7 @@ test('promtool accepts the alerts and the metrics page, and the page has every m
       await ready(child, 'network', 14);
       const page = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
       promtool(['check', 'metrics'], page);
-      for (const [name] of [alerts, 'docs/monitoring.md']
+      for (const [name] of [alerts, 'docs/operate/monitor.md']
         .map(readProjectFile)
         .join()
         .matchAll(/vouchsafe_\w+/g))

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { requireDeclaredFields } from './json-fields.ts';
 
 const project = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -71,6 +72,7 @@ export async function vouchsafe(args: readonly string[], run: Run = {}): Promise
   });
   const [code] = (await once(child, 'close')) as [number | null];
   clearTimeout(hanging);
+  if (run.checkout === undefined && code !== null) requireDeclaredFields(args, output);
   return { code, output, errors };
 }
 

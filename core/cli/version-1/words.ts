@@ -1,4 +1,4 @@
-/** Describes trades of version 1, as text and as JSON (docs/scripting.md). */
+/** Describes trades of version 1, as text and as JSON (docs/spec/version-1.md). */
 import type { RoleName } from '../../operations/shapes.ts';
 import type { MarketOfferView, PurchaseView } from '../../operations/version-1.ts';
 import { isoTime } from '../json-views.ts';

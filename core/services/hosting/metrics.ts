@@ -1,4 +1,4 @@
-/** Serves Prometheus metrics for the services in this process (docs/monitoring.md). Metrics contain no names or ids of members. */
+/** Serves Prometheus metrics for the services in this process (docs/operate/monitor.md). Metrics contain no names or ids of members. */
 
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
 /**
- * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/storage-nodes.md).
+ * Selects where a proxy stores ciphertexts: on disk or in a bucket (docs/operate/storage-nodes.md).
  * The home stores this choice and the bucket's credentials in a sealed document.
  * Invariant: when the proxy moves to another storage, this module first copies all files, and only then switches to the new storage.
  * A move never empties the old bucket, because the old and new endpoints may point to the same bucket.

@@ -1,5 +1,5 @@
 /**
- * Combines all markets of a network into one reader (docs/storage-nodes.md).
+ * Combines all markets of a network into one reader (docs/operate/storage-nodes.md).
  * A network gets a new market whenever its list of proxies changes. Each existing request stays on its original market.
  * Invariant: request and offer ids derive from the market's address, so an id exists on at most one market.
  */

@@ -1,4 +1,4 @@
-/** Turns the events of a member's program into the log of `vouchsafe run` (docs/running.md, "The log"). */
+/** Turns the events of a member's program into the log of `vouchsafe run` (docs/manual/scripts.md). */
 import { english } from '../../../base/sentence.ts';
 import type { MemberEvents, MemberHost } from '../member.ts';
 

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { expect, it } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
+import { commandReference } from './command-reference.ts';
 
 const main = fileURLToPath(new URL('../../../../core/cli/main.ts', import.meta.url));
 const printLoaded = `import { registerHooks } from 'node:module';
@@ -12,6 +13,10 @@ registerHooks({ load: (url, context, next) => { console.error(url); return next(
 it('the help text of every command matches help.txt', async () => {
   // After you change a command, run vitest with -u to update help.txt.
   await expect(helpOf(commandLine()).join('\n')).toMatchFileSnapshot('./help.txt');
+});
+
+it('docs/commands.md is current', async () => {
+  await expect(commandReference(commandLine())).toMatchFileSnapshot('../../../../docs/commands.md');
 });
 
 it.each(['--help', 'dataset import --help', 'network mistyped'])('loads only the command definitions for: %s', (line) => {

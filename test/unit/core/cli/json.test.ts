@@ -1,23 +1,22 @@
 /** Tests `--json` on commands that need no network. The tests for the trade commands are in test/integration/cli-json.long.test.ts. */
-import { readFileSync } from 'node:fs';
-import type { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { commandLine } from '../../../../core/cli/command-line.ts';
+import { jsonFields } from '../../../../core/cli/json-fields.ts';
 import { vouchsafe } from '../../../kit/command-line.ts';
+import { requireDeclaredFields } from '../../../kit/json-fields.ts';
+import { runnableCommands } from './command-reference.ts';
 
-function commandsBelow(parent: Command, before = ''): { name: string; command: Command }[] {
-  return parent.commands.flatMap((command) => {
-    const name = `${before}${command.name()}`;
-    return command.commands.length === 0 ? [{ name, command }] : commandsBelow(command, `${name} `);
-  });
-}
+test('every command accepts --json, and declares what it prints', () => {
+  const commands = runnableCommands(commandLine());
+  expect(commands.filter(({ command }) => !command.helpInformation().includes('--json'))).toEqual([]);
+  expect(Object.keys(jsonFields).toSorted(), 'core/cli/json-fields.ts').toEqual(commands.map(({ name }) => name).toSorted());
+});
 
-test('every command accepts --json, and the manual says what each command prints', () => {
-  const manual = readFileSync(new URL('../../../../docs/scripting.md', import.meta.url), 'utf8');
-  for (const { name, command } of commandsBelow(commandLine())) {
-    expect(command.helpInformation(), name).toContain('--json');
-    expect(manual.includes(`\`${name}\``), `docs/scripting.md must have a row for ${name}`).toBe(true);
-  }
+test('the test kit refuses a printed field that its command does not declare', () => {
+  const list = ['dataset', 'preset', 'list', '--json'];
+  expect(() => requireDeclaredFields(list, '[{"name":"a"},{"error":{}}]')).not.toThrow();
+  expect(() => requireDeclaredFields(list, '[{"name":"a"},{"colour":"red"}]')).toThrow('"dataset preset list" prints: colour');
+  expect(() => requireDeclaredFields(['dataset', 'copy', '--json'], '{"title":"a"}')).toThrow('prints: title');
 });
 
 test.each(['--json completion bash', 'completion bash --json'])('prints one JSON value and nothing else for: %s', async (line) => {

@@ -1,0 +1,23 @@
+/** Checks that the commands and options in the manual and the operator's guide exist. manual.long.test.ts runs those of the manual. */
+import { expect, test } from 'vitest';
+import { commandLine } from '../../core/cli/command-line.ts';
+import { mentionedCommands } from '../kit/manual-commands.ts';
+import { projectFiles } from './project.ts';
+
+const program = commandLine();
+
+/** Returns the words that name no command or option. */
+function unknownWords(words: readonly string[], command = program): string[] {
+  const below = command.commands.find((each) => each.name() === words[0]);
+  if (below !== undefined) return unknownWords(words.slice(1), below);
+  if (command.commands.length > 0 && /^[a-z]/.test(words[0] ?? '')) return words.slice(0, 1);
+  return words.filter((word) => word.startsWith('--') && !command.options.some(({ long }) => long === word));
+}
+
+test('every command and option that the pages mention exists', () => {
+  const commands = projectFiles()
+    .filter((file) => /^docs\/(?:manual|operate)\//.test(file))
+    .flatMap(mentionedCommands);
+  expect(commands).toContainEqual(['network', 'start', '--home', 'net']);
+  expect(commands.filter((words) => unknownWords(words).length > 0).map((words) => words.join(' '))).toEqual([]);
+});

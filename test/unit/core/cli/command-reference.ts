@@ -1,0 +1,52 @@
+/** Generates docs/commands.md from the definitions of the commands and their declared JSON fields. */
+import { type Command, Help } from 'commander';
+import { jsonFields, jsonSentences } from '../../../../core/cli/json-fields.ts';
+
+/** Returns the commands that do something, by their full names. A mere group of commands has no `--json`. */
+export function runnableCommands(parent: Command, before = ''): { name: string; command: Command }[] {
+  return parent.commands.flatMap((command) => {
+    const name = `${before}${command.name()}`;
+    const isGroup = command.commands.length > 0 && command.options.length === 0;
+    return [...(isGroup ? [] : [{ name, command }]), ...runnableCommands(command, `${name} `)];
+  });
+}
+
+const code = (text: string) => `\`${text}\``;
+const cell = (text: string) => text.replaceAll('|', '\\|');
+const help = new Help();
+
+function section({ name, command }: { name: string; command: Command }): string[] {
+  const options = command.options.filter(({ long, hidden }) => long !== '--json' && !hidden);
+  const required = options.filter(({ mandatory, defaultValue }) => mandatory && defaultValue === undefined);
+  const usage = [
+    `vouchsafe ${name}`,
+    ...command.registeredArguments.map(
+      (each) => `${each.required ? '<' : '['}${each.name()}${each.variadic ? '...' : ''}${each.required ? '>' : ']'}`,
+    ),
+    ...required.map(({ flags }) => flags),
+  ];
+  const rows = [
+    ...command.registeredArguments.map((argument) => [argument.name(), help.argumentDescription(argument)] as const),
+    ...options.map((option) => [option.flags, help.optionDescription(option)] as const),
+  ].map(([term, meaning]) => `| ${cell(code(term))} | ${cell(meaning)} |`);
+  const { note, ...fields } = jsonFields[name] ?? {};
+  return [
+    `## ${name}`,
+    `${command.description().replace(/^./, (first) => first.toUpperCase())}.`,
+    `    ${usage.join(' ')}`,
+    ['| argument or option | meaning |', '| --- | --- |', ...rows].join('\n'),
+    [...jsonSentences(fields, code), ...(note === undefined ? [] : [note])].join(' '),
+  ];
+}
+
+export function commandReference(program: Command): string {
+  const commands = runnableCommands(program);
+  const contents = Map.groupBy(commands, ({ name }) => name.split(' ')[0]).values();
+  return `${[
+    '# Commands',
+    'This page is generated from the code by `npm test -- test/unit/core/cli/command-line -u`. Do not edit it.',
+    'Every command also takes `--help` and `--json`. [Scripts and servers](manual/scripts.md) explains JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list.',
+    [...contents].map((group) => `- ${group.map(({ name }) => `[${name}](#${name.replaceAll(' ', '-')})`).join(', ')}`).join('\n'),
+    ...commands.flatMap(section),
+  ].join('\n\n')}\n`;
+}
