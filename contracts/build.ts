@@ -12,7 +12,7 @@ const projectRoot = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '
 const outputFolder = path.join(projectRoot, 'build', 'contracts');
 const stampFile = path.join(outputFolder, 'stamp.json');
 
-/** The contracts that are deployed, in the order of their deployment (docs/formats-contracts.md). */
+/** The contracts that are deployed, in the order of their deployment (docs/spec/formats-contracts.md). */
 export const deployedContracts = ['Authorities', 'EntityRegistry', 'DataRecords', 'Groth16Verifier', 'TradeMarket'] as const;
 
 /** Contracts of version 1. They are never deployed again, so only their interfaces are compiled. */

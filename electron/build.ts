@@ -1,5 +1,5 @@
 /**
- * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (docs/building.md).
+ * Builds the pages, the sandboxed preload scripts, the icons and the main process. Services run from source (ARCHITECTURE.md).
  * A build does not break a running app, because an output folder is replaced only when the new folder is complete.
  * The build also keeps the chunks of earlier builds for a day, because a running app may still load them.
  * With `--package`, the build removes the old chunks at once.

@@ -1,4 +1,4 @@
-// The circuit `readings` checks one segment of a column's cells against the column's summary. See docs/data-and-proofs.md, section 9.
+// The circuit `readings` checks one segment of a column's cells against the column's summary. See docs/spec/proofs.md, section 9.
 pragma circom 2.1.6;
 include "basics.circom";
 

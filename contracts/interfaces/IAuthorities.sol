@@ -66,7 +66,7 @@ interface IAuthorities is IERC1271 {
   /// @notice Returns the minimum number of authorities that form a majority.
   function threshold() external view returns (uint256);
 
-  /// @notice Returns the public points Ha and Hb (see docs/authorities.md) and the authorities' encrypted shares.
+  /// @notice Returns the public points Ha and Hb (see docs/spec/authorities.md) and the authorities' encrypted shares.
   /// Clients must verify these values, because the contract cannot.
   function shares() external view returns (bytes memory);
 

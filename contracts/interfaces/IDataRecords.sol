@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @title The data records (section 6.5 and figure 3 of the paper cited in docs/paper-scheme.md)
+/// @title The data records (section 6.5 and figure 3 of the paper cited in docs/spec/encryption.md)
 /// @notice Stores an owner's commitment to a dataset. The commitment is a hash of the data.
 /// The datasetId is derived from the owner's address, so no other account can record a dataset with that id.
 /// Invariant: each datasetId has one permanent record, and therefore only one header (the ciphertext with the dataset's key).

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @title The enrolled pseudonyms (section 6.1 of the paper cited in docs/paper-scheme.md)
+/// @title The enrolled pseudonyms (section 6.1 of the paper cited in docs/spec/encryption.md)
 /// @notice Stores the roles, expiry and public keys of each pseudonym. Members' real names are never stored on the chain.
 /// The PKG's account (the "enrolment account") signs every entry. If that account is a contract, its signatures follow ERC-1271.
 /// Invariants: a pseudonym's expiry time can only move later, and a revocation is permanent.

@@ -39,7 +39,7 @@ interface IMisbehaviourRecords {
   /// @notice The same misbehaviour is recorded already.
   error AlreadyRecorded(bytes32 id);
 
-  /// @notice Records a proof (docs/formats-ledger.md, "Proofs of misbehaviour").
+  /// @notice Records a proof (docs/spec/formats-ledger.md, "Proofs of misbehaviour").
   function record(bytes32 accused, Kind kind, uint64 epoch, uint64 height, uint64 view_, bytes calldata proof) external;
 
   /// @notice Returns the number of records.

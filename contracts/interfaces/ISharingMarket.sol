@@ -3,7 +3,7 @@ pragma solidity 0.8.37;
 
 import {Proof} from './IProofVerifier.sol';
 
-/// @title The market of version 1 (sections 6.3 and 6.6 to 6.9 of the paper cited in docs/paper-scheme.md)
+/// @title The market of version 1 (sections 6.3 and 6.6 to 6.9 of the paper cited in docs/spec/encryption.md)
 /// @notice A consumer (buyer) publishes a requirement, and owners make offers for it. Each offer is for one dataset.
 /// "Escrow" is the money that the consumer pays in advance. A "bond" is a deposit. A "credit" is money that an account can withdraw.
 /// When the consumer accepts an offer, the contract takes the price out of the escrow and "locks" it for that offer.
@@ -41,7 +41,7 @@ interface ISharingMarket {
     Revoked
   }
 
-  /// @notice The conditions on one column. Bounds are encoded like the column's cells (docs/version-1.md). All fields are zero if the slot
+  /// @notice The conditions on one column. Bounds are encoded like the column's cells (docs/spec/version-1.md). All fields are zero if the slot
   /// is unused.
   struct Slot {
     uint256 colHash;
@@ -50,7 +50,7 @@ interface ISharingMarket {
     uint64 meanLo;
   }
 
-  /// @notice The public content of a requirement (docs/version-1.md, "Requirements").
+  /// @notice The public content of a requirement (docs/spec/version-1.md, "Requirements").
   struct RequirementFields {
     uint8 slotCount;
     uint32 minRows;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-3.0-or-later
 pragma solidity 0.8.37;
 
-/// @title The bits of an enrolment's `roles` (docs/formats-contracts.md)
+/// @title The bits of an enrolment's `roles` (docs/spec/formats-contracts.md)
 library Roles {
   uint32 internal constant OWNER = 1;
   uint32 internal constant CONSUMER = 2;

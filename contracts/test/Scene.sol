@@ -9,7 +9,7 @@ import {vm} from './Cheatcodes.sol';
 import {IdealVerifier} from './IdealVerifier.sol';
 
 /// @notice Sets up a network with one owner, one consumer and one proxy.
-/// The helper functions compute digests as docs/formats-contracts.md specifies, without using the contracts' libraries.
+/// The helper functions compute digests as docs/spec/formats-contracts.md specifies, without using the contracts' libraries.
 /// The tests can therefore detect mistakes in those libraries.
 abstract contract Scene {
   uint256 internal constant FIELD = 21888242871839275222246405745257275088548364400416034343698204186575808495617;

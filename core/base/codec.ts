@@ -1,6 +1,6 @@
 /**
  * The project's binary encoding: big-endian integers, fixed-length bytes, and byte strings with a 32-bit length prefix
- * (docs/formats.md).
+ * (docs/spec/formats.md).
  * Each value has exactly one encoding, so encodings can be hashed and signed.
  */
 import { assert } from './assert.ts';

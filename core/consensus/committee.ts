@@ -2,7 +2,7 @@
  * A committee is the set of validators of one epoch. It has k groups of m validators each (paper section 6.10).
  * The consensus code calls a validator a *member*. Members are numbered from 0 across all groups.
  * This class allows a committee with a single member, but membership.ts requires k >= 4 and m >= 3 for real networks.
- * docs/consensus.md, "Terms", explains the other terms.
+ * docs/spec/consensus.md, "Terms", explains the other terms.
  */
 import { assert } from '../base/assert.ts';
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';

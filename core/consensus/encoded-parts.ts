@@ -1,5 +1,5 @@
 /**
- * The encodings that are used both in messages and in the vote log (docs/formats-consensus.md).
+ * The encodings that are used both in messages and in the vote log (docs/spec/formats-consensus.md).
  * Members (validators) never sign these encodings. The signed bytes come from separate functions, such as `voteBytes` in vote.ts.
  */
 import { alternatives, bytes, type Format, fields, fixed, hash, list, oneOf, optional, uint } from '../base/binary-format.ts';

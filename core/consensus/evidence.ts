@@ -1,5 +1,5 @@
 /**
- * Proofs of misbehaviour: double votes, double proposals and amnesia (docs/consensus.md, "Misbehaviour").
+ * Proofs of misbehaviour: double votes, double proposals and amnesia (docs/spec/consensus.md, "Misbehaviour").
  * Amnesia means that a validator voted COMMIT for a block, and later signed a VIEW-CHANGE that omits this block.
  * Each proof consists of two messages that the accused validator signed, so anyone can verify the proof.
  * If a validator is honest, no pair of its messages may ever form a proof.

@@ -48,7 +48,7 @@ export const leaderHintMs = 1_000;
 /**
  * A member starts a view change once this many final blocks have skipped the same executable transaction.
  * A block *skips* a transaction if it omits that transaction but includes a newer one.
- * The rule applies only to transactions of funded accounts (docs/consensus.md, "Quotas instead of fees").
+ * The rule applies only to transactions of funded accounts (docs/spec/consensus.md, "Quotas instead of fees").
  */
 export const blocksLeftOutMax = 5;
 

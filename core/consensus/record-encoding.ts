@@ -1,4 +1,4 @@
-/** Encodes the records of the vote log (docs/formats-consensus.md). */
+/** Encodes the records of the vote log (docs/spec/formats-consensus.md). */
 import { alternatives, decodeAs, encodeAs, fields, optional } from '../base/binary-format.ts';
 import {
   certificate,

@@ -1,6 +1,6 @@
 /**
  * Computes how many more failures a network tolerates, and how many Byzantine validators (members) could fork its chain.
- * The formulas follow docs/consensus.md, "Guarantees".
+ * The formulas follow docs/spec/consensus.md, "Guarantees".
  */
 import { majorityOf, quorumOf, unsafeGroupsOf } from './committee.ts';
 

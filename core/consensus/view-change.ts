@@ -1,5 +1,5 @@
 /**
- * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/consensus.md).
+ * The VIEW-CHANGE and NEW-VIEW messages, and their verification (rules V1 to V3 in docs/spec/consensus.md).
  * After a member has signed a VIEW-CHANGE, it never votes in a lower view.
  */
 import { fromHex, type Hex, utf8 } from '../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * Binary encodings of the values in sealed-shares.ts and founding.ts (docs/formats.md, "Version 3").
+ * Binary encodings of the values in sealed-shares.ts and founding.ts (docs/spec/formats.md, "Version 3").
  * Invariant: decoders throw DecodeError for a wrong length, the identity element, or an element outside the group of order p.
  */
 import { concatBytes } from '../base/bytes.ts';

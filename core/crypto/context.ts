@@ -1,6 +1,6 @@
 /**
  * A source context ties an encapsulated key to one dataset. A grant context ties a re-encryption key to one offer.
- * Contexts are hashed, so each context must have exactly one encoding (docs/formats.md).
+ * Contexts are hashed, so each context must have exactly one encoding (docs/spec/formats.md).
  * Invariant: if a value appears both in a field of a context and inside one of its identities, the two copies are equal.
  * For example, the receiver's identity in a grant context contains the same chain id, contract and offer id as the context.
  */
@@ -9,7 +9,7 @@ import { fromHex, type Hex, toHex } from '../base/bytes.ts';
 import { DecodeError, Decoder, Encoder } from '../base/codec.ts';
 import { identityLengthMax, parseIdentity } from './identity.ts';
 
-/** Describes the encrypted dataset (`ctx` in docs/paper-scheme.md). Re-encryption leaves this context unchanged. */
+/** Describes the encrypted dataset (`ctx` in docs/spec/encryption.md). Re-encryption leaves this context unchanged. */
 export interface SourceContext {
   readonly chainId: bigint;
   /** The address of the contract DataRecords. */
@@ -28,7 +28,7 @@ export interface SourceContext {
   readonly chunkSize: number;
 }
 
-/** Describes the offer that a re-encryption key belongs to (`grantCtx` in docs/paper-scheme.md). */
+/** Describes the offer that a re-encryption key belongs to (`grantCtx` in docs/spec/encryption.md). */
 export interface GrantContext {
   readonly chainId: bigint;
   /** Address of the market. */

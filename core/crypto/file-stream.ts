@@ -1,6 +1,6 @@
 /**
  * Encrypts and decrypts files. An encrypted file has a short header of its own, followed by AES-256-GCM chunks.
- * That header is not the one that holds the dataset's key. See docs/formats-files.md, "The encrypted file".
+ * That header is not the one that holds the dataset's key. See docs/spec/formats-files.md, "The encrypted file".
  * The chunks follow the STREAM construction (Hoang, Reyhanitabar, Rogaway, Vizár, CRYPTO 2015), as in the tools `age` and Tink.
  * Invariant: each key is used for only one encryption of one file. A truncated, moved, duplicated or changed chunk fails to decrypt.
  */

@@ -1,5 +1,5 @@
 /**
- * Lets the founding authorities generate a network's secret together, so that no founder learns the secret (docs/authorities.md).
+ * Lets the founding authorities generate a network's secret together, so that no founder learns the secret (docs/spec/authorities.md).
  * Each founder contributes its own public parameters. The network's parameters are the product of all contributions.
  * Invariant: each founder proves that it knows its secrets.
  * Otherwise the last founder could choose values that cancel out the other contributions, and so learn the network's secret.

@@ -1,6 +1,6 @@
 /**
  * Identity-based encryption, with the algorithms Setup, Encapsulate and Decapsulate.
- * They follow sections 6.2, 6.4 and 6.9 of the paper, with the fixes in docs/paper-scheme.md.
+ * They follow sections 6.2, 6.4 and 6.9 of the paper, with the fixes in docs/spec/encryption.md.
  * Invariant: Decapsulate refuses a header that was tampered with, and never returns a wrong key.
  * To detect tampering, it encapsulates the decrypted value again, and compares the resulting header with the original header.
  */

@@ -1,6 +1,7 @@
 /**
  * Derives all keys of a person from a 24-word BIP-39 phrase. Chain accounts use BIP-32 with BIP-44 paths.
- * Other keys are derived from the phrase's seed with HKDF-SHA-256 (RFC 5869). docs/formats.md lists the BIP-44 paths and the HKDF labels.
+ * Other keys are derived from the phrase's seed with HKDF-SHA-256 (RFC 5869).
+ * docs/spec/formats.md lists the BIP-44 paths and the HKDF labels.
  * Invariant: each kind of key has a separate label for each pseudonym, so one key reveals nothing about another.
  */
 import { secp256k1 } from '@noble/curves/secp256k1.js';

@@ -48,7 +48,7 @@ export function messageKeyFrom(privateKey: Uint8Array): MessageKey {
   return { privateKey, publicKey: x25519.getPublicKey(privateKey) };
 }
 
-/** Returns the HPKE `info` of a box (docs/formats.md, "Message boxes"). */
+/** Returns the HPKE `info` of a box (docs/spec/formats.md, "Message boxes"). */
 export function boxInfo(label: BoxLabel): Uint8Array {
   return new Encoder().text('vouchsafe:1:box').text(label.purpose).bytes(label.context).finish();
 }

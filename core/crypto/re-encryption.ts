@@ -1,5 +1,5 @@
 /**
- * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/paper-scheme.md).
+ * Threshold proxy re-encryption: ReKeyGen, ReEncrypt and Open (paper sections 6.8 and 6.9, with the fixes in docs/spec/encryption.md).
  * Invariant: Open returns a key only if the key matches the header recorded on the chain. Otherwise Open reports the party at fault.
  * Only one header may ever be made for an identity. If a second header existed, the proxies' shares for the first would open it too.
  */

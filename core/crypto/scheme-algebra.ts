@@ -1,7 +1,7 @@
 /**
  * The equations of the encryption scheme. They use no hashes or randomness, so test vectors can check each equation.
  * Encryption uses the scheme BB1 (Boneh and Boyen, EUROCRYPT 2004). The re-encryption key is masked as in Green and Ateniese (ACNS 2007).
- * docs/paper-scheme.md defines the symbols and explains our fixes to the paper by Feng et al.
+ * docs/spec/encryption.md defines the symbols and explains our fixes to the paper by Feng et al.
  * The comments write every group operation as a multiplication, although the code uses addition for G1 and G2.
  */
 import type { G1Element, G2Element, GtElement, PairingEngine } from './pairing-engine.ts';

@@ -1,5 +1,5 @@
 /**
- * Binary encodings of the scheme's values (docs/formats.md). Each encoding begins with a version byte.
+ * Binary encodings of the scheme's values (docs/spec/formats.md). Each encoding begins with a version byte.
  * Invariant: a value has exactly one encoding. Decoders throw DecodeError if the input is not canonical or an element is not of order p.
  */
 import { assert } from '../base/assert.ts';

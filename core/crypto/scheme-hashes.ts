@@ -1,7 +1,7 @@
 /**
  * The hash functions of the scheme (H1 to H4 in paper section 6.2).
  * Each function has its own domain-separation tag. In a concatenation, each input of variable length is prefixed with its length.
- * docs/formats.md lists the tags, inputs and test vectors. None of these may ever change.
+ * docs/spec/formats.md lists the tags, inputs and test vectors. None of these may ever change.
  */
 import { hash_to_field } from '@noble/curves/abstract/hash-to-curve.js';
 import { hkdf } from '@noble/hashes/hkdf.js';

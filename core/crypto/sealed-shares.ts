@@ -1,5 +1,5 @@
 /**
- * Publicly verifiable secret sharing of a point in G2 (docs/authorities.md). A *deal* has one encrypted share for each authority.
+ * Publicly verifiable secret sharing of a point in G2 (docs/spec/authorities.md). A *deal* has one encrypted share for each authority.
  * Anybody can check a deal, so recipients need no extra round to report bad shares. Comments write group operations as multiplications.
  * Invariant: an authority uses a *sealing key* for only one change of the authorities, and then deletes the matching secret key.
  * The encrypted shares stay public for ever. If the authority kept that secret key, a later leak would reveal the authority's share.

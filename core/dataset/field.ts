@@ -1,5 +1,5 @@
 /**
- * Maps data to elements of BN254's scalar field with SHA-256 (docs/formats.md, "Notation").
+ * Maps data to elements of BN254's scalar field with SHA-256 (docs/spec/formats.md, "Notation").
  * Every result is a canonical field element. This file also defines the interface of the Poseidon hash.
  */
 import { hmac } from '@noble/hashes/hmac.js';
@@ -16,7 +16,7 @@ export interface FieldHash {
 
 const FIELD_HASH_BYTES = 31;
 
-/** Returns the first 248 bits of the tagged SHA-256 digest as an integer (`fieldHash` in docs/formats.md). */
+/** Returns the first 248 bits of the tagged SHA-256 digest as an integer (`fieldHash` in docs/spec/formats.md). */
 export function fieldHash(tag: string, encoding: Uint8Array): bigint {
   return fieldInteger(taggedDigest(tag, encoding));
 }
@@ -36,7 +36,7 @@ export function taggedDigest(tag: string, encoding: Uint8Array): Uint8Array {
   return sha256(concatBytes(new Encoder().text(tag).finish(), encoding));
 }
 
-/** Derives a pseudorandom integer from `seed`: the first 248 bits of HMAC-SHA-256 (`prf` in docs/formats.md). */
+/** Derives a pseudorandom integer from `seed`: the first 248 bits of HMAC-SHA-256 (`prf` in docs/spec/formats.md). */
 export function prf(seed: Uint8Array, tag: string, encoding: Uint8Array): bigint {
   return fieldInteger(hmac(sha256, seed, concatBytes(new Encoder().text(tag).finish(), encoding)));
 }

@@ -1,5 +1,5 @@
 /**
- * Poseidon trees of arity 16 (docs/data-and-proofs.md, "The commitment"). Each level is padded with zeros to a multiple of 16 nodes.
+ * Poseidon trees of arity 16 (docs/spec/proofs.md, "The commitment"). Each level is padded with zeros to a multiple of 16 nodes.
  */
 import { assert } from '../base/assert.ts';
 import { TREE_ARITY } from './constants.ts';

@@ -1,5 +1,5 @@
 /**
- * Blocks and their encoding (docs/formats-ledger.md, "Blocks"). The hash of the header identifies a block.
+ * Blocks and their encoding (docs/spec/formats-ledger.md, "Blocks"). The hash of the header identifies a block.
  * The certificate is not an input to that hash, because two valid certificates for one block may have different signers.
  */
 import { fromHex, type Hex, toHex } from '../base/bytes.ts';

@@ -9,7 +9,7 @@ import { type Certificate, isCertificate } from '../consensus/vote.ts';
 import { type Block, type BlockCertificate, blockHash, decodeBlock } from './block.ts';
 import { type Keccak256, orderedTrieRoot } from './merkle-patricia-trie.ts';
 
-/** The value of `BlockCertificate.kind` for certificates of the RBFT consensus protocol (docs/consensus.md). */
+/** The value of `BlockCertificate.kind` for certificates of the RBFT consensus protocol (docs/spec/consensus.md). */
 export const rbftCertificate = 'rbft';
 
 /** An encoded block with its certificate. */

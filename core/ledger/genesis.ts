@@ -1,5 +1,5 @@
 /**
- * The genesis document, which is the same on all validators (docs/formats-ledger.md, "Genesis document").
+ * The genesis document, which is the same on all validators (docs/spec/formats-ledger.md, "Genesis document").
  * The hash of the whole document serves as the parent hash of the genesis block. The genesis block's own hash identifies the network.
  */
 
@@ -44,7 +44,9 @@ const schema = z.strictObject({
   alloc: z.record(address, z.strictObject({ balance: coins, code: code.optional() })),
   /** The account that may change the validators, or null if the validator list is fixed. */
   operator: address.nullable(),
-  /** The validators, as one list per consensus group (docs/consensus.md). The outer list is empty only in tests with a single proposer. */
+  /**
+   * The validators, as one list per consensus group (docs/spec/consensus.md). The outer list is empty only in tests with a single proposer.
+   */
   validators: z
     .array(z.array(listedValidatorSchema).max(groupMembersMax))
     .max(groupsMax)

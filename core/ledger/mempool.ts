@@ -1,5 +1,6 @@
 /**
- * The pool of pending transactions. The chain has no fees, so it uses quotas to prevent spam (docs/consensus.md, "Quotas instead of fees").
+ * The pool of pending transactions.
+ * The chain has no fees, so it uses quotas to prevent spam (docs/spec/consensus.md, "Quotas instead of fees").
  * Accounts with less than 0.01 coin are *unfunded*. They get small quotas and a low priority.
  * A full pool evicts only two kinds of transaction: those of unfunded accounts, and those that wait for a missing nonce (a *nonce gap*).
  */

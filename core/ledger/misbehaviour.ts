@@ -1,5 +1,5 @@
 /**
- * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/formats-ledger.md, "Proofs of misbehaviour").
+ * Encodes and checks calls to contracts/MisbehaviourRecords.sol (docs/spec/formats-ledger.md, "Proofs of misbehaviour").
  * A call carries a proof that a validator misbehaved. The other arguments, such as that validator's key, are derived from the proof.
  * The contract cannot verify Ed25519 signatures, so validators check the proof and the arguments before they execute the call.
  */

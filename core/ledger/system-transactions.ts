@@ -2,7 +2,7 @@
  * A *system transaction* is a transaction to one of two reserved addresses. A call from a contract is never a system transaction.
  * One address receives proofs of misbehaviour. The other receives *membership changes*, which change the list of validators.
  * The ledger checks system transactions when it builds or verifies a block.
- * A membership change carries the complete new validator list and ends the epoch (docs/formats-ledger.md, "Changes of the members").
+ * A membership change carries the complete new validator list and ends the epoch (docs/spec/formats-ledger.md, "Changes of the members").
  */
 
 import { RLP } from '@ethereumjs/rlp';

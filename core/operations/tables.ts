@@ -11,7 +11,7 @@ const previewRow = z.strictObject({
   line: z.int(),
   cells: z.array(z.strictObject({ text: line(200), kind: z.enum(['time', 'number', 'text', 'missing', 'odd']) })),
 });
-/** Describes a file before it is imported. docs/data-and-proofs.md explains the fields `decisions` and `questions`. */
+/** Describes a file before it is imported. docs/spec/proofs.md explains the fields `decisions` and `questions`. */
 export const contentView = z.strictObject({
   /** The names of all columns. The app uses these names to find matching saved import settings (a preset). */
   header: z.array(line(titleLengthMax)),

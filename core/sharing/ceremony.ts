@@ -1,4 +1,4 @@
-/** The records and messages of a ceremony, in which members make the network's proving keys (docs/ceremony.md). */
+/** The records and messages of a ceremony, in which members make the network's proving keys (docs/spec/proving.md). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../base/bytes.ts';

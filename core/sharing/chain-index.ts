@@ -1,4 +1,4 @@
-/** The types of the index of the chain (docs/chain-index.md). `core/adapters/chain/index` implements the index. */
+/** The types of the index of the chain (docs/spec/chain-index.md). `core/adapters/chain/index` implements the index. */
 import type { Hex } from '../base/bytes.ts';
 import type { TradePayment } from './settlement.ts';
 import type { TimelineEntry } from './timeline.ts';

@@ -1,7 +1,7 @@
 /** The port for reading the chain. It reads only final blocks. `core/adapters/chain` implements it. */
 import type { Hex } from '../base/bytes.ts';
 
-/** Roles of an enrolled pseudonym, as bits (docs/formats-contracts.md). */
+/** Roles of an enrolled pseudonym, as bits (docs/spec/formats-contracts.md). */
 export const entityRoles = { owner: 1, consumer: 2, proxy: 4, validator: 8, arbiter: 16 } as const;
 /** The bit mask of all roles. */
 export const entityRolesAll = 31;

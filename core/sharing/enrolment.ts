@@ -1,7 +1,7 @@
 /**
  * An enrolment is the PKG's signed statement that a pseudonym, with its keys and roles, belongs to a known member.
  * To get an enrolment, an applicant proves that they hold the pseudonym's key. This proof is called a proof of possession.
- * The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/formats-contracts.md).
+ * The enrolment and the proof are EIP-712 messages for `EntityRegistry` (docs/spec/formats-contracts.md).
  */
 import { z } from 'zod';
 import { type Hex, isHex } from '../base/bytes.ts';
@@ -33,7 +33,7 @@ export const pseudonymSchema = z.strictObject({
 });
 export type Pseudonym = z.infer<typeof pseudonymSchema>;
 
-/** The `Enrolment` that `EntityRegistry` accepts (docs/formats-contracts.md). Large integers are decimal strings. */
+/** The `Enrolment` that `EntityRegistry` accepts (docs/spec/formats-contracts.md). Large integers are decimal strings. */
 export const enrolmentSchema = pseudonymSchema.extend({
   /** Unix time in seconds. */
   expiry: z.int().positive(),

@@ -1,5 +1,6 @@
 /**
- * HTTP bodies between the PKG and its clients (docs/formats-http.md, "PKG over HTTP"). Both sides validate every body that they receive.
+ * HTTP bodies between the PKG and its clients (docs/spec/formats-http.md, "PKG over HTTP").
+ * Both sides validate every body that they receive.
  */
 
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * HTTP bodies between a proxy and its clients (docs/formats-http.md, "Proxy over HTTP").
+ * HTTP bodies between a proxy and its clients (docs/spec/formats-http.md, "Proxy over HTTP").
  * Also defines the bytes that a proxy signs for a fragment, and for the deletion of a share.
  */
 import { z } from 'zod';

@@ -1,4 +1,4 @@
-/** Defines and signs the EIP-712 messages for data records and grants (docs/formats-contracts.md). */
+/** Defines and signs the EIP-712 messages for data records and grants (docs/spec/formats-contracts.md). */
 import { SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';
 import { type Hex, toHex } from '../base/bytes.ts';

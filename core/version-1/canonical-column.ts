@@ -1,5 +1,5 @@
 /**
- * Reads and writes a column in its canonical form (docs/version-1.md, "Data and commitment").
+ * Reads and writes a column in its canonical form (docs/spec/version-1.md, "Data and commitment").
  * In this form, each cell is a little-endian unsigned integer (its *stored value*) of 16, 32 or 64 bits, depending on the column's width.
  * The commitment combines consecutive values into one field element, called a *pack*.
  * A pack holds 14 values of 16 bits, 7 values of 32 bits, or 3 values of 64 bits.

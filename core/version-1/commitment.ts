@@ -1,5 +1,5 @@
 /**
- * Computes a dataset's root (docs/version-1.md, "Data and commitment").
+ * Computes a dataset's root (docs/spec/version-1.md, "Data and commitment").
  * The root is a hash of the dataset's cells, keywords, original file, owner and id.
  * The rows are split into segments of SEGMENT_ROWS rows, and only one segment is in memory at a time.
  * Invariant: the same data always gives the same root, regardless of how the data is read.

@@ -1,4 +1,4 @@
-/** The constants of version 1 (docs/version-1.md, "Data and commitment"). */
+/** The constants of version 1 (docs/spec/version-1.md, "Data and commitment"). */
 import { TREE_ARITY } from '../dataset/constants.ts';
 
 /** Rows per segment. The last segment may have fewer. */

@@ -1,5 +1,5 @@
 /**
- * The only module of version 1 that other folders may import (docs/version-1.md).
+ * The only module of version 1 that other folders may import (docs/spec/version-1.md).
  * Each function loads its code on the first call, so a network that never had version 1 does not pay for it.
  */
 

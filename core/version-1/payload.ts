@@ -1,5 +1,5 @@
 /**
- * Reads and writes a payload, which is the plaintext of a dataset's encrypted file (docs/version-1.md, "The payload").
+ * Reads and writes a payload, which is the plaintext of a dataset's encrypted file (docs/spec/version-1.md, "The payload").
  * A payload consists of a manifest (JSON metadata), the stored values of the committed columns, and the original file.
  * A payload is untrusted. The sizes of its parts must add up to the length recorded on the chain, and its cells must be validly encoded.
  */

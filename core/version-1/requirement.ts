@@ -1,5 +1,5 @@
 /**
- * A requirement in the form that the contract stores (docs/version-1.md, "Requirements").
+ * A requirement in the form that the contract stores (docs/spec/version-1.md, "Requirements").
  * Each column is identified by a hash, and the bounds have the same encoding as cells.
  * Invariant: {@link parseRequirementFields} enforces every rule that the buyer's proof (pi' in the paper) checks.
  */
@@ -135,7 +135,7 @@ const shape = z.strictObject({
   slots: z.array(z.strictObject({ colHash: integer, lo: integer, hi: integer, meanLo: integer })).length(SLOTS_MAX),
 });
 
-/** Encodes the fields for JSON. Field elements become decimal strings, and the keys follow the order in docs/version-1.md. */
+/** Encodes the fields for JSON. Field elements become decimal strings, and the keys follow the order in docs/spec/version-1.md. */
 export function encodeRequirementFields(fields: RequirementFields): z.input<typeof shape> {
   return {
     slotCount: fields.slotCount,

@@ -1,5 +1,5 @@
 /**
- * A dataset's columns (docs/version-1.md, "Data and commitment").
+ * A dataset's columns (docs/spec/version-1.md, "Data and commitment").
  * The commitment includes a hash of each column's name, unit, type, width and scale.
  * An owner therefore cannot give the committed values another meaning later.
  * Invariant: a parsed schema has 1 to COLUMNS_MAX committed columns with distinct hashes.

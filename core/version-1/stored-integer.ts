@@ -1,5 +1,5 @@
 /**
- * Converts numbers and times to unsigned stored values (docs/version-1.md, "Data and commitment").
+ * Converts numbers and times to unsigned stored values (docs/spec/version-1.md, "Data and commitment").
  * The stored value is (integer + 2^(B-1)), where B is the column's width in bits.
  */
 import { STORED_MIN } from './constants.ts';

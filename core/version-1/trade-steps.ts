@@ -1,5 +1,5 @@
 /**
- * The steps outside a trade's normal flow. These steps ensure that no offer can get stuck (docs/version-1.md, "The market").
+ * The steps outside a trade's normal flow. These steps ensure that no offer can get stuck (docs/spec/version-1.md, "The market").
  * Examples are revoking an offer, collecting money after a timeout, reporting a missing delivery, and posting a delivery on the chain.
  */
 
@@ -92,7 +92,7 @@ export async function reclaimEscrow(home: FirstHome, requestId: Hex): Promise<Fi
   });
 }
 
-/** Returns the steps that the contract allows `side` to take (docs/version-1.md, "The market"). `now` is in Unix seconds. */
+/** Returns the steps that the contract allows `side` to take (docs/spec/version-1.md, "The market"). `now` is in Unix seconds. */
 export function possibleSteps(
   side: 'owner' | 'consumer',
   offer: Pick<MarketOffer, 'state' | 'dueAt' | 'consumerBond'>,

@@ -1,5 +1,5 @@
 /**
- * Locks and unlocks the installation (docs/desktop-app.md, "Locking"). The sealing key encrypts the installation's secrets.
+ * Locks and unlocks the installation (docs/spec/app.md, "Locking"). The sealing key encrypts the installation's secrets.
  * The main process holds that key only while the app is unlocked, and passes the key to each service that it starts.
  */
 

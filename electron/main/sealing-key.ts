@@ -1,6 +1,6 @@
 /**
  * The sealing key: 32 random bytes that protect the secrets of every profile, network and validator in this installation. The stored
- * key is encrypted with the system's keychain, a passphrase, or both (docs/desktop-app.md).
+ * key is encrypted with the system's keychain, a passphrase, or both (docs/spec/app.md).
  * Invariant: the unencrypted key exists only in memory. The app never overwrites a stored key that it cannot decrypt.
  */
 import { randomBytes } from 'node:crypto';

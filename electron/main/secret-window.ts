@@ -1,5 +1,5 @@
 /**
- * The secret window is the only window that shows or asks for recovery phrases and passphrases (docs/desktop-app.md).
+ * The secret window is the only window that shows or asks for recovery phrases and passphrases (docs/spec/app.md).
  * Each prompt gets its own renderer process and uses an in-memory session.
  * The window is hidden from screenshots and screen recordings if the operating system supports that.
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/packaging.md).
+ * `npm run package` runs electron-builder, verifies the fuses and app.asar, and prints sizes and hashes (docs/releasing.md).
  * The command stops if the installed Electron is an unofficial copy or is out of support.
  * With `--check`, the command accepts such an Electron, but then adds `-trial` to the package's version.
  */
@@ -196,7 +196,7 @@ function noRelease(objection) {
   return new SetUpError(
     objection,
     'Nothing was packaged.',
-    'Use a machine that can reach github.com, and set a supported Electron version in package.json (docs/packaging.md).\n' +
+    'Use a machine that can reach github.com, and set a supported Electron version in package.json (docs/releasing.md).\n' +
       'To try a package here, marked as a trial: npm run package -- --check',
   );
 }

@@ -1,4 +1,4 @@
-/** Decides whether the installed Electron may be used for a release (docs/packaging.md). */
+/** Decides whether the installed Electron may be used for a release (docs/releasing.md). */
 
 /** The major version of Electron in package.json, and that version's release date. `npm view electron time` prints the date. */
 export const electronLine = { major: 45, since: '2026-10-20' };

@@ -13,6 +13,7 @@ import type { Page } from '@playwright/test';
 import { launch } from '../e2e/app.ts';
 import { ask } from '../e2e/bridge.ts';
 import { trySample } from '../e2e/sample-trade.ts';
+import { figure } from './figures.ts';
 
 const rows = Number(process.argv[2] ?? 1_000_000);
 const rowBytes = 1000;
@@ -120,7 +121,9 @@ try {
   await window.getByRole('tab', { name: 'Rows' }).waitFor();
   const seconds = (performance.now() - begun) / 1000;
   row('event loop stalls', 'median', 'p99', 'longest', `over ${longMs} ms`);
-  report(`importing ${(statSync(file).size / 1e9).toFixed(2)} GB`, await stallsOf(window));
+  const [size, stalls] = [`${(statSync(file).size / 1e9).toFixed(2)} GB`, await stallsOf(window)];
+  report(`importing ${size}`, stalls);
+  figure(`Inspecting and importing ${size} in the app`, `${seconds.toFixed(0)} s; longest stall ${ms(quantile(stalls, 1))}`);
   report('  an idle window meanwhile', await stallsOf(idleWindow));
   process.stdout.write(`  the import took ${seconds.toFixed(0)} s, including the inspection of the file\n\n`);
   await idleWindow.close();
@@ -144,7 +147,9 @@ try {
       }
     });
   row(`frames, ${rows} rows`, 'median', 'p99', 'longest', `over ${longMs} ms`);
-  report('scrolling by the wheel', await framesDuring(window, wheel));
+  const frames = await framesDuring(window, wheel);
+  report('scrolling by the wheel', frames);
+  figure(`A frame while scrolling ${rows} rows`, `${ms(quantile(frames, 0.5))}, p99 ${ms(quantile(frames, 0.99))}`);
   report('dragging through all rows', await framesDuring(window, drag));
   report('  the table at rest, after that', await framesDuring(window, () => window.waitForTimeout(6000)));
 } finally {

@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chromium } from '@playwright/test';
+import { figure } from './figures.ts';
 
 const ROUNDS = Number(process.argv[2] ?? 7);
 const REST_MS = 10_000;
@@ -130,17 +131,22 @@ try {
       else if (round >= 0) figures.get(name)?.push(found);
     }
   }
-  const middle = (name: string, figure: keyof Figures) => median((figures.get(name) ?? []).map((entry) => entry[figure]));
+  const middle = (name: string, of: keyof Figures) => median((figures.get(name) ?? []).map((entry) => entry[of]));
   const row = (name: string, ...cells: readonly string[]) =>
     process.stdout.write(`${name.padEnd(22)}${cells.map((cell) => cell.padStart(23)).join('')}\n`);
   row(`medians of ${ROUNDS} starts`, 'first frame', 'whole screen', 'memory at rest');
   for (const name of names) {
-    const cell = (figure: keyof Figures, unit: string) => {
-      const ratio = (middle(name, figure) / middle('empty', figure)).toFixed(2);
-      return `${middle(name, figure).toFixed(0)} ${unit}, ${ratio} times`;
+    const cell = (of: keyof Figures, unit: string) => {
+      const ratio = (middle(name, of) / middle('empty', of)).toFixed(2);
+      return `${middle(name, of).toFixed(0)} ${unit}, ${ratio} times`;
     };
     row(name, cell('firstFrameMs', 'ms'), cell('wholeScreenMs', 'ms'), cell('memoryMiB', 'MiB'));
   }
+  const beside = (of: keyof Figures, unit: string) => `${middle('vouchsafe', of).toFixed(0)} ${unit} (${middle('empty', of).toFixed(0)})`;
+  figure(
+    'Start of the app (of an empty Electron app)',
+    `first frame ${beside('firstFrameMs', 'ms')}, whole screen ${beside('wholeScreenMs', 'ms')}, ${beside('memoryMiB', 'MiB')}`,
+  );
   row('goal', '1.30 times', '', '1.40 times');
 } finally {
   rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });

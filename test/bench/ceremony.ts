@@ -16,6 +16,7 @@ import { createProver } from '../../core/adapters/proving/prover.ts';
 import { assert } from '../../core/base/assert.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { cachedKnownPowers } from '../kit/ceremony-files.ts';
+import { figure } from './figures.ts';
 
 /** /proc reports processor time in ticks. This is the number of ticks in a second. */
 const TICKS_A_SECOND = 100;
@@ -79,12 +80,10 @@ async function measure<Result>(label: string, work: () => Promise<Result>): Prom
     peak = Math.max(peak, childMegabytes());
   }, 100);
   const result = await work().finally(() => clearInterval(sampling));
-  printRow(
-    label,
-    ((performance.now() - startMs) / 1000).toFixed(1),
-    (processorSeconds() - startSeconds).toFixed(1),
-    peak > 0 ? peak.toFixed(0) : '-',
-  );
+  const processor = processorSeconds() - startSeconds;
+  printRow(label, ((performance.now() - startMs) / 1000).toFixed(1), processor.toFixed(1), peak > 0 ? peak.toFixed(0) : '-');
+  if (/^(?:phase 1|member 1):|first keys/.test(label))
+    figure(`Ceremony, ${label}`, `${processor.toFixed(0)} s of processor time, ${peak.toFixed(0)} MB`);
   return result;
 }
 

@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { launchAnvil } from './anvil.ts';
 import { etcdVersion, measureEtcd } from './etcd.ts';
+import { figure } from './figures.ts';
 import {
   type CountedFigures,
   countCluster,
@@ -74,6 +75,13 @@ async function protocols(): Promise<void> {
       print(columns.join(' '));
     }
     const flat = costs.get('flat PBFT') as CountedFigures;
+    const own = costs.get('RBFT 4 x 3');
+    const beside = (of: keyof CountedFigures, unit: string) => `${own?.[of].toFixed(0)} ${unit} (${flat[of].toFixed(0)})`;
+    if (own !== undefined)
+      figure(
+        'One block, 12 nodes: RBFT (flat PBFT)',
+        `${beside('messages', 'messages')}, ${beside('verifications', 'signature checks')}, ${beside('hops', 'hops')}`,
+      );
     for (const [name, cost] of costs)
       if (name.startsWith('RBFT'))
         print(
@@ -95,18 +103,18 @@ async function protocols(): Promise<void> {
           figures.set(kind, [...(figures.get(kind) ?? []), found]);
         }
     const flat = medianOf((figures.get('flat PBFT') ?? []).map(({ blocksPerSecond }) => blocksPerSecond));
-    const plotted: Plotted[] = [];
+    const results: string[] = [];
     for (const [name, found] of figures) {
       const rates = found.map(({ blocksPerSecond }) => blocksPerSecond);
       const [p50, p99] = [0, 1].map((at) => medianOf(found.map(({ latencyMs }) => latencyMs[at] as number))) as [number, number];
-      plotted.push({ name, rate: medianOf(rates), p50, p99 });
+      if (!name.endsWith('*')) results.push(`${name}: ${medianOf(rates).toFixed(1)}`);
       print(
         `${nodes.padStart(2)} nodes, ${name.padEnd(13)} ${medianOf(rates).toFixed(1)} blocks per second (${Math.min(...rates).toFixed(1)} to ${Math.max(...rates).toFixed(1)}), ` +
           `${(medianOf(rates) / flat).toFixed(2)} times flat PBFT; time to finality ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)` +
           `; ${found.reduce((total, { viewChanges }) => total + viewChanges, 0)} view changes`,
       );
     }
-    plot(plotted);
+    if (nodes === '12') figure(`Blocks per second without execution, ${nodes} nodes`, results.join(', '));
   }
   await besideEtcd();
 }
@@ -116,7 +124,7 @@ async function besideEtcd(): Promise<void> {
   const valueBytes = transactionsPerBlock * transactionBytes;
   print(`one group of three, ${valueBytes} bytes per write, in sequence; a write is complete when a majority has it on disk`);
   const version = etcdVersion();
-  const [own, etcd]: [Plotted[], Plotted[]] = [[], []];
+  const [own, etcd]: [Writes[], Writes[]] = [[], []];
   for (let round = 0; round < rounds; round++) {
     const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-'));
     try {
@@ -130,36 +138,23 @@ async function besideEtcd(): Promise<void> {
       rmSync(folder, { recursive: true });
     }
   }
-  plot([own, etcd].flatMap((found) => (found[0] === undefined ? [] : [medianFigures(found[0].name, found)])));
+  const medians = [own, etcd].flatMap((found) => (found[0] === undefined ? [] : [medianFigures(found[0].name, found)]));
+  for (const { name, rate, p50, p99 } of medians)
+    print(`  ${name}: ${rate.toFixed(1)} per second; ${p50.toFixed(0)} ms (median), ${p99.toFixed(0)} ms (p99)`);
+  figure('Writes per second, 3 nodes', medians.map(({ name, rate }) => `${name}: ${rate.toFixed(1)}`).join(', '));
   if (version === null) print('etcd is not installed here (Debian: etcd-server and etcd-client), so it was not measured');
 }
 
-function medianFigures(name: string, found: readonly Plotted[]): Plotted {
-  const of = (figure: 'rate' | 'p50' | 'p99') => medianOf(found.map((one) => one[figure]));
+function medianFigures(name: string, found: readonly Writes[]): Writes {
+  const of = (field: 'rate' | 'p50' | 'p99') => medianOf(found.map((one) => one[field]));
   return { name, rate: of('rate'), p50: of('p50'), p99: of('p99') };
 }
 
-interface Plotted {
+interface Writes {
   readonly name: string;
   readonly rate: number;
   readonly p50: number;
   readonly p99: number;
-}
-
-/** Draws two bars for each row. The first shows blocks per second. The second shows latency, from the median to the 99th percentile. */
-function plot(rows: readonly Plotted[]): void {
-  const width = 32;
-  const rateMax = Math.max(...rows.map(({ rate }) => rate));
-  const latencyMax = Math.max(...rows.map(({ p99 }) => p99));
-  print(`  ${''.padEnd(13)} ${'blocks per second'.padEnd(width + 8)}milliseconds to finality, median to p99`);
-  for (const { name, rate, p50, p99 } of rows) {
-    const bar = '#'.repeat(Math.max(1, Math.round((width * rate) / rateMax)));
-    const [from, to] = [p50, p99].map((latency) => Math.round((width * latency) / latencyMax)) as [number, number];
-    const range = `${' '.repeat(from)}|${'-'.repeat(Math.max(0, to - from - 1))}|`;
-    print(
-      `  ${name.padEnd(13)} ${`${bar} ${rate.toFixed(1)}`.padEnd(width + 8)}${range.padEnd(width + 2)}${p50.toFixed(0)} to ${p99.toFixed(0)}`,
-    );
-  }
 }
 
 async function transfers(): Promise<void> {
@@ -188,6 +183,10 @@ async function transfers(): Promise<void> {
       `12 validators in ${String(processes).padStart(2)} processes  ${spread(rates)} transfers per second (goal ${goal}); at ${goal / 2} per second, time to finality is ` +
         `${(half.p50 / 1_000).toFixed(2)} s (median), ${(half.p99 / 1_000).toFixed(2)} s (p99; goal ${seconds}), ${(half.max / 1_000).toFixed(2)} s (max)`,
     );
+    figure(
+      `Transfers, 12 validators in ${processes} processes`,
+      `${medianOf(rates).toFixed(0)} per second; final after ${(half.p50 / 1_000).toFixed(2)} s at ${goal / 2} per second`,
+    );
   }
   const silent = silentRounds === 0 ? '' : `; rounds excluded because anvil stopped answering: ${silentRounds}`;
   print(`anvil, after each round        ${spread(anvil)} transfers per second${silent}`);
@@ -206,6 +205,7 @@ async function recovery(): Promise<void> {
         `the proposing ${who} was killed ${count} times: next final block after ` +
           `${(p50 / 1_000).toFixed(2)} s (median), ${(p99 / 1_000).toFixed(2)} s (p99; goal ${goal}), ${(max / 1_000).toFixed(2)} s (max)`,
       );
+      figure(`Next block after the proposing ${who} is killed`, `${(p50 / 1_000).toFixed(2)} s, p99 ${(p99 / 1_000).toFixed(2)} s`);
     }
   } finally {
     await network.stop();

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { launchAnvil } from './anvil.ts';
+import { figure } from './figures.ts';
 
 const ROUNDS = Number(process.argv[2] ?? 3);
 const rows = 100;
@@ -40,3 +41,6 @@ const row = (...cells: readonly [string, string, string]) =>
 row(`${rows} rows, medians of ${ROUNDS}`, 'twelve validators', 'anvil');
 for (const stage of found.validators[0]?.keys() ?? [])
   row(stage, `${median(found.validators, stage).toFixed(1)} s`, `${median(found.anvil, stage).toFixed(1)} s`);
+const total = (runs: readonly Map<string, number>[]) =>
+  [...(runs[0]?.keys() ?? [])].reduce((sum, stage) => sum + median(runs, stage), 0).toFixed(1);
+figure(`The demo's stages, ${rows} rows`, `twelve validators ${total(found.validators)} s, anvil ${total(found.anvil)} s`);

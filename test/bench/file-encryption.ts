@@ -13,6 +13,7 @@ import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { decryptToFile, encryptToFile, fileSource } from '../../core/adapters/system/encrypted-file.ts';
 import { assert } from '../../core/base/assert.ts';
+import { figure } from './figures.ts';
 
 interface Measurement {
   readonly encryptSeconds: number;
@@ -113,6 +114,22 @@ async function compare(bytes: number, rounds: number): Promise<void> {
         median(theirs, (run) => run.decryptToDisk),
       );
     }
+    const times = (encrypt: number, decrypt: number) => `${encrypt.toFixed(2)} s / ${decrypt.toFixed(2)} s`;
+    const own = times(
+      median(ours, (run) => run.encryptSeconds),
+      median(ours, (run) => run.decryptSeconds),
+    );
+    const age =
+      recipient === null
+        ? ''
+        : `; age ${times(
+            median(theirs, (run) => run.encryptToDisk),
+            median(theirs, (run) => run.decryptToDisk),
+          )}`;
+    figure(
+      `Encrypting / decrypting ${bytes / 1e9} GB, on disk`,
+      `${own} in ${median(ours, (run) => run.peakMebibytes).toFixed(0)} MiB${age}`,
+    );
     const smallRun = await measureApart(small);
     for (const [what, pick] of [
       ['encrypting', (run: Measurement) => run.encryptPeakMebibytes],

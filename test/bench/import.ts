@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { vouchsafe } from '../kit/command-line.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
+import { figure } from './figures.ts';
 
 const PIECE_ROWS = 100_000;
 const { VOUCHSAFE_BENCH_DUCKDB: duckdb, VOUCHSAFE_BENCH_ROWS: sizes = '2000000' } = process.env;
@@ -50,12 +51,13 @@ function measure(name: string, rows: number, args: readonly string[], cwd = fold
     throw new Error(`${name} ended with ${status}:\n${stdout}${stderr}`);
   const usage = JSON.parse(stderr.slice(stderr.lastIndexOf('usage ') + 6)) as NodeJS.ResourceUsage;
   const processor = (usage.userCPUTime + usage.systemCPUTime) / 1e6;
-  print(name, `${wall.toFixed(1)} s`, `${processor.toFixed(1)} s`, `${Math.round((usage.maxRSS * 1024) / 1e6)} MB`);
-  return { wall, processor };
+  const memory = `${Math.round((usage.maxRSS * 1024) / 1e6)} MB`;
+  print(name, `${wall.toFixed(1)} s`, `${processor.toFixed(1)} s`, memory);
+  return { wall, processor, memory };
 }
 
-function print(name: string, ...figures: readonly string[]): void {
-  process.stdout.write(`${name.padEnd(32)}${figures.map((figure) => figure.padStart(14)).join('')}\n`);
+function print(name: string, ...cells: readonly string[]): void {
+  process.stdout.write(`${name.padEnd(32)}${cells.map((cell) => cell.padStart(14)).join('')}\n`);
 }
 
 try {
@@ -66,12 +68,24 @@ try {
     writeRows(rows);
     print(`${rows} rows, ${Math.round(statSync(file).size / 1e6)} MB`, 'wall', 'processor', 'peak memory');
     const ours = measure('inspect', rows, [program, 'dataset', 'inspect', file]);
-    measure('import, including unlocking', rows, [program, 'dataset', 'import', file, '--home', home, '--passphrase-fd', '0']);
+    const imported = measure('import, including unlocking', rows, [
+      program,
+      'dataset',
+      'import',
+      file,
+      '--home',
+      home,
+      '--passphrase-fd',
+      '0',
+    ]);
+    const results = [`inspect ${ours.wall.toFixed(1)} s`, `import ${imported.wall.toFixed(1)} s and ${imported.memory}`];
     if (duckdb === undefined) print('DuckDB is not measured: VOUCHSAFE_BENCH_DUCKDB is not set.');
     else {
       const theirs = measure('DuckDB', rows, ['--input-type=module', '--eval', readWithDuckdb], duckdb);
       print('inspect / DuckDB', (ours.wall / theirs.wall).toFixed(1), (ours.processor / theirs.processor).toFixed(1));
+      results.push(`DuckDB ${theirs.wall.toFixed(1)} s`);
     }
+    figure(`CSV file, ${rows} rows, ${Math.round(statSync(file).size / 1e6)} MB`, results.join(', '));
   }
 } finally {
   rmSync(folder, { recursive: true, force: true });

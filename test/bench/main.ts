@@ -1,12 +1,14 @@
 /**
  * `npm run bench [NAME ...] [OPTIONS]` runs the benchmarks one at a time, each in its own process.
- * It writes their output to docs/benchmarks.md, together with a description of the machine, the date and the command.
+ * It shows their output, and writes the figures that they report to docs/benchmarks.md, with the command and the machine.
  * The figures depend on the machine, so only compare figures that come from the same run.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { cpus, loadavg, totalmem } from 'node:os';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpus, loadavg, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { FIGURES_VARIABLE, withFigures } from './figures.ts';
 
 interface Bench {
   readonly title: string;
@@ -39,8 +41,6 @@ const benches: Readonly<Record<string, Bench>> = {
 };
 
 const documentPath = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
-const begin = (name: string) => `<!-- begin ${name} -->`;
-const end = (name: string) => `<!-- end ${name} -->`;
 
 const asked = process.argv.slice(2);
 const firstOption = asked.findIndex((word) => word.startsWith('--'));
@@ -53,49 +53,33 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 for (const name of asked.length > 0 ? asked.flatMap(namesOf) : Object.keys(benches)) {
-  const load = (loadavg()[0] ?? 0).toFixed(1);
-  record(name, await run(name), load);
+  const processor = cpus()[0]?.model.trim() ?? 'unknown processor';
+  const machine = `${cpus().length} x ${processor}, load ${(loadavg()[0] ?? 0).toFixed(1)}, ${new Date().toISOString().slice(0, 10)}`;
+  const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-bench-figures-'));
+  const rows = join(folder, 'rows');
+  try {
+    writeFileSync(rows, '');
+    await run(name, rows);
+    const command = ['npm run bench --', name, ...options].join(' ');
+    writeFileSync(documentPath, withFigures(readFileSync(documentPath, 'utf8'), readFileSync(rows, 'utf8'), command, machine));
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
 }
 
-/** Runs a benchmark, shows its output live, and returns that output. */
-function run(name: string): Promise<string> {
+/** Runs a benchmark, which reports its figures to the file `rows`. */
+function run(name: string, rows: string): Promise<void> {
   const file = fileURLToPath(new URL(`./${benches[name]?.file ?? name}.ts`, import.meta.url));
   const command = [process.execPath, file, ...(benches[name]?.arguments ?? []), ...options];
   // A window needs a display. Use a virtual display if there is none.
   if (benches[name]?.window && process.platform === 'linux' && !process.env.DISPLAY) command.unshift('xvfb-run', '-a');
-  const child = spawn(command[0] as string, command.slice(1), {
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
   process.stdout.write(`\n${benches[name]?.title}\n`);
-  let text = '';
-  child.stdout.on('data', (chunk: Buffer) => {
-    text += chunk.toString();
-    process.stdout.write(chunk);
+  const child = spawn(command[0] as string, command.slice(1), {
+    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1', [FIGURES_VARIABLE]: rows },
+    stdio: ['ignore', 'inherit', 'inherit'],
   });
   return new Promise((resolve, reject) => {
     child.once('error', reject);
-    child.once('exit', (code) => (code === 0 ? resolve(text) : reject(new Error(`the benchmark ${name} ended with code ${code}`))));
+    child.once('exit', (code) => (code === 0 ? resolve() : reject(new Error(`the benchmark ${name} ended with code ${code}`))));
   });
-}
-
-/** Replaces the benchmark's previous result in docs/benchmarks.md. */
-function record(name: string, text: string, load: string): void {
-  const machine = `${cpus().length} x ${cpus()[0]?.model ?? 'unknown processor'}, ${Math.round(totalmem() / 2 ** 30)} GiB, ${process.platform}, Node ${process.versions.node}`;
-  const section = [
-    begin(name),
-    `## ${benches[name]?.title}`,
-    '',
-    `\`npm run bench -- ${[name, ...options].join(' ')}\` on ${new Date().toISOString().slice(0, 10)}; ${machine}; load average ${load} at the start.`,
-    '',
-    '```',
-    text.trimEnd(),
-    '```',
-    end(name),
-  ].join('\n');
-  const before = existsSync(documentPath) ? readFileSync(documentPath, 'utf8') : '# Benchmarks\n';
-  const [from, to] = [before.indexOf(begin(name)), before.indexOf(end(name))];
-  const after =
-    from >= 0 && to > from ? before.slice(0, from) + section + before.slice(to + end(name).length) : `${before.trimEnd()}\n\n${section}\n`;
-  writeFileSync(documentPath, after);
 }

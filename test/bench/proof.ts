@@ -15,6 +15,7 @@ import { createProver } from '../../core/adapters/proving/prover.ts';
 import { createWasmProver } from '../../core/adapters/proving/wasm-prover.ts';
 import { provingFiles, readingsExample } from '../circuits/readings-example.ts';
 import { calculateWitness } from '../circuits/witness.ts';
+import { figure } from './figures.ts';
 
 const CIRCUIT = 'readings';
 /** /proc reports processor time in ticks. This is the number of ticks per second. */
@@ -75,6 +76,7 @@ try {
   row(`${CIRCUIT}, medians of ${proofs}`, 'wall time', 'ours/this', 'processor time', 'ours/this');
   for (const { name, wall, processor } of medians)
     row(name, seconds(wall), times((ours?.wall ?? 0) / wall), seconds(processor), times((ours?.processor ?? 0) / processor));
+  figure('One proof of readings', medians.map(({ name, wall }) => `${name} ${seconds(wall)}`).join('; '));
   const [peak, shared] = [megabytes('VmHWM'), megabytes('RssFile')];
   process.stdout.write(
     `peak memory of the prover process: ${peak} MB, ${shared} MB of which are program files shared with other processes\n`,
@@ -100,9 +102,9 @@ function processorSeconds(processId: string): number {
 }
 
 /** Reads a memory figure of the product's prover process from /proc. */
-function megabytes(figure: 'VmHWM' | 'RssFile'): number {
+function megabytes(field: 'VmHWM' | 'RssFile'): number {
   const status = readFileSync(`/proc/${productProcess}/status`, 'utf8');
-  return Math.round((Number(new RegExp(`^${figure}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) * 1024) / 1e6);
+  return Math.round((Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1]) * 1024) / 1e6);
 }
 
 function median(figures: readonly Figures[], of: keyof Figures): number {

@@ -21,6 +21,7 @@ import type { PairingEngine } from '../../core/crypto/pairing-engine.ts';
 import { createFragment, open } from '../../core/crypto/re-encryption.ts';
 import { createNobleEngine } from '../kit/noble-engine.ts';
 import { deliveryOf, fragmentsOf, grantOf, network } from '../kit/sharing-scene.ts';
+import { figure } from './figures.ts';
 
 const WARM_UP_ROUNDS = 5;
 const rounds = Number(process.argv[2] ?? 15);
@@ -104,9 +105,12 @@ for (let round = -WARM_UP_ROUNDS; round < rounds; round++) {
 process.stdout.write(`median (least to most) of ${rounds} rounds, milliseconds of processor time\n`);
 for (const step of Object.keys(candidates[0]?.steps ?? {})) {
   process.stdout.write(`${step}\n`);
+  const medians: string[] = [];
   for (const { name } of candidates) {
     const sorted = (measured.get(`${step}|${name}`) ?? []).sort((left, right) => left - right);
     const at = (share: number) => (sorted[Math.floor(share * (sorted.length - 1))] ?? Number.NaN).toFixed(1);
     process.stdout.write(`  ${name.padEnd(22)} ${at(0.5).padStart(7)}  (${at(0)} to ${at(1)})\n`);
+    medians.push(`${name} ${at(0.5)} ms`);
   }
+  if (step.startsWith('decrypt')) figure('Decrypting a header with 2 of 3 fragments, processor time', medians.join(', '));
 }

@@ -22,6 +22,7 @@ import { asOperator } from '../../core/services/operator/as-operator.ts';
 import { entityRoles } from '../../core/sharing/chain-reader.ts';
 import { cheapCost } from '../kit/cheap-passphrase.ts';
 import { createStoryNetwork, writeSampleRows } from '../kit/story-network.ts';
+import { figure } from './figures.ts';
 
 const { values } = parseArgs({
   options: {
@@ -80,6 +81,10 @@ async function measureSample(owner: Participant): Promise<void> {
   row('a second buyer: from request to paid', seconds(second.offering + second.buying));
   row('  offer, with its proof', seconds(second.offering));
   row('  buy, receive, check, confirm', seconds(second.buying));
+  figure(
+    `Selling ${sampleRows} rows, from file to paid`,
+    `${seconds(whole)}, of which proofs ${seconds(proving)}; second sale ${seconds(second.offering + second.buying)}`,
+  );
 }
 
 async function measureLargeFile(owner: Participant): Promise<void> {
@@ -100,7 +105,13 @@ async function measureLargeFile(owner: Participant): Promise<void> {
   if (made.done < made.total) row(`  all ${made.total} proofs: a projection, not measured`, `${(projected / 60).toFixed(1)} min`);
   row('  peak memory of the prover', `${peaks.prover} MB`);
   row('  peak memory of the main program', `${peaks.program} MB`);
-  row('  both, with their shared program files counted once', `${peaks.program + peaks.prover - megabytes(prover, 'RssFile')} MB`);
+  const memory = `${peaks.program + peaks.prover - megabytes(prover, 'RssFile')} MB`;
+  row('  both, with their shared program files counted once', memory);
+  const basis = made.done < made.total ? `, projected from ${made.done}` : '';
+  figure(
+    `${rows} rows of one column with time`,
+    `recorded in ${seconds(recording)}; ${made.total} proofs in ${(projected / 60).toFixed(1)} min${basis}; ${memory}`,
+  );
 }
 
 async function record(owner: Participant, file: string): Promise<Hex> {
@@ -185,9 +196,9 @@ function writeLargeFile(): string {
   return file;
 }
 
-function megabytes(processId: string, figure: 'VmHWM' | 'RssFile'): number {
+function megabytes(processId: string, field: 'VmHWM' | 'RssFile'): number {
   return Math.round(
-    (Number(new RegExp(`^${figure}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
+    (Number(new RegExp(`^${field}:\\s+(\\d+) kB$`, 'm').exec(readFileSync(`/proc/${processId}/status`, 'utf8'))?.[1]) * 1024) / 1e6,
   );
 }
 
@@ -204,6 +215,6 @@ function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
 }
 
-function row(name: string, figure: string): void {
-  process.stdout.write(`${name.padEnd(56)}${figure.padStart(10)}\n`);
+function row(name: string, result: string): void {
+  process.stdout.write(`${name.padEnd(56)}${result.padStart(10)}\n`);
 }

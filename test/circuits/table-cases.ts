@@ -1,7 +1,7 @@
 /**
  * True and false statements for the circuits `requirement` and `readings`. Most false statements break a single rule, so a test fails if
  * the constraint for that rule is missing. Some statements use forged commitments that no real table could produce.
- * docs/data-and-proofs.md explains the terms fact, claim, slot, summary and segment.
+ * docs/spec/proofs.md explains the terms fact, claim, slot, summary and segment.
  */
 
 import { FIELD_ORDER } from '../../core/dataset/constants.ts';

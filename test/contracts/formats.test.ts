@@ -1,4 +1,4 @@
-/** Checks that TypeScript and Solidity use the same constants, ids and EIP-712 structs (docs/formats-contracts.md). */
+/** Checks that TypeScript and Solidity use the same constants, ids and EIP-712 structs (docs/spec/formats-contracts.md). */
 
 import { readFileSync } from 'node:fs';
 import { sha256 } from '@noble/hashes/sha2.js';

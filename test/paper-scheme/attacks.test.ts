@@ -1,5 +1,6 @@
 /**
- * Runs the attacks that docs/paper-scheme.md describes. That page also explains the symbols. Each attack succeeds against the scheme in the
+ * Runs the attacks that docs/spec/encryption.md describes. That page also explains the symbols.
+ * Each attack succeeds against the scheme in the
  * published paper, and fails against our scheme in core/crypto.
  */
 import { readFileSync } from 'node:fs';

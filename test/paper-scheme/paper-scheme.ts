@@ -1,6 +1,6 @@
 /**
  * The scheme of Feng et al., sections 6.2 to 6.9, with its misprints fixed. The scheme is insecure, and this file exists only for the
- * attack tests (docs/paper-scheme.md). Identities are given as scalars.
+ * attack tests (docs/spec/encryption.md). Identities are given as scalars.
  * The paper uses a symmetric pairing, but this file uses e : G1 x G2 -> GT. Some values therefore exist twice, in G1 and in G2. These pairs
  * are (A3, A2), (E_i, D_i) and (rk3, rk2).
  */

@@ -2,7 +2,7 @@
  * Tests our scheme against generic-group attackers, who can only compute pairings and multiply elements of GT. Such an attacker can compute
  * a target element only if the target's exponent is a linear combination of the exponents of known elements.
  * The test looks for one such combination that works in many random samples. The answer is wrong with a probability of about 2^-240.
- * Hashes are modelled as independent random values. docs/paper-scheme.md explains the symbols.
+ * Hashes are modelled as independent random values. docs/spec/encryption.md explains the symbols.
  */
 import { expect, test } from 'vitest';
 import { addScalars, divideScalars, multiplyScalars, randomScalar, type Scalar, toScalar } from '../../core/crypto/scalar.ts';

@@ -1,6 +1,6 @@
 /**
  * Computes the facts (column statistics) of random tables twice: with the product's code, and with simple code that follows
- * docs/data-and-proofs.md. The results must be equal.
+ * docs/spec/proofs.md. The results must be equal.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 /**
  * Canaries are variants of the consensus that each break one rule. The simulator must catch each canary within a set number of seeds.
  * Each canary patches a copy of the sources, so the product needs no test hooks. If a patch does not apply, canaries.test.ts fails.
- * docs/consensus.md explains the rules V1 and V2, and the invariants S1 to S11.
+ * docs/spec/consensus.md explains the rules V1 and V2, and the invariants S1 to S11.
  */
 
 /** A text replacement. `find` must occur exactly once in the file. */

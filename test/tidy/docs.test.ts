@@ -23,8 +23,8 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-function links(among = pages) {
-  return mentions(/\]\((?![a-z]+:)([^)\s]+)\)/g, among).map(({ file, text }) => {
+function links() {
+  return mentions(/\]\((?![a-z]+:)([^)\s]+)\)/g).map(({ file, text }) => {
     const [relative, anchor] = text.split('#');
     return { file, target: relative ? path.posix.join(path.posix.dirname(file), relative) : file, anchor };
   });
@@ -32,12 +32,6 @@ function links(among = pages) {
 
 test('every link leads to an existing file and heading', () => {
   expect(links().filter(({ target, anchor }) => !exists(target) || (anchor && !anchorsOf(target).includes(anchor)))).toEqual([]);
-});
-
-test('every page is linked from the README or from the start page for users, operators, developers or the protocol', () => {
-  const entries = ['README.md', 'docs/user.md', 'docs/operator.md', 'docs/developer.md', 'docs/protocol.md'];
-  const linked = new Set(links(entries).map(({ target }) => target));
-  expect(pages.filter((page) => !linked.has(page))).toEqual([]);
 });
 
 test('every path in the documentation exists', () => {

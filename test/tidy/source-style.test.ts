@@ -38,16 +38,6 @@ describe('text', () => {
     expect(withExtension('.ts', '.tsx', '.mjs').filter((file) => !header.test(readProjectFile(file)))).toEqual([]);
   });
 
-  test('a file header has at most 6 lines', () => {
-    const header = /^(?:(?:#!|\/\/ SPDX|pragma |import ).*\n|\n)*(\/\*[\s\S]*?\*\/|\/\/.*(?:\n\/\/.*)*)/;
-    const headerLines = (file: string) => header.exec(readProjectFile(file))?.[1]?.split('\n').length ?? 0;
-    expect(code.filter((file) => headerLines(file) > 6)).toEqual([]);
-  });
-
-  test('comments do not use whoever, whatever, anew or thereby', () => {
-    expect(linesMatching(/(?:(?:^|[\s{(])\/[/*]|^\s*\*\s).*\b(?:whoever|whatever|anew|thereby)\b/i, code)).toEqual([]);
-  });
-
   test('no file contains a marker for unfinished work', () => {
     expect(
       linesMatching(

@@ -1,4 +1,4 @@
-/** Checks both pairing engines against the known answers for the cryptography in docs/formats.md. */
+/** Checks both pairing engines against the known answers for the cryptography in docs/spec/formats.md. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { fromHex, type Hex, toHex } from '../../core/base/bytes.ts';
@@ -21,7 +21,7 @@ const grantContext: GrantContext = { ...grantFields, chainId: BigInt(grantChain)
 
 test('tags', () => {
   expect(hashTags).toEqual(answers.tags);
-  const formats = readFileSync(new URL('../../docs/formats.md', import.meta.url), 'utf8');
+  const formats = readFileSync(new URL('../../docs/spec/formats.md', import.meta.url), 'utf8');
   for (const tag of Object.values(hashTags)) expect(formats).toContain(`\`${tag}\``);
 });
 

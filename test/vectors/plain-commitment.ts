@@ -1,5 +1,6 @@
 /**
- * A slow implementation of the commitment that follows docs/version-1.md step by step. It uses poseidon-lite and node:crypto. Tests compare
+ * A slow implementation of the commitment that follows docs/spec/version-1.md step by step. It uses poseidon-lite and node:crypto.
+ * Tests compare
  * the implementation in core/ with this one.
  */
 import { createHash, createHmac } from 'node:crypto';

@@ -1,5 +1,5 @@
 /**
- * Runs the ceremony's computations (docs/proving-keys.md). Each function takes file paths. Output files (`out`) are written atomically.
+ * Runs the ceremony's computations (docs/spec/proving.md). Each function takes file paths. Output files (`out`) are written atomically.
  * A failed call throws an error from errors.ts, or `DISK_FULL` or `DISK_NOT_WRITABLE`. A cancelled call throws `signal.reason`.
  * Invariant: each call runs in a new process, which exits before the call returns. A contribution's secret exists only in that process.
  */

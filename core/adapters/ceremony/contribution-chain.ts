@@ -1,5 +1,5 @@
 /**
- * A chain of contributions to one secret, in the format of section 10 of a zkey file (docs/proving-keys.md).
+ * A chain of contributions to one secret, in the format of section 10 of a zkey file (docs/spec/proving.md).
  * Each contribution is one link of the chain. A link multiplies the previous link's point by the contributor's secret factor.
  * The link also contains a proof that the contributor knows this factor.
  */

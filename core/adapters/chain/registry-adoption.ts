@@ -1,4 +1,4 @@
-/** Copies enrolments and revocations from a network's earlier registry to its new one (docs/authorities.md, "Splitting a PKG"). */
+/** Copies enrolments and revocations from a network's earlier registry to its new one (docs/spec/version-1.md, "Splitting a PKG"). */
 
 import { Wallet } from 'ethers';
 import { type Hex, toHex } from '../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/trade.md, "The judge").
+ * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/spec/trade.md, "The judge").
  * A buyer runs this check before confirming a sale, and an owner runs it before making an offer.
  * The judge runs the same check, so buyer, owner and judge reach the same result.
  */

@@ -1,6 +1,6 @@
 /**
  * Stores a table in a file as a sequence of compressed frames. A frame contains one column's cells for one block of rows.
- * A payload uses the same format (docs/data-and-proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
+ * A payload uses the same format (docs/spec/proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
  */
 import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';

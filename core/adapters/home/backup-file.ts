@@ -1,5 +1,6 @@
 /**
- * Writes and reads backup files (docs/formats-files.md, "Backups"). A backup is a tar archive, encrypted by core/crypto/file-stream.ts.
+ * Writes and reads backup files (docs/spec/formats-files.md, "Backups").
+ * A backup is a tar archive, encrypted by core/crypto/file-stream.ts.
  * The file starts with its random encryption key, which is sealed with a passphrase.
  * Only the manifest (the list of files) and one chunk of data are in memory at a time.
  * Invariant: the reader validates the manifest first. Each tar entry must then have the name, position, size and SHA-256 listed there.

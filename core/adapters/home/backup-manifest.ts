@@ -1,5 +1,5 @@
 /**
- * The manifest is the first entry of a backup (docs/formats-files.md, "Backups"). It states which kind of home the backup contains.
+ * The manifest is the first entry of a backup (docs/spec/formats-files.md, "Backups"). It states which kind of home the backup contains.
  * It also lists every file with its size and SHA-256.
  */
 import { z } from 'zod';

@@ -1,5 +1,5 @@
 /**
- * An encrypted channel between two processes that both know a home's key (docs/formats-files.md, "The socket of a running home").
+ * An encrypted channel between two processes that both know a home's key (docs/spec/formats-files.md, "The socket of a running home").
  * Each side adds a fresh nonce to the keys of a connection, so a recorded connection is useless later.
  * Invariant: until the other side has proved that it knows the key, this side reads only a fixed number of bytes and decodes none.
  */

@@ -1,6 +1,7 @@
 /**
- * Signs and verifies requests (docs/formats-http.md, "Signed requests"). We use RFC 9421 with Ed25519, and the Content-Digest of RFC 9530.
- * Invariant: the signed parts of a request are exactly the components listed in docs/formats-http.md.
+ * Signs and verifies requests (docs/spec/formats-http.md, "Signed requests").
+ * We use RFC 9421 with Ed25519, and the Content-Digest of RFC 9530.
+ * Invariant: the signed parts of a request are exactly the components listed in docs/spec/formats-http.md.
  * One component is the target host (`@authority`). A service that receives a request therefore cannot replay it to another service.
  */
 import { createHash } from 'node:crypto';

@@ -1,4 +1,4 @@
-/** Keeps proofs zero-knowledge even if someone crafted the proving key to leak data (docs/proving.md, "Hostile keys"). */
+/** Keeps proofs zero-knowledge even if someone crafted the proving key to leak data (docs/spec/proving.md, "Hostile keys"). */
 import { randomBytes } from 'node:crypto';
 import type { Coordinates, Curve, Group } from 'ffjavascript';
 import type { Groth16Proof } from '../../proofs/proof.ts';

@@ -1,5 +1,5 @@
 /**
- * The vote log's file format: a header, then one batch of records per fsync (docs/formats-consensus.md).
+ * The vote log's file format: a header, then one batch of records per fsync (docs/spec/formats-consensus.md).
  * A batch is written only after the previous batch is durable. A crash can therefore leave only the last batch incomplete.
  * A bad checksum in an earlier batch means that the file is damaged.
  */

@@ -66,7 +66,7 @@ function requirementCommand(): Command {
 
 function withConditions(command: Command): Command {
   return command
-    .option('--file <file>', 'the conditions as JSON, for up to eight columns (docs/data-and-proofs.md, section 7)')
+    .option('--file <file>', 'the conditions as JSON, for up to eight columns (docs/spec/proofs.md, section 7)')
     .option('--title <title>', 'title of the request')
     .option('--column <name>', 'name of the column')
     .option('--unit <unit>', 'unit of the bounds, such as bar, kWh or °C', '')

@@ -2,7 +2,7 @@
  * The PBFT replica of one member (validator). It decides when to vote, lock, finalize and change the view.
  * The replica trusts a message because of its verified signatures, never because of the peer that delivered it.
  * The replica's view never decreases, and the replica votes at height h only after block (h - 1) is final.
- * See paper section 6.10, steps 2 to 7. docs/consensus.md explains the terms, and lists rules V1 to V4 under "View change".
+ * See paper section 6.10, steps 2 to 7. docs/spec/consensus.md explains the terms, and lists rules V1 to V4 under "View change".
  */
 import type { Hex } from '../../base/bytes.ts';
 import type { Committee, MemberId } from '../committee.ts';

@@ -1,4 +1,4 @@
-/** Keeps the latest VIEW-CHANGE of each member, and builds a NEW-VIEW from them (rule V3 in docs/consensus.md). */
+/** Keeps the latest VIEW-CHANGE of each member, and builds a NEW-VIEW from them (rule V3 in docs/spec/consensus.md). */
 import type { Committee, GroupId, MemberId } from '../committee.ts';
 import { type NewView, type ProvenViewChange, summaryOf } from '../view-change.ts';
 

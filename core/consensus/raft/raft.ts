@@ -2,7 +2,7 @@
  * Raft inside a group (Ongaro and Ousterhout, 2014), with pre-vote and check-quorum. Each term has at most one leader.
  * Each log entry has its own signatures, so a follower uses an entry as soon as it arrives, without waiting for a Raft commit.
  * A fault in Raft can delay blocks, but can never make conflicting blocks final.
- * docs/consensus.md, "Leader election", explains the differences from standard Raft: signed votes, cooldowns and one log per term.
+ * docs/spec/consensus.md, "Leader election", explains the differences from standard Raft: signed votes, cooldowns and one log per term.
  */
 import { assert } from '../../base/assert.ts';
 import { utf8 } from '../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * Recovers a validator whose vote log was truncated or restored from a backup (docs/consensus.md, "Vote recovery").
+ * Recovers a validator whose vote log was truncated or restored from a backup (docs/spec/consensus.md, "Vote recovery").
  * The validator asks its peers to send back the signatures that they received from it. It signs nothing until a quorum of groups replies.
  * The validator then skips every view in which it may have voted, and adopts the highest lock that its peers report.
  */

@@ -1,5 +1,5 @@
 /**
- * The RBFT state machine of one validator (member) for one epoch (docs/consensus.md; paper section 6.10, figure 5).
+ * The RBFT state machine of one validator (member) for one epoch (docs/spec/consensus.md; paper section 6.10, figure 5).
  * Raft runs inside each group, and PBFT runs among the groups. The machine has no I/O and no clock.
  * The caller passes verified input to `step` and calls `tick` regularly. It reads the effects from `ready`, and then calls `advance`.
  * The effects are records (`persist`), messages (`send`) and actions (`apply`). The records must be on disk before the rest is handled.

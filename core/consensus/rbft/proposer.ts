@@ -73,7 +73,7 @@ export class Proposer {
       return;
     }
     if (this.#building !== null) return;
-    // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/consensus.md).
+    // After a NEW-VIEW, the view timer runs until a block is final (rule V4 in docs/spec/consensus.md).
     // So the primary proposes at once, even if the block is empty.
     const mayBeEmpty = this.#parts.replica.newView !== null && this.#parts.replica.hasPendingWork;
     if (!this.#parts.replica.hasExecutable && !mayBeEmpty) return;

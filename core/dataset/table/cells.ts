@@ -1,5 +1,5 @@
 /**
- * Encodes a number column or time column for the commitment, and checks the column's limits (docs/data-and-proofs.md, "The commitment").
+ * Encodes a number column or time column for the commitment, and checks the column's limits (docs/spec/proofs.md, "The commitment").
  * Each cell is encoded in 32 bits: an empty cell as 1, and any other cell as `distance + 2`.
  * For a number, the distance is (number - the column's minimum). For a time, the distance is (time - the previous time).
  */

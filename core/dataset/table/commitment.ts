@@ -1,5 +1,5 @@
 /**
- * Computes a table's commitment (docs/data-and-proofs.md, "The commitment").
+ * Computes a table's commitment (docs/spec/proofs.md, "The commitment").
  * The commitment is a root hash, computed from the cells, the description and the facts of every column.
  * Facts are values such as a column's minimum, which the conditions of a request can test (facts.ts).
  * Only one column is in memory at a time.

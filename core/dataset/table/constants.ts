@@ -1,5 +1,5 @@
 /**
- * The constants that the table, its commitment and the circuits use (docs/data-and-proofs.md). These constants are part of the format.
+ * The constants that the table, its commitment and the circuits use (docs/spec/proofs.md). These constants are part of the format.
  * If the commitment or the circuits use a constant, changing that constant invalidates the existing root hashes, proofs or proving keys.
  */
 

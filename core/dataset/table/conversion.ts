@@ -1,4 +1,4 @@
-/** Converts a column's integers to SI values for proofs (docs/data-and-proofs.md, "Units"). */
+/** Converts a column's integers to SI values for proofs (docs/spec/proofs.md, "Units"). */
 import { Encoder } from '../../base/codec.ts';
 import { fieldHash } from '../field.ts';
 import { greatestCommonDivisor, powerOfTen } from './integers.ts';

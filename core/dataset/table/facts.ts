@@ -1,4 +1,4 @@
-/** Computes the facts of a column: the 16 integers that the conditions of a request can test (docs/data-and-proofs.md, "Facts"). */
+/** Computes the facts of a column: the 16 integers that the conditions of a request can test (docs/spec/proofs.md, "Facts"). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { utf8 } from '../../base/bytes.ts';
 import { Encoder } from '../../base/codec.ts';

@@ -1,5 +1,5 @@
 /**
- * The version 2 payload that a buyer receives (docs/data-and-proofs.md, "The payload").
+ * The version 2 payload that a buyer receives (docs/spec/proofs.md, "The payload").
  * The payload contains a manifest, the table in compressed frames, and the original file. A frame is one block of rows of one column.
  * Frames are read and written one at a time.
  */

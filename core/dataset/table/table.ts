@@ -1,5 +1,5 @@
 /**
- * The table of a dataset (docs/data-and-proofs.md, "The table"). Code that reads a table must check the format's limits.
+ * The table of a dataset (docs/spec/proofs.md, "The table"). Code that reads a table must check the format's limits.
  * Columns are read in blocks, which limits memory use.
  */
 import { utf8 } from '../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * Converts units from the standard notation UCUM to SI (docs/data-and-proofs.md, "Units").
+ * Converts units from the standard notation UCUM to SI (docs/spec/proofs.md, "Units").
  * A unit is converted if it is a product of known symbols, such as `kW.h` or `m3/h`. Any other unit is left unchanged.
  * Do not add, rename or correct symbols within version 2 of the table format. A column's conversion is an input to the column's hash.
  * If the symbols changed, an existing dataset would fail to match its recorded root hash.

@@ -1,5 +1,5 @@
 /**
- * Reads a unit as people spell it (docs/inspecting-files.md, "Units").
+ * Reads a unit as people spell it (docs/spec/import.md, "Units").
  * Invariant: proofs convert a recorded unit only if its spelling has exactly one plausible meaning.
  */
 import { unitInSi } from '../table/units.ts';

@@ -1,6 +1,6 @@
 /**
  * Some conditions of a requirement are proved before the buyer pays. The others can be checked only after the data is delivered.
- * This module tells the two kinds apart (docs/data-and-proofs.md, "Why it is sound").
+ * This module tells the two kinds apart (docs/spec/proofs.md, "Why it is sound").
  */
 import type { Claim, Requirement, RequirementSlot } from './words.ts';
 

@@ -1,5 +1,5 @@
 /**
- * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/data-and-proofs.md, "The requirement").
+ * Encodes a requirement as integers for contracts and circuits, and computes its hash (docs/spec/proofs.md, "The requirement").
  * A slot holds the conditions for one column. A fact is a statistic of a column, such as the mean.
  * A claim is a lower or upper bound on one fact.
  */

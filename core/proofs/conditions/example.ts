@@ -1,7 +1,7 @@
 /**
  * Invents example columns that meet a requirement. With these columns, a buyer proves that the requirement can be met.
  * No cells are invented, because the `requirement` circuit sees only a column's description, its statistics (called facts) and its summary.
- * The *summary* consists of a few totals and a hash of the column's cells (docs/data-and-proofs.md, "The commitment").
+ * The *summary* consists of a few totals and a hash of the column's cells (docs/spec/proofs.md, "The commitment").
  * Each column uses the requested unit if possible, and has enough decimals to meet the bounds.
  */
 import type { Random } from '../../base/ports.ts';

@@ -1,5 +1,5 @@
 /**
- * Builds the inputs of the circuits `requirement` and `readings` (docs/data-and-proofs.md, "The statements").
+ * Builds the inputs of the circuits `requirement` and `readings` (docs/spec/proofs.md, sections 8 and 9).
  * Each field of the inputs has the name of the signal that it sets.
  */
 import type { FieldHash } from '../../dataset/field.ts';

@@ -1,5 +1,5 @@
 /**
- * Defines the readable JSON form of a requirement (docs/data-and-proofs.md, "The requirement").
+ * Defines the readable JSON form of a requirement (docs/spec/proofs.md, "The requirement").
  * In the market contract, this JSON is named `words`.
  * The buyer publishes the JSON together with the requirement's hash. Code that reads the JSON must check it against that hash.
  */

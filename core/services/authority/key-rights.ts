@@ -1,5 +1,5 @@
 /**
- * Decides who may get an identity's private key (paper section 6.2; docs/authorities.md). The rules use only data from final blocks.
+ * Decides who may get an identity's private key (paper section 6.2; docs/spec/authorities.md). The rules use only data from final blocks.
  * A buyer has a separate identity for each offer. Only that buyer gets the key of that identity.
  * The owner and the buyers of a dataset can get the dataset's key. A judge can get that key only during the judge's turn.
  */
@@ -135,7 +135,7 @@ export class KeyRights {
       throw new AppError('PKG_IDENTITY_MALFORMED', {
         what: 'The text is not an identity of a dataset or an offer.',
         consequence: 'No key was issued.',
-        remedy: 'Ask with an identity as docs/formats.md defines it.',
+        remedy: 'Ask with an identity as docs/spec/formats.md defines it.',
       });
     }
     const known =

@@ -1,5 +1,5 @@
 /**
- * Signs calls of the contract `Authorities` when other authorities ask for a signature (docs/authorities.md).
+ * Signs calls of the contract `Authorities` when other authorities ask for a signature (docs/spec/authorities.md).
  * The module also collects the other authorities' signatures for this authority's calls.
  * Invariant: another authority gets a signature only if a policy (`CallPolicy`) accepts the call.
  * The operator sees only that policy's description of the call, never a description by the proposer.

@@ -1,4 +1,4 @@
-/** The HTTP routes of a ceremony's host (docs/formats-authorities.md, "The ceremony over HTTP"). */
+/** The HTTP routes of a ceremony's host (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { blobNameOf, sendBlob } from '../../adapters/http/server/blob-answer.ts';
 import { bodyBytes, readJsonBody } from '../../adapters/http/server/http-service.ts';

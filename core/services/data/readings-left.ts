@@ -1,5 +1,5 @@
 /**
- * Continues the proofs of datasets' readings while the app is locked (docs/desktop-app.md).
+ * Continues the proofs of datasets' readings while the app is locked (docs/spec/app.md).
  * A proof needs only the readings and the dataset's seed. It does not need the profile's keys, which are unavailable in a locked app.
  */
 import { z } from 'zod';

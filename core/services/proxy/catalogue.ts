@@ -1,5 +1,5 @@
 /**
- * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/catalogue-and-terms.md).
+ * Stores and serves the catalogue and the owners' terms of use at a proxy (docs/spec/catalogue.md).
  * Only members can read the catalogue and the terms.
  */
 import type { DatabaseSync } from 'node:sqlite';

@@ -1,5 +1,5 @@
 /**
- * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/formats-http.md, "Proxy over HTTP").
+ * The proxy's HTTP service, which the paper calls the semi-trusted cloud server (docs/spec/formats-http.md, "Proxy over HTTP").
  * The proxy stores ciphertexts, headers and shares of re-encryption keys, and never holds plaintext.
  * The proxy makes a fragment only if the state of the chain permits the delivery. It also serves the files needed for proofs (artifacts).
  */

@@ -1,5 +1,6 @@
 /**
- * Handles version 2 offers at a proxy (docs/trade.md). Before an offer, the owner sends the header, the encrypted file and a key share.
+ * Handles version 2 offers at a proxy (docs/spec/trade.md).
+ * Before an offer, the owner sends the header, the encrypted file and a key share.
  * Invariants: the proxy signs a receipt only when it has stored all three, and they match the records in the chain's final blocks.
  * The proxy keeps all three until the receipt expires, measured by the chain's time.
  * The proxy makes fragments only for the buyer, and only after the sale is final.

@@ -1,4 +1,4 @@
-/** HTTP bodies for approvals, proposals and signatures (docs/formats-authorities.md). */
+/** HTTP bodies for approvals, proposals and signatures (docs/spec/formats-authorities.md). */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { authoritiesMax, networkNameMax } from '../../base/limits.ts';

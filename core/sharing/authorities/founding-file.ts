@@ -1,4 +1,6 @@
-/** Defines `POST /v3/founding`, and the rules for the first network file when several companies found a network (docs/authorities.md). */
+/**
+ * Defines `POST /v3/founding`, and the rules for the first network file when several companies found a network (docs/spec/authorities.md).
+ */
 
 import { z } from 'zod';
 import { fromHex, type Hex, toHex } from '../../base/bytes.ts';

@@ -1,4 +1,4 @@
-/** Decides which authorities may read the data of an unconfirmed sale, and from when (docs/authorities.md, "Judges"). */
+/** Decides which authorities may read the data of an unconfirmed sale, and from when (docs/spec/authorities.md, "Judges"). */
 
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { AppError } from '../../base/app-error.ts';

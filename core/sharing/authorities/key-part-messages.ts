@@ -1,4 +1,4 @@
-/** The bodies of `POST /v3/key-parts` (docs/formats-authorities.md). */
+/** The bodies of `POST /v3/key-parts` (docs/spec/formats-authorities.md). */
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { utf8 } from '../../base/bytes.ts';

@@ -1,4 +1,6 @@
-/** The rules for markets that were deployed before the PKG was split into several authorities (docs/authorities.md, "Splitting a PKG"). */
+/**
+ * The rules for markets that were deployed before the PKG was split into several authorities (docs/spec/version-1.md, "Splitting a PKG").
+ */
 import { AppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';

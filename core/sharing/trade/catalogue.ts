@@ -1,5 +1,5 @@
 /**
- * Signed entries of the catalogue (docs/catalogue-and-terms.md). An entry holds a listing, which is the description of one dataset.
+ * Signed entries of the catalogue (docs/spec/catalogue.md). An entry holds a listing, which is the description of one dataset.
  * Invariant: if a dataset has several entries, the entry with the highest serial number replaces the others.
  * To remove a listing, the owner signs a new, empty entry. Replaying the old entry therefore cannot bring the listing back.
  */

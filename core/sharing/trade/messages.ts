@@ -1,4 +1,4 @@
-/** HTTP bodies of version 2, and the receipts that proxies sign for the market (docs/trade.md). */
+/** HTTP bodies of version 2, and the receipts that proxies sign for the market (docs/spec/trade.md). */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { Signature, SigningKey } from 'ethers/crypto';
 import { TypedDataEncoder } from 'ethers/hash';

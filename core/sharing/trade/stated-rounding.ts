@@ -1,5 +1,5 @@
 /**
- * The field `rounding` of an offer says which columns of the dataset the import rounded (docs/catalogue-and-terms.md).
+ * The field `rounding` of an offer says which columns of the dataset the import rounded (docs/spec/catalogue.md).
  * The offer is public, so the field has no titles and no units.
  */
 import { z } from 'zod';

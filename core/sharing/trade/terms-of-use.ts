@@ -1,4 +1,4 @@
-/** Hashes terms of use, and writes and parses the fields of an offer that the owner states without proof (docs/catalogue-and-terms.md). */
+/** Hashes terms of use, and writes and parses the fields of an offer that the owner states without proof (docs/spec/catalogue.md). */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';

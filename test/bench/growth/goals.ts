@@ -1,4 +1,6 @@
 /** The goals of the growth benchmark, and its table. */
+
+import { figure } from '../figures.ts';
 import type { Cost } from './meter.ts';
 
 /** `calls` limits the calls at either size. `time` and `counts` limit the ratio between the large and the small network. */
@@ -20,6 +22,8 @@ export interface Figure extends Cost {
   readonly goal: keyof typeof goals;
 }
 export type Figures = Record<string, Figure>;
+
+const headlines = ['owner: Home', 'identity restore'];
 
 /** Prints the table. Returns whether every count meets its goal. */
 export function report(sizes: readonly [number, number], small: Figures, large: Figures): boolean {
@@ -43,6 +47,8 @@ export function report(sizes: readonly [number, number], small: Figures, large: 
       ratio.toFixed(1),
       verdict,
     );
+    if (headlines.includes(name))
+      figure(`${sizes[0]} / ${sizes[1]} requests, ${name}`, `${both(({ cpuMs }) => cpuMs)} ms of processor time`);
     isMet &&= !missesCount;
   }
   return isMet;

@@ -1,5 +1,5 @@
 /**
- * The index of the chain (docs/chain-index.md). It follows the final blocks, and answers lookups from its own tables.
+ * The index of the chain (docs/spec/chain-index.md). It follows the final blocks, and answers lookups from its own tables.
  * Invariant: a lookup sees every block that was final when the lookup began. Only {@link ChainIndex.reading} relaxes this.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';

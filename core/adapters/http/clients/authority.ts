@@ -1,6 +1,6 @@
 /**
  * Provides a basic connection to any authority, and a client with which an operator controls their own authority.
- * docs/formats-authorities.md describes the routes.
+ * docs/spec/formats-authorities.md describes the routes.
  */
 
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,4 +1,4 @@
-/** The client for an authority's ceremony routes (docs/formats-authorities.md, "The ceremony over HTTP"). */
+/** The client for an authority's ceremony routes (docs/spec/formats-authorities.md, "The ceremony over HTTP"). */
 import { createReadStream } from 'node:fs';
 import type { z } from 'zod';
 import type { Hex } from '../../../base/bytes.ts';

@@ -1,5 +1,5 @@
 /**
- * Collects the parts of an identity's key from the authorities, and combines them (docs/authorities.md).
+ * Collects the parts of an identity's key from the authorities, and combines them (docs/spec/authorities.md).
  * Invariant: every returned key is valid under the public parameters. If the combined key is invalid, the collector finds the false parts.
  * To find them, it checks each part against the public commitment of the authority that sent that part.
  */

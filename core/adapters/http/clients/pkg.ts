@@ -1,4 +1,4 @@
-/** A client of the PKG (docs/formats-http.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
+/** A client of the PKG (docs/spec/formats-http.md, "PKG over HTTP"). The client verifies the enrolments and keys that it receives. */
 
 import { TypedDataEncoder, Wallet } from 'ethers';
 import { AppError, isAppError } from '../../../base/app-error.ts';

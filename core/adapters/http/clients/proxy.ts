@@ -1,5 +1,5 @@
 /**
- * A client of one proxy (docs/formats-http.md, "Proxy over HTTP").
+ * A client of one proxy (docs/spec/formats-http.md, "Proxy over HTTP").
  * The client verifies the proxy's signatures with the proxy's public key from the network file.
  */
 import { AppError } from '../../../base/app-error.ts';
@@ -138,7 +138,7 @@ export class ProxyClient {
 
   /**
    * Stores an encoded header and its source context at the proxy. `headerHash` is the hash of both together.
-   * The source context ties the header to one dataset (docs/formats.md, "Contexts").
+   * The source context ties the header to one dataset (docs/spec/formats.md, "Contexts").
    */
   async putHeader(headerHash: Hex, header: Uint8Array, context: Uint8Array, signal?: AbortSignal): Promise<void> {
     await this.#connection.sendJson({

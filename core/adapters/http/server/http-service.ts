@@ -1,5 +1,5 @@
 /**
- * The Fastify server that all services use. It refuses requests from browsers, and sends errors in the format of docs/formats-http.md.
+ * The Fastify server that all services use. It refuses requests from browsers, and sends errors in the format of docs/spec/formats-http.md.
  * Routes receive the request body unparsed, because the client signs the exact bytes of the body.
  * Invariant: every queue has a limit. We limit connections, requests in flight, request sizes, waiting times and each client's rate.
  */
@@ -64,7 +64,7 @@ export const defaultHttpLimits: HttpLimits = {
   addressRate: { burst: 400, perSecond: 100 },
 };
 
-/** The wire format of an error (docs/formats-http.md). */
+/** The wire format of an error (docs/spec/formats-http.md). */
 interface ErrorBody {
   readonly error: { readonly code: string } & ErrorText<Said>;
 }

@@ -1,4 +1,4 @@
-/** Converts the cells of a file to table cells (docs/data-and-proofs.md, "The table"). */
+/** Converts the cells of a file to table cells (docs/spec/proofs.md, "The table"). */
 
 import { type Decimal, toFixedPoint } from '../../decimal.ts';
 import { type Column, EMPTY } from '../../table/table.ts';

@@ -1,4 +1,4 @@
-/** Chooses how many decimal places a column keeps, and states what the rounding changes (docs/data-and-proofs.md, "The table"). */
+/** Chooses how many decimal places a column keeps, and states what the rounding changes (docs/spec/proofs.md, "The table"). */
 import { type Sentence, say } from '../../../base/sentence.ts';
 import { compareDecimals, type Decimal, toFixedPoint } from '../../decimal.ts';
 import { SPREAD_MAX } from '../../table/constants.ts';

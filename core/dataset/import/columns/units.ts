@@ -1,5 +1,5 @@
 /**
- * Decides the unit of each number column (docs/inspecting-files.md, "Units").
+ * Decides the unit of each number column (docs/spec/import.md, "Units").
  * Invariant: only the owner's answer replaces a unit that the file gives. A doubt is a question, and leaves the column unconverted.
  */
 import { listed, type Said, type Sentence, say, verbatim } from '../../../base/sentence.ts';

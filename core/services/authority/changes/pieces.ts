@@ -1,6 +1,6 @@
 /**
  * Makes this authority's pieces. A change to the list of authorities takes five rounds, and a piece is an authority's signed answer in one
- * round. See docs/authorities.md, "Changing the list".
+ * round. See docs/spec/authorities.md, "Changing the list".
  */
 import { fromHex, toHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';

@@ -1,5 +1,5 @@
 /**
- * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/authorities.md).
+ * Serves the HTTP routes for founding a network and for changing its list of authorities (docs/spec/authorities.md).
  * Also watches the chain for changes that have become final.
  */
 

@@ -1,5 +1,5 @@
 /**
- * The judge (docs/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
+ * The judge (docs/spec/trade.md) checks each sale that the buyer has not confirmed in time, and decides who gets the money.
  * Invariant: the judge decides against an owner only if the same step of the check fails in two attempts.
  * Each attempt uses a fresh download that matches the hash recorded on the chain.
  * After any other failure, such as a failed download, the judge retries until the sale's deadline.

@@ -1,5 +1,5 @@
 /**
- * The service of an authority in a network (paper sections 6.1 and 6.2; docs/authorities.md).
+ * The service of an authority in a network (paper sections 6.1 and 6.2; docs/spec/authorities.md).
  * If a network has only one authority, that authority is the PKG.
  * This file creates the service's modules and connects them through a shared `AuthorityContext`.
  */

@@ -1,4 +1,4 @@
-/** Computes the coins that a member pays, locks or receives in each step of a trade. The rules are in docs/trade.md, "States". */
+/** Computes the coins that a member pays, locks or receives in each step of a trade. The rules are in docs/spec/trade.md, "States". */
 
 import type { ActivityView, EventView } from '../../../operations/history.ts';
 import type { OfferView } from '../../../operations/offers.ts';

@@ -1,4 +1,4 @@
-/** Lets an operator add, remove and replace authorities (docs/authorities.md, "Changing the list"). */
+/** Lets an operator add, remove and replace authorities (docs/spec/authorities.md, "Changing the list"). */
 
 import { join } from 'node:path';
 import { Wallet } from 'ethers';

@@ -1,5 +1,5 @@
 /**
- * Splits the master secret of a version 1 PKG among several authorities (docs/authorities.md, "Splitting a PKG").
+ * Splits the master secret of a version 1 PKG among several authorities (docs/spec/version-1.md, "Splitting a PKG").
  * First the network moves to new contracts, with the PKG as its only authority.
  * Then `changeAuthorities` adds the authorities of the other companies.
  */

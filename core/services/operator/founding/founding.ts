@@ -1,5 +1,5 @@
 /**
- * Founds a network together with other companies (docs/authorities.md). The company that runs this module is the first founder.
+ * Founds a network together with other companies (docs/spec/authorities.md). The company that runs this module is the first founder.
  * Invariant: the founders get joint control of the treasury and the validators only after the chain stores the network file's hash.
  * Until then, the list of founders can still change.
  */

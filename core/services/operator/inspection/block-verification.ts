@@ -1,6 +1,7 @@
 /**
  * Verifies that a block is final. The verification trusts only the network's genesis document.
- * The block and its certificate (the validators' signatures) may come from any source. docs/formats-ledger.md describes the layout of both.
+ * The block and its certificate (the validators' signatures) may come from any source.
+ * docs/spec/formats-ledger.md describes the layout of both.
  */
 import { keccak_256 } from '@noble/hashes/sha3.js';
 import { rememberingVerifier } from '../../../adapters/system/node-ed25519.ts';

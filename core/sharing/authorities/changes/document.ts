@@ -1,5 +1,5 @@
 /**
- * The document that authorities exchange to found a network, or to change the list of authorities (docs/formats-authorities.md).
+ * The document that authorities exchange to found a network, or to change the list of authorities (docs/spec/formats-authorities.md).
  * In each round of the exchange, authorities add signed messages, called pieces. One run through all rounds is called an attempt.
  * Invariant: when an authority signs a piece, it also signs a hash of the attempt and of the pieces from all earlier rounds.
  * So the proposer cannot replace those earlier pieces later.

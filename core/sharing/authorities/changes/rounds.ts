@@ -1,5 +1,5 @@
 /**
- * Checks the rounds of one attempt to found a network or change its authorities (docs/authorities.md, "Changing the list").
+ * Checks the rounds of one attempt to found a network or change its authorities (docs/spec/authorities.md, "Changing the list").
  * In each round, authorities add signed messages, called pieces.
  * The proposer and every other authority use these same checks, so nobody has to trust the proposer.
  */

@@ -1,5 +1,5 @@
 /**
- * Checks that one honest validator follows the view-change rules V1 to V4 (docs/consensus.md) while it is under attack.
+ * Checks that one honest validator follows the view-change rules V1 to V4 (docs/spec/consensus.md) while it is under attack.
  * The test has the keys of all other validators, and tries to make the honest validator sign a fork.
  */
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /**
- * Checks that validators sign the bytes that docs/formats-consensus.md describes.
+ * Checks that validators sign the bytes that docs/spec/formats-consensus.md describes.
  * Changing these bytes would invalidate every certificate.
  */
 import { describe, expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /**
- * Tests rule V1 of docs/consensus.md with forged messages. A VIEW-CHANGE must prove the final block and the lock that it reports.
+ * Tests rule V1 of docs/spec/consensus.md with forged messages. A VIEW-CHANGE must prove the final block and the lock that it reports.
  * A NEW-VIEW must not hide the lock of an honest member.
  */
 import { describe, expect, test } from 'vitest';

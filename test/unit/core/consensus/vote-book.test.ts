@@ -1,7 +1,7 @@
 /**
  * Tests the vote book, which signs a validator's consensus messages. A slot is one combination of phase, height and view.
  * The vote book must never sign two block hashes for one slot, and must never sign in a view that the validator has left.
- * V1 and V2 are rules in docs/consensus.md.
+ * V1 and V2 are rules in docs/spec/consensus.md.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

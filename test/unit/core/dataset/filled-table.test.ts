@@ -1,4 +1,4 @@
-/** Checks imported tables against the rules in docs/data-and-proofs.md. */
+/** Checks imported tables against the rules in docs/spec/proofs.md. */
 import { describe, expect, test } from 'vitest';
 import type { ReadingAnswers } from '../../../../core/dataset/import/answers.ts';
 import { readTable } from '../../../../core/dataset/import/reading.ts';

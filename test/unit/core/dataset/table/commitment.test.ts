@@ -1,7 +1,7 @@
 /**
  * Tests the commitment to a table, which is a hash tree with one leaf per column.
  * Compares the root and each column's values with known answers from an independent program.
- * A column's facts are its statistics. A column's summary is one hash over both its cells and a few totals (docs/data-and-proofs.md).
+ * A column's facts are its statistics. A column's summary is one hash over both its cells and a few totals (docs/spec/proofs.md).
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

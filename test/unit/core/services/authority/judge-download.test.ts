@@ -89,7 +89,7 @@ test.each<[string, (dataset: RecordedDataset, other: RecordedDataset) => Request
     log: () => undefined,
     ...(manner === 'sends slowly' ? { patienceMs: () => 5000 } : {}),
   } as unknown as JudgeOptions);
-  // The file consists of random bytes, so the judge fails to decrypt it. That is step 2 of the judge's check (docs/trade.md).
+  // The file consists of random bytes, so the judge fails to decrypt it. That is step 2 of the judge's check (docs/spec/trade.md).
   // The judge reaches step 2 only after it has downloaded both the header and the file.
   const offerId = setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
   expect(await judge.judge(offerId)).toMatchObject({ ok: false, step: 2 });

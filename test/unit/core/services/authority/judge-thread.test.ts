@@ -1,6 +1,6 @@
 /**
  * The judge checks datasets in a worker thread. It must reach a verdict even on datasets that are designed to stall or crash that thread.
- * The number in each test case is the step at which the check must fail (docs/trade.md lists the steps).
+ * The number in each test case is the step at which the check must fail (docs/spec/trade.md lists the steps).
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

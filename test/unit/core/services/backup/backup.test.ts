@@ -287,7 +287,7 @@ describe('a backup', () => {
     type Named = { name: string; bytes: Uint8Array; header?: Partial<Header> };
     const digest = (bytes: Uint8Array): string => `0x${createHash('sha256').update(bytes).digest('hex')}`;
 
-    /** Writes a backup in the format of docs/formats-files.md, without validating the manifest or the entries. */
+    /** Writes a backup in the format of docs/spec/formats-files.md, without validating the manifest or the entries. */
     async function forge(manifest: unknown, entries: readonly Named[], tail: Uint8Array = new Uint8Array()): Promise<void> {
       const tar = pack();
       const all = buffer(tar);

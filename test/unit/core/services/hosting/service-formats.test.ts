@@ -1,4 +1,4 @@
-/** Checks the formats of docs/formats-http.md. The tests build the expected bytes without the product's code or its libraries. */
+/** Checks the formats of docs/spec/formats-http.md. The tests build the expected bytes without the product's code or its libraries. */
 import { createHash, createPrivateKey, sign } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { keySigner, signRequest } from '../../../../../core/adapters/http/request-signature.ts';

@@ -1,4 +1,4 @@
-/** Tests what the owner and the buyer can do in each state of an offer. docs/trade.md lists these states in a table. */
+/** Tests what the owner and the buyer can do in each state of an offer. docs/spec/trade.md lists these states in a table. */
 import { expect, test } from 'vitest';
 import { marketOutcomes } from '../../../../../core/sharing/trade/market.ts';
 import { turnOf } from '../../../../../core/sharing/trade/turn.ts';

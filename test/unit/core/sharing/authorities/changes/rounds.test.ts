@@ -1,5 +1,5 @@
 /**
- * Founding a network and changing its authorities both take several rounds, which docs/authorities.md describes.
+ * Founding a network and changing its authorities both take several rounds, which docs/spec/authorities.md describes.
  * In each round, the proposer asks authorities for a signed answer, called a piece. The pieces of all rounds form a change document.
  * These tests check that every round refuses invalid pieces.
  */
