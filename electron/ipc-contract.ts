@@ -492,6 +492,8 @@ export const events = {
   'app.show': z.strictObject({ about: aboutView, profile: localId.nullable() }),
   /** The user has opened an invitation link. The window asks the user before it follows the link. */
   'app.invited': invitationView,
+  /** The user has chosen a page in the Help menu. `page` is the page's path in the project. */
+  'app.help': z.strictObject({ page: z.string().max(80) }),
   /** A menu command for the window to run. The commands from `home` to `activity` each open a screen. */
   'app.command': z.strictObject({
     command: z.enum([

@@ -8,6 +8,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import path from 'node:path';
 import { runEndToEnd } from './e2e.mjs';
 import { packageApp } from './package/package-app.mjs';
+import { makePictures } from './pictures.mjs';
 import { checkSecrets } from './secrets.mjs';
 import { allSteps } from './setup/build-steps.mjs';
 import { isForbidden, SetUpError } from './setup/failure.mjs';
@@ -65,13 +66,14 @@ const commands = {
   test: { steps: (filters) => (filters.length === 0 ? ['contracts', 'circuits'] : ['contracts']), run: runTests },
   'test:long': { steps: ['contracts', 'circuits'], run: runLongTests },
   e2e: { steps: allSteps, run: runEndToEnd },
+  pictures: { steps: allSteps, run: makePictures },
   // `packageApp` checks Electron's version first, and then runs the build steps itself.
   package: { steps: [], run: packageApp },
   setup: { steps: (names) => allSteps.filter((name) => names.length === 0 || names.includes(name)), run: async () => 0 },
 };
 
 /** These commands write to the checkout even if it is set up. */
-const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'bench', 'package'];
+const writingCommands = ['dev', 'test', 'test:long', 'e2e', 'pictures', 'bench', 'package'];
 
 function checkNodeVersion() {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);

@@ -63,6 +63,10 @@ export function startApp(frame: WindowFrame): RunningApp {
       window.show();
       window.tell('app.command', { command });
     },
+    help: (page) => {
+      window.show();
+      window.tell('app.help', { page });
+    },
     lock: lockNow,
   });
   parts.tray.update = showTray({

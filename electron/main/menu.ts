@@ -7,11 +7,13 @@ export interface MenuPorts {
   /** Translates into the user's language. */
   words(said: Said): string;
   command(command: EventOf<'app.command'>['command']): void;
+  /** Opens a page of the documentation in the window. */
+  help(page: string): void;
   lock(): void;
 }
 
 /** Sets the menu. Returns a function that rebuilds it in the current language. */
-export function setMenu({ words, command, lock }: MenuPorts): () => void {
+export function setMenu({ words, command, help, lock }: MenuPorts): () => void {
   const isMac = process.platform === 'darwin';
   // Returns a built-in item with a translated label. Electron's default labels are English.
   const own = (role: NonNullable<MenuItemConstructorOptions['role']>, label: Said): MenuItemConstructorOptions => ({
@@ -86,6 +88,20 @@ export function setMenu({ words, command, lock }: MenuPorts): () => void {
           own('minimize', say`Minimize`),
           own('zoom', say`Zoom`),
           ...(isMac ? [separator, own('front', say`Bring all to front`)] : [own('close', say`Close window`)]),
+        ],
+      },
+      {
+        label: words(say`Help`),
+        role: 'help',
+        submenu: [
+          { label: words(say`Manual`), accelerator: 'F1', click: () => help('docs/manual/start.md') },
+          separator,
+          { label: words(say`Import data`), click: () => help('docs/manual/import.md') },
+          { label: words(say`Sell data`), click: () => help('docs/manual/sell.md') },
+          { label: words(say`Buy data`), click: () => help('docs/manual/buy.md') },
+          { label: words(say`Back up and restore`), click: () => help('docs/manual/back-up.md') },
+          { label: words(say`Run a network`), click: () => help('docs/operate/run.md') },
+          { label: words(say`Glossary`), click: () => help('docs/manual/glossary.md') },
         ],
       },
     ];

@@ -6,6 +6,7 @@ import { useLocation } from 'wouter';
 import { chosenLanguage } from '../../electron/language.ts';
 import type { AppView } from '../../electron/views.ts';
 import { useCall } from '../api/client.ts';
+import { Help } from '../features/help/help.tsx';
 import { ErrorPanel, ToastRegion } from '../ui/index.ts';
 import { Links } from './links.tsx';
 import { LockedScreen } from './locked-screen.tsx';
@@ -33,13 +34,15 @@ export function App() {
     <I18nProvider locale={language === 'de' ? 'de-DE' : 'en-GB'}>
       <RouterProvider navigate={(path) => navigate(path)}>
         <Links isLocked={app.data?.lock === 'locked'} activeProfile={app.data?.activeProfile ?? null}>
-          {app.data === undefined ? (
-            <NoApp error={app.error} onRetry={() => void app.refetch()} />
-          ) : (
-            <AppStateProvider value={app.data}>
-              <Content app={app.data} />
-            </AppStateProvider>
-          )}
+          <Help>
+            {app.data === undefined ? (
+              <NoApp error={app.error} onRetry={() => void app.refetch()} />
+            ) : (
+              <AppStateProvider value={app.data}>
+                <Content app={app.data} />
+              </AppStateProvider>
+            )}
+          </Help>
         </Links>
         <ToastRegion />
       </RouterProvider>

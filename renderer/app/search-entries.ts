@@ -1,4 +1,4 @@
-/** The entries of the command palette: screens, actions, datasets, requests, people and settings. */
+/** The entries of the command palette: screens, actions, datasets, requests, people, settings and help. */
 import {
   Database,
   FileSearch,
@@ -16,6 +16,7 @@ import {
 import { matches } from '../../core/operations/page.ts';
 import type { RoleName } from '../../core/operations/shapes.ts';
 import { call, useCall } from '../api/client.ts';
+import { useHelpEntries } from '../features/help/help.tsx';
 import { useRequestTitle } from '../features/my-requests/request-words.ts';
 import { useRequestText } from '../features/open-requests/request-words.tsx';
 import { onlyRole } from '../features/people/only-role.ts';
@@ -64,7 +65,7 @@ export function useCommands(onTasks: () => void): SearchSections {
 
 /**
  * Returns the entries that match `search`. The member's program searches its lists, and returns at most `limit` entries of each.
- * The operator gets only the entries for settings.
+ * The operator gets only the entries for settings and help.
  */
 export function useThings(search: string, limit: number): SearchSections {
   const t = useTexts('settings');
@@ -72,12 +73,19 @@ export function useThings(search: string, limit: number): SearchSections {
   const trader = useTrader();
   const asked = { search, limit };
   const as = (role?: RoleName) => ({ enabled: search !== '' && trader !== null && (role === undefined || trader.roles.includes(role)) });
-  const datasets = useCall('dataset.list', asked, as('owner')).data?.items ?? [];
-  const open = useCall('requirement.open', asked, as('owner')).data?.items ?? [];
-  const received = useCall('received.list', asked, as('consumer')).data?.items ?? [];
-  const mine = useCall('requirement.mine', asked, as('consumer')).data?.items ?? [];
+  let isAsking = false;
+  const itemsOf = <Item>({ data, isFetching }: { data: { items: readonly Item[] } | undefined; isFetching: boolean }) => {
+    isAsking ||= isFetching && data === undefined;
+    return data?.items ?? [];
+  };
+  const datasets = itemsOf(useCall('dataset.list', asked, as('owner')));
+  const open = itemsOf(useCall('requirement.open', asked, as('owner')));
+  const received = itemsOf(useCall('received.list', asked, as('consumer')));
+  const mine = itemsOf(useCall('requirement.mine', asked, as('consumer')));
   const labels = { owner: people('role.owner'), consumer: people('role.consumer') };
-  const persons = useCall('person.list', { ...asked, labels }, as()).data?.items ?? [];
+  const persons = itemsOf(useCall('person.list', { ...asked, labels }, as()));
+  // The help's text has most words. Search it last, or it would take the focus before the member's own entries arrive.
+  const help = useHelpEntries(search, !isAsking);
   const nameOf = usePersonName();
   const titleOf = useRequestTitle();
   const sentenceOf = useRequestText();
@@ -88,7 +96,7 @@ export function useThings(search: string, limit: number): SearchSections {
       return [entry, ...keys.map((key) => ({ ...entry, label: t(key), detail: entry.label }))];
     })
     .filter(({ label, detail }: SearchEntry) => matches(search, label, detail));
-  if (trader === null) return { settings };
+  if (trader === null) return { settings, help };
   const namesOf = (columns: readonly { readonly name: string }[]) => columns.map(({ name }) => name).join(', ');
   return {
     datasets: [
@@ -115,5 +123,6 @@ export function useThings(search: string, limit: number): SearchSections {
       .filter((person) => !person.mine)
       .map((person) => ({ label: nameOf(person.address, onlyRole(person)), icon: UserRound, to: `/people/${person.address}` })),
     settings,
+    help,
   };
 }

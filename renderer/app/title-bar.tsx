@@ -1,9 +1,10 @@
 /** The title bar: profile switcher, search, network status, running tasks and lock button. */
-import { ChevronsUpDown, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
+import { ChevronsUpDown, CircleHelp, ListTodo, Lock, Plus, Search, ServerCog } from 'lucide-react';
 import { Button as AriaButton } from 'react-aria-components';
 import { useLocation } from 'wouter';
 import type { NetworkStatusView } from '../../core/operations/network.ts';
 import { useAction, useCall } from '../api/client.ts';
+import { useHelp } from '../features/help/help.tsx';
 import { classNames, IconButton, Identicon, Menu, Tooltip, toastError } from '../ui/index.ts';
 import { operatorPath } from './routes.tsx';
 import styles from './shell.module.css';
@@ -22,6 +23,8 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
   const { platform } = useApp();
   const profile = useTrader();
   const lock = useAction('lock.lock');
+  const openHelp = useHelp();
+  const page = profile === null ? 'docs/operate/run.md' : 'docs/manual/start.md';
   return (
     <header className={styles.titleBar}>
       <ProfileSwitcher />
@@ -33,6 +36,7 @@ export function TitleBar({ onPalette, onTasks, tasksOpen }: TitleBarProps) {
       <div className={styles.titleBarEnd}>
         {profile !== null && <NetworkState />}
         <TasksButton pressed={tasksOpen} onPress={onTasks} />
+        <IconButton label={t('palette.help')} icon={<CircleHelp />} onPress={() => openHelp({ page })} />
         <IconButton label={t('lock')} icon={<Lock />} onPress={() => void lock.run({}).catch(toastError)} />
       </div>
     </header>

@@ -26,7 +26,7 @@ export interface DialogProps {
   readonly onClose: () => void;
   readonly title: string;
   readonly lead?: ReactNode;
-  readonly size?: 'small' | 'medium' | 'large';
+  readonly size?: 'small' | 'medium' | 'large' | 'full';
   readonly footer?: ReactNode;
   readonly children?: ReactNode;
   /** If false, a click outside the dialog does not close it. */

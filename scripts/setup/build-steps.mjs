@@ -33,7 +33,16 @@ const buildSteps = {
   windows: {
     text: 'building the desktop app',
     program: 'electron/build.ts',
-    reads: ['electron/main/main.ts', 'electron/preload', 'renderer', 'resources/icons', 'tsconfig.json'],
+    reads: [
+      'electron/main/main.ts',
+      'electron/preload',
+      'renderer',
+      'resources/icons',
+      'tsconfig.json',
+      'docs',
+      'README.md',
+      'SECURITY.md',
+    ],
     // These files are not inputs of this step, because they are not bundled.
     // The main process loads them from source (`runFromSource` in electron/build.ts).
     leavesOut: ['command-line.ts', 'prover-process.ts', 'ceremony-process.ts', 'keeper-process.ts'],

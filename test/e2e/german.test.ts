@@ -24,10 +24,10 @@ afterAll(() => running.close());
 
 test('the menu and the tray use the language that is chosen in the settings', async () => {
   const { window } = running;
-  expect(await shell.menu()).toEqual(['Datei', 'Bearbeiten', 'Ansicht', 'Gehe zu', 'Fenster']);
+  expect(await shell.menu()).toEqual(['Datei', 'Bearbeiten', 'Ansicht', 'Gehe zu', 'Fenster', 'Hilfe']);
   expect(await shell.tray()).toEqual(['Vouchsafe öffnen', 'Jetzt sperren', 'Beenden']);
   await ask(window, 'app.settings', { language: 'en' });
-  expect(await shell.menu()).toEqual(['File', 'Edit', 'View', 'Go', 'Window']);
+  expect(await shell.menu()).toEqual(['File', 'Edit', 'View', 'Go', 'Window', 'Help']);
   expect(await shell.tray()).toEqual(['Open Vouchsafe', 'Lock now', 'Quit']);
   await ask(window, 'app.settings', { language: 'de' });
 });

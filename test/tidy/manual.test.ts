@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import { commandLine } from '../../core/cli/command-line.ts';
 import { mentionedCommands } from '../kit/manual-commands.ts';
-import { projectFiles } from './project.ts';
+import { projectFiles, readProjectFile } from './project.ts';
 
+const pages = projectFiles().filter((file) => /^docs\/(?:manual|operate)\//.test(file));
 const program = commandLine();
 
 /** Returns the words that name no command or option. */
@@ -15,9 +16,13 @@ function unknownWords(words: readonly string[], command = program): string[] {
 }
 
 test('every command and option that the pages mention exists', () => {
-  const commands = projectFiles()
-    .filter((file) => /^docs\/(?:manual|operate)\//.test(file))
-    .flatMap(mentionedCommands);
+  const commands = pages.flatMap(mentionedCommands);
   expect(commands).toContainEqual(['network', 'start', '--home', 'net']);
   expect(commands.filter((words) => unknownWords(words).length > 0).map((words) => words.join(' '))).toEqual([]);
+});
+
+test("the app's help has the title of every page, and of no other", () => {
+  const texts: Record<string, string> = JSON.parse(readProjectFile('renderer/texts/en/help.json'));
+  const titles = pages.map((page) => [page, /^# (.+)/.exec(readProjectFile(page))?.[1]]);
+  expect(Object.fromEntries(Object.entries(texts).filter(([key]) => key.startsWith('docs/')))).toEqual(Object.fromEntries(titles));
 });

@@ -1,0 +1,56 @@
+/** The content of the help: the open page beside the list of pages. The pages exist only in English; their titles are translated. */
+import { ArrowLeft } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
+import { Link } from 'react-aria-components';
+import { useLanguage, useTexts } from '../../app/texts.ts';
+import { Button } from '../../ui/index.ts';
+import styles from './help.module.css';
+import { Markdown } from './markdown.tsx';
+import { type HelpPlace, pagesIn } from './pages.ts';
+
+export default function Reader({ start }: { readonly start: HelpPlace }) {
+  const t = useTexts('help');
+  const language = useLanguage();
+  const [visited, setVisited] = useState<readonly HelpPlace[]>([]);
+  const place = visited.at(-1) ?? start;
+  const follow = (next: HelpPlace) => setVisited([...visited, next]);
+  const article = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const headings = [...(article.current?.querySelectorAll<HTMLElement>('[data-anchor]') ?? [])];
+    const heading = headings.find(({ dataset }) => dataset.anchor === place.anchor) ?? headings[0];
+    heading?.focus({ preventScroll: true });
+    heading?.scrollIntoView();
+  }, [place]);
+  return (
+    <div className={styles.reader}>
+      <div className={styles.main}>
+        {(visited.length > 0 || language !== 'en') && (
+          <div className={styles.bar}>
+            {visited.length > 0 && (
+              <Button icon={<ArrowLeft />} onPress={() => setVisited(visited.slice(0, -1))}>
+                {t('back')}
+              </Button>
+            )}
+            {language !== 'en' && <p>{t('english')}</p>}
+          </div>
+        )}
+        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a page that has no links. */}
+        <article ref={article} lang="en" tabIndex={0} className={styles.page}>
+          <Markdown key={place.page} page={place.page} onFollow={follow} />
+        </article>
+      </div>
+      <nav aria-label={t('pages')} className={styles.pages}>
+        {(['manual', 'operate'] as const).map((folder) => (
+          <div key={folder}>
+            <h3 className={styles.folder}>{t(`folder.${folder}`)}</h3>
+            {pagesIn(folder).map((page) => (
+              <Link key={page} onPress={() => follow({ page })} {...(page === place.page && { 'aria-current': 'page' })}>
+                {t(page)}
+              </Link>
+            ))}
+          </div>
+        ))}
+      </nav>
+    </div>
+  );
+}

@@ -1,0 +1,84 @@
+/** Reads the manual in the app: from the Help menu before any set-up, from the search, and while the app is locked. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { launch, type RunningApp } from './app.ts';
+import { ask } from './bridge.ts';
+import { handsAt } from './hands.ts';
+import { lookAt } from './look.ts';
+import { trySample } from './sample-trade.ts';
+
+let running: RunningApp;
+beforeAll(async () => {
+  running = await launch();
+});
+afterAll(() => running.close());
+
+const page = () => running.window.getByRole('dialog').getByRole('article');
+/** Waits until the help has moved to a heading. */
+const at = (name: string) => page().getByRole('heading', { name, exact: true }).and(running.window.locator(':focus')).waitFor();
+
+function choose(label: string): Promise<void> {
+  return running.app.evaluate(({ Menu }, text) => {
+    const entries = Menu.getApplicationMenu()?.items.at(-1)?.submenu?.items ?? [];
+    entries.find((entry) => entry.label === text)?.click();
+  }, label);
+}
+
+async function leave(): Promise<void> {
+  await running.window.keyboard.press('Escape');
+  await running.window.getByRole('dialog').waitFor({ state: 'detached' });
+}
+
+test('the Help menu opens the manual on the first screen, with its pictures and links', async () => {
+  await handsAt(running.window).button('Try with sample data').or(running.window.getByText('Try with sample data')).first().waitFor();
+  await choose('Sell data');
+  await at('Sell data');
+  await expect
+    .poll(() =>
+      page()
+        .getByRole('img')
+        .evaluate((image: HTMLImageElement) => image.naturalWidth),
+    )
+    .toBeGreaterThan(0);
+  expect(await lookAt(running, 'help')).toEqual([]);
+  await page().getByRole('link', { name: 'Import', exact: true }).click();
+  await at('Import data');
+  await page().getByRole('link', { name: 'terms of use' }).click();
+  await at('Terms of use and the catalogue');
+  await handsAt(running.window).press('Back');
+  await at('Import data');
+  await running.window.getByRole('navigation').getByRole('link', { name: 'The command line' }).click();
+  await page().getByRole('link', { name: 'Options' }).click();
+  await at('dataset import');
+  expect(await page().innerText()).toContain('vouchsafe dataset import <files...> --home <folder>');
+  await leave();
+});
+
+test('Ctrl K finds a section by its title, by its text, and by the German title of its page', async () => {
+  const { window } = running;
+  await trySample(window);
+  await handsAt(window).press('Help');
+  await at('Start');
+  await leave();
+  for (const [language, words, entry, heading] of [
+    ['en', 'forgotten', /^A forgotten passphrase/, 'A forgotten passphrase'],
+    ['en', 'kerberos', /^Web proxies/, 'Web proxies'],
+    ['de', 'glossar', /^Glossar/, 'Glossary'],
+  ] as const) {
+    await ask(window, 'app.settings', { language });
+    await window.locator(`html[lang="${language}"]`).waitFor({ state: 'attached' });
+    await window.keyboard.press('ControlOrMeta+k');
+    await window.getByRole('searchbox').pressSequentially(words);
+    await window.getByRole('menuitem', { name: entry }).first().waitFor();
+    await window.keyboard.press('Enter');
+    await at(heading);
+    await leave();
+  }
+  await ask(window, 'app.settings', { language: 'en' });
+});
+
+test('the manual opens while the app is locked', async () => {
+  await ask(running.window, 'lock.lock', {});
+  await handsAt(running.window).button('Unlock').waitFor();
+  await choose('Back up and restore');
+  await at('Back up and restore');
+});
