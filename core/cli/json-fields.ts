@@ -1,7 +1,7 @@
 /**
  * Declares what each command prints with `--json`. A command's help and docs/commands.md show these declarations.
  * The tests refuse a command without a declaration, and a printed field that is not declared (test/kit/json-fields.ts).
- * After a change, run `npm test -- test/unit/core/cli/command-line -u` to update docs/commands.md.
+ * After a change, run `npm test -- test/unit/core/cli/command-line.test.ts -u` to update docs/commands.md.
  */
 
 /** Fields are separated by spaces. `columns(title unit)` is an object, or a list of objects, with the fields in parentheses. */

@@ -44,7 +44,7 @@ export function commandReference(program: Command): string {
   const contents = Map.groupBy(commands, ({ name }) => name.split(' ')[0]).values();
   return `${[
     '# Commands',
-    'This page is generated from the code by `npm test -- test/unit/core/cli/command-line -u`. Do not edit it.',
+    'This page is generated from the code by `npm test -- test/unit/core/cli/command-line.test.ts -u`. Do not edit it.',
     'Every command also takes `--help` and `--json`. [Scripts and servers](manual/scripts.md) explains JSON values, errors and exit codes. Parentheses after a JSON field list the fields of its object, or of each entry of its list.',
     [...contents].map((group) => `- ${group.map(({ name }) => `[${name}](#${name.replaceAll(' ', '-')})`).join(', ')}`).join('\n'),
     ...commands.flatMap(section),
