@@ -32,13 +32,9 @@ test('the Help menu opens the manual on the first screen, with its pictures and 
   await handsAt(running.window).button('Try with sample data').or(running.window.getByText('Try with sample data')).first().waitFor();
   await choose('Sell data');
   await at('Sell data');
-  await expect
-    .poll(() =>
-      page()
-        .getByRole('img')
-        .evaluate((image: HTMLImageElement) => image.naturalWidth),
-    )
-    .toBeGreaterThan(0);
+  // `decode` rejects if the picture does not load.
+  const picture = page().getByRole('img');
+  await picture.evaluate((image: HTMLImageElement) => image.decode());
   expect(await lookAt(running, 'help')).toEqual([]);
   await page().getByRole('link', { name: 'Import', exact: true }).click();
   await at('Import data');
