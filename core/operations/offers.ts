@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { extentShape } from '../dataset/table/extent.ts';
+import { previewLevel, previewLevels } from '../dataset/table/preview-shape.ts';
 import { offerStates } from '../sharing/chain-reader.ts';
 import { saleStates } from '../sharing/trade/market.ts';
 import { termsOfUseView } from './catalogue.ts';
@@ -10,6 +11,7 @@ import { titleLengthMax, unitLengthMax } from './datasets.ts';
 import { contributorView } from './network.ts';
 import { query, task } from './operation.ts';
 import { pageRequest, pageView, searchRequest } from './page.ts';
+import { previewOperations } from './previews.ts';
 import { dryRunView, requirementWordsView } from './requests.ts';
 import {
   address,
@@ -92,6 +94,8 @@ export const statedView = z.strictObject({
   notes: z.strictObject({ doubts: z.array(said), rounding: z.array(said), isRounded: z.boolean() }).nullable(),
   /** The hash of this description. An owner can replace an open offer, so a buyer names the description that it agrees to. */
   described: id32.exactOptional(),
+  /** The level of the offer's preview. It is `unknown` if this program cannot check it. */
+  preview: z.enum([...previewLevels, 'unknown']).exactOptional(),
 });
 export type StatedView = z.infer<typeof statedView>;
 
@@ -116,6 +120,7 @@ export const periodText = z.string().regex(/^\d{4}(-(0[1-9]|1[0-2]))?$/);
 const place = z.int().min(0);
 
 export const offerOperations = {
+  ...previewOperations,
   /** Lists the offers for a request in which this profile takes part, or those of `everybody`. `sales` counts the owner's earlier sales. */
   'requirement.offers': query(
     requirementRef.extend({ everybody: z.boolean().exactOptional() }),
@@ -137,6 +142,7 @@ export const offerOperations = {
       datasetId: id32,
       columns: z.array(place).nullable(),
       acceptUnits: z.boolean().exactOptional(),
+      preview: previewLevel.exactOptional(),
     }),
     offerView,
   ),

@@ -21,21 +21,30 @@ import { Encoder } from '../../core/base/codec.ts';
 import { decodeSourceContext } from '../../core/crypto/context.ts';
 import { formatIdentity } from '../../core/crypto/identity.ts';
 import { encapsulateElement, randomElement } from '../../core/crypto/identity-encryption.ts';
+import { sealBox } from '../../core/crypto/message-box.ts';
 import type { Header } from '../../core/crypto/scheme-algebra.ts';
 import { decodeHeader, encodeHeader } from '../../core/crypto/scheme-encodings.ts';
 import { headerHash } from '../../core/crypto/scheme-hashes.ts';
 import { leafHash, rootOver } from '../../core/dataset/table/commitment.ts';
+import { previewHash } from '../../core/dataset/table/preview.ts';
+import { FALSE_PREVIEW } from '../../core/dataset/table/preview-shape.ts';
 import type { Requirement } from '../../core/proofs/conditions/words.ts';
+import { previewAnswers } from '../../core/services/member/answers/previews.ts';
 import { readCatalogue, unlistDataset } from '../../core/services/member/catalogue/catalogue.ts';
 import { agreeToTerms, attachTerms } from '../../core/services/member/catalogue/terms-of-use.ts';
 import { datasetNamed } from '../../core/services/member/datasets/datasets.ts';
 import { advanceTable, importTable, proveReadings } from '../../core/services/member/datasets/tables.ts';
 import type { Participant } from '../../core/services/member/home/participant.ts';
+import type { Member } from '../../core/services/member/member.ts';
+import { restoreSale } from '../../core/services/member/restore/trades.ts';
 import { advanceBuying, askFor, publishRequest, saveBought } from '../../core/services/member/trade/buying.ts';
 import { originOf } from '../../core/services/member/trade/origin.ts';
-import { advanceSale, draftSale, takeBack } from '../../core/services/member/trade/selling.ts';
+import { levelsSent, ownPreview, previewSentDocument } from '../../core/services/member/trade/previews.ts';
+import { advanceSale, draftSale, saleNamed, takeBack } from '../../core/services/member/trade/selling.ts';
 import { datasetDocument, datasetWorkSchema } from '../../core/sharing/dataset-record.ts';
 import { type DatasetFiles, datasetMachine } from '../../core/sharing/dataset-workflow.ts';
+import { saleDocument, saleWorkSchema } from '../../core/sharing/trade/offer-workflow.ts';
+import { previewLabel } from '../../core/sharing/trade/preview-claim.ts';
 import { statedIn, termsHash } from '../../core/sharing/trade/terms-of-use.ts';
 import { advance } from '../../core/sharing/workflow.ts';
 import { vouchsafe } from '../kit/command-line.ts';
@@ -501,6 +510,91 @@ test('a buyer reads units and rounding before paying, learns what the offer conc
   expect(readFileSync(at('asked.csv'), 'utf8')).toMatch(/^Room \(°C\),Meter \(kWh\)\n21\.8333,0\.0000\n/);
   const note = readFileSync(at('asked.csv.about.txt'), 'utf8');
   for (const part of ['Request: Hall Owner: nobody', 'steps of 0.0001 kWh', 'did not state', 'from °F to °C']) expect(note).toContain(part);
+});
+
+describe('a preview', () => {
+  const silent = { buy: true, confirm: false };
+  const seen = async (offerId: bigint, person = buyer) =>
+    previewAnswers({ participant: person } as Member)['offer.preview']({ offerId: String(offerId) }, {} as never);
+  const judged = (offerId: bigint) => net.withOperator((operator) => operator.judge(offerId, true));
+
+  /** Offers the dataset for a new request, with `claim` in the offer's description and `shown` at the storage nodes. */
+  async function offeredAs(claim: { readonly version?: number; readonly hash: Hex }, shown: string): Promise<bigint> {
+    const { offerId } = await draftSale(owner, await asked({ everyReading: false }), datasetId);
+    const stopped = new AbortController();
+    await codeOf(advanceSale(owner, offerId, { signal: stopped.signal, onState: () => stopped.abort() }));
+    const work = await saleNamed(owner, offerId);
+    if (work.state !== 'proved') throw new Error('the offer must be proved');
+    const preview = { version: 1, level: 'rows', ...claim };
+    await owner.documents.save(saleDocument(offerId), saleWorkSchema, {
+      ...work,
+      words: JSON.stringify({ ...JSON.parse(work.words), preview }),
+    });
+    await advanceSale(owner, offerId);
+    const box = await sealBox(owner.random, buyer.keysOf(0).messageKey.publicKey, previewLabel(BigInt(offerId)), utf8(shown));
+    for (const node of owner.proxies(owner.keysOf(0))) await node.putPreview(BigInt(offerId), claim.hash, box);
+    return BigInt(offerId);
+  }
+
+  test('is seen before the sale, survives a restore, and costs an honest owner nothing if the buyer turns to the judge', async () => {
+    const requestId = await asked({ everyReading: false });
+    await draftSale(owner, requestId, datasetId, { preview: 'chart' });
+    const { offerId: id } = await draftSale(owner, requestId, datasetId, { preview: 'rows' });
+    const offerId = BigInt(id);
+    await advanceSale(owner, id);
+    const { preview, isChecked } = await seen(offerId);
+    expect({ ...preview, isChecked }).toMatchObject({ level: 'rows', rows: 300, first: '2026-01-01T00:00:00Z', isChecked: true });
+    expect(preview.columns[1]?.runs?.[1]).toEqual({
+      time: '2026-01-01T00:20:00Z',
+      count: 20,
+      least: '22.0',
+      mean: '22.0',
+      greatest: '24.0',
+    });
+    expect(preview.sample[0]).toEqual(['2026-01-01T02:22:00Z', '24.2', 'running']);
+
+    for (const name of [saleDocument(id), previewSentDocument(datasetId)]) await owner.documents.remove(name);
+    await restoreSale(owner, { keys: owner.keysOf(0), item: offerId }, () => undefined);
+    expect(await levelsSent(owner, datasetId)).toEqual(['rows']);
+    expect((await seen(offerId, owner)).preview).toEqual(preview);
+    expect(await codeOf(draftSale(owner, requestId, datasetId))).toBe('OFFER_HAS_OTHER_PREVIEW');
+
+    expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
+    expect(await gains(async () => expect(await judged(offerId)).toEqual({ ok: true }))).toEqual({ owner: PRICE + DEPOSIT, buyer: 0n });
+  });
+
+  test.each<[string, (honest: string) => Promise<string>]>([
+    ['one changed digit', async (honest) => honest.replace('"242"', '"243"')],
+    ['another dataset', async () => (await owner.tables).preview(await datasetNamed(owner, await imported()), 'rows', {})],
+  ])('with %s is refunded after an honest sale of the same dataset, and the buyer keeps the table', async (_, falsify) => {
+    const shown = await falsify(await ownPreview(owner, datasetId, 'rows'));
+    const offerId = await offeredAs({ hash: previewHash(shown) }, shown);
+    expect(await codeOf(seen(offerId))).toBe('done');
+    // The program stops between unpacking the table and checking its preview.
+    vi.spyOn(await buyer.tables, 'receivedPreview').mockRejectedValueOnce(new Error('stopped'));
+    expect(await codeOf(advanceBuying(buyer, offerId, all))).toBe('Error: stopped');
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'refused', reason: FALSE_PREVIEW });
+    const gained = await gains(async () => expect(await judged(offerId)).toEqual({ ok: false, step: 4, reason: FALSE_PREVIEW }));
+    expect(gained).toEqual({ owner: 0n, buyer: PRICE + DEPOSIT });
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ state: 'ended', outcome: 'at-fault', received: true });
+    await saveBought(buyer, String(offerId), join(net.folder, `${offerId}.csv`));
+  });
+
+  test('is not shown if the judge would check another one, or if the owner withholds it', async () => {
+    const honest = await ownPreview(owner, datasetId, 'rows');
+    const offerId = await offeredAs({ hash: previewHash(honest) }, honest.replace('"242"', '"243"'));
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_FALSE');
+    for (const node of owner.proxies(owner.keysOf(0))) await node.putPreview(offerId, datasetId, new Uint8Array());
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_MISSING');
+    expect(await advanceBuying(buyer, offerId, all)).toMatchObject({ outcome: 'paid' });
+  });
+
+  test('of an unknown version is not shown, and the sale is judged without it', async () => {
+    const offerId = await offeredAs({ version: 2, hash: previewHash('') }, '');
+    expect(await codeOf(seen(offerId))).toBe('PREVIEW_UNKNOWN');
+    expect((await advanceBuying(buyer, offerId, silent)).state).toBe('received');
+    expect(await judged(offerId)).toEqual({ ok: true });
+  });
 });
 
 describe('an owner who cheats', () => {

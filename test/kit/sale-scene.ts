@@ -41,6 +41,8 @@ export class MemoryTrade {
     this.afterOffer();
     return found;
   };
+  readonly words = new Map<bigint, string>();
+  offerWords = async (offerId: bigint) => ({ words: this.words.get(offerId) ?? '' });
   soldOffers = async () => [];
   blockSeconds = async () => this.now;
   timeSeconds = this.blockSeconds;

@@ -18,6 +18,8 @@ import { numberCells, timeCells } from '../../dataset/table/cells.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
 import { csvOf } from '../../dataset/table/csv.ts';
 import { type Extent, extentOf } from '../../dataset/table/extent.ts';
+import { previewOf } from '../../dataset/table/preview.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { MisreadUnit } from '../../dataset/units/misread.ts';
 import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
@@ -44,6 +46,7 @@ import {
   withTable,
   writeTableFolder,
 } from './table-folder.ts';
+import { previewOfReceived } from './table-preview.ts';
 import { confirmUnitsIn, misreadUnitsIn } from './unit-check.ts';
 
 /** The two values that the file operations need to know about a dataset: its id and the seed of its commitment. */
@@ -182,6 +185,14 @@ export class TableDatasets {
 
   hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
     return withTable(this.ownFolder(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
+  }
+
+  preview({ datasetId, seed }: TableFacts, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
+    return withTable(this.ownFolder(datasetId), (table) => previewOf(table, fromHex(seed), level, signal));
+  }
+
+  receivedPreview(offerId: string, level: PreviewLevel, { signal }: TransferOptions): Promise<string> {
+    return previewOfReceived(this.receivedFolder(offerId), level, signal);
   }
 
   receivedExtent(offerId: string): Promise<Extent> {

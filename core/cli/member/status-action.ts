@@ -1,7 +1,9 @@
 /** Implements `vouchsafe status`, a member's view of the network. */
+
 import { english } from '../../base/sentence.ts';
 import { isoTime } from '../json-views.ts';
 import { addResult, formatSeconds, print, printFields } from '../output.ts';
+import { updateLines } from '../trades/preview-actions.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 
 const chainWords = {
@@ -12,9 +14,10 @@ const chainWords = {
 };
 
 export async function showStatus(options: HomeOptions & { readonly dismiss?: string }): Promise<void> {
-  const [status, { state, checkedAtMs }] = await withMember(options, async (call) => {
+  const [status, { state, checkedAtMs }, updatesNeeded] = await withMember(options, async (call) => {
     if (options.dismiss !== undefined) await call('network.dismissWarning', { company: options.dismiss.slice(0, 80) });
-    return [await call('network.status', { readsClock: true }), await call('network.freshness', {})] as const;
+    const [read, outdated] = await Promise.all([call('network.status', { readsClock: true }), call('offer.updatesNeeded', {})]);
+    return [read, await call('network.freshness', {}), outdated] as const;
   });
   const { name, chainId, blockNumber, blockSeconds, makesBlocks, clockAheadSeconds, pkg, proxies, threshold, trust } = status;
   const warnings = status.warnings.map(({ company, warning, atMs }) => ({
@@ -25,6 +28,7 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
   addResult({
     ...{ name, chainId, chain: state, checkedAt: checkedAtMs === null ? null : isoTime(checkedAtMs / 1000), block: blockNumber },
     ...{ makesBlocks, clockAheadSeconds, pkg, authorities: trust.authorities, needed: trust.needed, proxies, threshold, warnings },
+    updatesNeeded,
   });
   const lastRead =
     state === 'current' || checkedAtMs === null ? '' : `; last read ${formatSeconds(BigInt(Math.floor(checkedAtMs / 1000)))}`;
@@ -41,4 +45,5 @@ export async function showStatus(options: HomeOptions & { readonly dismiss?: str
     'storage nodes': `${proxies.filter(({ reachable }) => reachable).length} of ${proxies.length} answer; a delivery needs ${threshold}`,
   });
   for (const { company, warning } of warnings) print(`Warning about ${company}: ${warning}`);
+  print(...updateLines(updatesNeeded));
 }

@@ -7,6 +7,7 @@ import { id32 } from '../arguments.ts';
 import { offerView } from '../json-views.ts';
 import { addEntries, print, tell } from '../output.ts';
 import { notesView, offerLines } from '../trades/offer-words.ts';
+import { previewLine } from '../trades/preview-actions.ts';
 import { printMisread, stateWord, turnWords } from '../trades/trade-words.ts';
 import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -40,9 +41,9 @@ function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: Trade
   print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
-    return { ...offerView(offer), columns: null, extent: null, terms: null, sales: null, ...notesView(null) };
+    return { ...offerView(offer), columns: null, extent: null, terms: null, sales: null, preview: null, ...notesView(null) };
   }
-  const { columns, extent, notes } = stated;
+  const { columns, extent, notes, preview = null } = stated;
   const terms = (stated.terms?.hash ?? null) as Hex | null;
   for (const line of offerLines(words, stated)) print(`  ${line}`);
   if (extent !== null) print(`  Stated by the owner, not proved: ${extentWords(extent)}`);
@@ -50,7 +51,8 @@ function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: Trade
   print(`  ${termsWords(terms, home)}`);
   // Only the two sides of an offer have a next step.
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
+  if (side !== null && preview !== null) print(`  ${previewLine(offerId, preview, home)}`);
   if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
   if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
-  return { ...offerView(offer), columns, extent, terms, sales, ...notesView(notes) };
+  return { ...offerView(offer), columns, extent, terms, sales, preview, ...notesView(notes) };
 }

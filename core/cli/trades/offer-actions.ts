@@ -2,6 +2,7 @@
 
 import { formatCoins } from '../../base/coins.ts';
 import type { Sentence } from '../../base/sentence.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
 import type { OfferView } from '../../operations/offers.ts';
 import type { ResponseOf } from '../../operations/table.ts';
 import { misreadUnit } from '../../proofs/conditions/asked-unit.ts';
@@ -17,6 +18,7 @@ import { tellProgress } from '../progress.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
+import { tellPreview } from './preview-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { printTrial, stateWord, turnWords, unanswered } from './trade-words.ts';
 import { tellBeforeFirstTrade } from './trust-words.ts';
@@ -24,6 +26,7 @@ import { tellBeforeFirstTrade } from './trust-words.ts';
 interface OfferOptions extends HomeOptions {
   readonly columns?: string;
   readonly acceptUnits?: boolean;
+  readonly preview?: PreviewLevel;
   readonly shortWindows?: boolean;
 }
 
@@ -74,7 +77,7 @@ export function check(requestId: string, datasetId: string, options: OfferOption
 
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
-  const { home, acceptUnits = false } = options;
+  const { home, acceptUnits = false, preview } = options;
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember(options, async (call) => {
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
@@ -97,7 +100,9 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
-    await printOffer(call, await call('offer.make', { ...asked, acceptUnits }, { onProgress }), home);
+    const offer = await call('offer.make', { ...asked, acceptUnits, ...(preview && { preview }) }, { onProgress });
+    await printOffer(call, offer, home);
+    if (preview !== undefined) await tellPreview(call, offer.offerId, preview, home);
   });
 }
 

@@ -1,6 +1,6 @@
 /** Defines the owner's commands, `vouchsafe dataset|offer ...`. To resume an interrupted command, the user runs it again. */
 
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { datasetCommand } from '../datasets/dataset-commands.ts';
 import { homeCommand } from '../home-command.ts';
 
@@ -22,8 +22,14 @@ function offerCommand(): Command {
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
     .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
+    .addOption(
+      new Option('--preview <level>', 'let the buyer see a chart, or also up to 20 rows, before paying').choices(['chart', 'rows']),
+    )
     .option('--short-windows', 'has no effect')
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));
+  homeCommand(offer, 'preview', 'show the preview of an offer that you got or made')
+    .argument('<offer>', 'id of the offer')
+    .action(async (offerId, options) => (await import('./preview-actions.ts')).showPreview(offerId, options));
   homeCommand(offer, 'continue', 'resume an interrupted offer, or see how it ended')
     .argument('<offer>', 'id of the offer')
     .action(async (offerId, options) => (await offerActions()).goOn(offerId, options));

@@ -2,6 +2,7 @@
 
 import { AppError, isAppError } from '../../base/app-error.ts';
 import type { Hex } from '../../base/bytes.ts';
+import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { OfferView, TradeTrustView } from '../../operations/offers.ts';
 import type { Call } from '../../services/member/member.ts';
 import { hexArgument, offerIdArgument } from '../arguments.ts';
@@ -13,6 +14,7 @@ import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { differences, notesView, offerLines } from './offer-words.ts';
+import { previewLine } from './preview-actions.ts';
 import { showRecords } from './trade-records.ts';
 import { endWords, turnWords, unanswered } from './trade-words.ts';
 import { checkClause, judgesClause, tellBeforeFirstTrade } from './trust-words.ts';
@@ -29,7 +31,7 @@ export function goOn(
     const offerId = String(offerIdArgument(offer));
     await tellBeforeFirstTrade(call);
     const agreed = options.terms === undefined ? {} : { terms: hexArgument(options.terms, 32, 'the hash of terms of use') };
-    await tellOffer(call, offerId);
+    await tellOffer(call, offerId, home);
     const watch = { onProgress: tellProgress };
     const running =
       step === 'accept'
@@ -42,10 +44,17 @@ export function goOn(
     });
     addResult(purchaseView(purchase));
     const trust = await call('offer.trust', {});
+    const checked = judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data';
+    if (purchase.record?.reason === FALSE_PREVIEW)
+      throw new AppError('PURCHASE_NOT_AS_RECORDED', {
+        what: 'The data differs from the preview of the offer.',
+        consequence: `The purchase was not confirmed, and you keep the data. The price stays locked until ${checked}.`,
+        remedy: "Wait for that check. If the judges know previews, you get the price and the owner's deposit.",
+      });
     if (purchase.record?.reason != null)
       throw new AppError('PURCHASE_NOT_AS_RECORDED', {
         what: `The data is not as recorded: ${purchase.record.reason.replace(/\.$/, '')}.`,
-        consequence: `The purchase was not confirmed. The price stays locked until ${judgesClause(trust, purchase.sale?.isEarlierMarket) ?? 'the operator has checked the data'}.`,
+        consequence: `The purchase was not confirmed. The price stays locked until ${checked}.`,
         remedy: "Wait for that check. If it finds the same fault, you get the price and the owner's deposit.",
       });
     if (purchase.record?.received) await tellDifferences(call, offerId);
@@ -54,7 +63,7 @@ export function goOn(
 }
 
 /** Shows an offer that is not bought yet. */
-async function tellOffer(call: Call, offerId: string): Promise<void> {
+async function tellOffer(call: Call, offerId: string, home: string): Promise<void> {
   const offer = await call('offer.get', { offerId, everybody: true }).catch((error: unknown) => {
     // The step itself reports an unknown offer.
     if (!isAppError(error, 'OFFER_UNKNOWN')) throw error;
@@ -63,6 +72,7 @@ async function tellOffer(call: Call, offerId: string): Promise<void> {
   const stated = await call('market.stated', { offerId });
   addResult(notesView(stated.notes));
   tell(...offerLines(offer.words, stated));
+  if (stated.preview !== undefined) tell(previewLine(offerId, stated.preview, home));
 }
 
 /** Warns if received data differs from what its offer stated. */

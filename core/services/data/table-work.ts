@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { readingAnswers } from '../../dataset/import/answers.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
+import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { parseRequirement, type Requirement } from '../../proofs/conditions/words.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
@@ -62,6 +63,8 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   received: { takes: [offerIdText] },
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
+  preview: { takes: [facts, previewLevel] },
+  receivedPreview: { takes: [offerIdText, previewLevel] },
   receivedExtent: { takes: [offerIdText] },
   recompute: { takes: [offerIdText, id] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },

@@ -38,13 +38,14 @@ import { type EntityTerms, RequestAuthentication } from '../hosting/request-auth
 import { addCatalogueRoutes, type CatalogueLimits, catalogueSchema } from './catalogue.ts';
 import { type GrantStorage, ProxyGrants } from './grants.ts';
 import { type HeaderLimits, ProxyHeaders } from './headers.ts';
+import { type PreviewLimits, previewSchema } from './previews.ts';
 import { ProxySales, type SaleMarket, saleSchema } from './sales.ts';
 import { ProxyShares } from './shares.ts';
 import { openProxyKeys, proxySchema } from './state.ts';
 import { bucketOf, openBlobs } from './storage.ts';
 import { ProxyUploads, type UploadLimits, type UploadStorage } from './uploads.ts';
 
-interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits {
+interface ProxyLimits extends UploadLimits, HeaderLimits, CatalogueLimits, PreviewLimits {
   readonly signerRate: RateLimit;
   /**
    * Limits the rate at which each signer may send grants and ask for fragments. Each such request blocks the event loop for about 40 ms.
@@ -63,6 +64,8 @@ const defaultProxyLimits: ProxyLimits = {
   ownerHeadersMax: 10_000,
   ownerEntriesMax: 250,
   totalEntriesMax: ENTRIES_MAX,
+  ownerPreviewBytesMax: 64 * 2 ** 20,
+  totalPreviewBytesMax: 2 * 2 ** 30,
   signerRate: { burst: 200, perSecond: 50 },
   heavyRate: { burst: 50, perSecond: 2 },
 };
@@ -126,6 +129,7 @@ const statuses = {
   OFFER_EXCLUSIVE: 409,
   PROXY_ENTRY_OUTDATED: 409,
   PROXY_TERMS_UNKNOWN: 404,
+  PROXY_PREVIEW_UNKNOWN: 404,
   REQUEST_RANGE_REFUSED: 416,
 };
 
@@ -138,7 +142,12 @@ interface RunningProxy extends RunningService {
 
 /** Starts a proxy. @throws AppError if the port or the home is unusable */
 export async function startProxy(config: ProxyConfig): Promise<RunningProxy> {
-  const database = openServiceDatabase(config.home, 'proxy.sqlite', [`${replayStoreSchema}; ${proxySchema}`, saleSchema, catalogueSchema]);
+  const database = openServiceDatabase(config.home, 'proxy.sqlite', [
+    `${replayStoreSchema}; ${proxySchema}`,
+    saleSchema,
+    catalogueSchema,
+    previewSchema,
+  ]);
   try {
     // Make SQLite overwrite deleted data, so that no deleted share remains on disk.
     database.exec('PRAGMA secure_delete = ON');
@@ -213,6 +222,7 @@ async function addProxy(config: ProxyConfig, database: DatabaseSync, app: Fastif
     sales = new ProxySales({
       ...kept,
       ...config.sales,
+      limits,
       heavyLimiter: new RateLimiter(limits.heavyRate, clock),
       hasFile: (record) => uploads.hasWhole(record),
       authenticateOwner,

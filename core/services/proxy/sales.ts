@@ -4,6 +4,7 @@
  * The proxy keeps all three until the receipt expires, measured by the chain's time.
  * The proxy makes fragments only for the buyer, and only after the sale is final.
  */
+
 import type { DatabaseSync } from 'node:sqlite';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { ChainIndex } from '../../adapters/chain/index/chain-index.ts';
@@ -25,7 +26,10 @@ import { identityOfDataset, readHeader } from '../../sharing/trade/header-check.
 import { isServed, KEPT_SECONDS, type TradeRequest } from '../../sharing/trade/market.ts';
 import { type Markets, requireFreeElsewhere } from '../../sharing/trade/markets.ts';
 import { saleFragmentSchema, saleGrantSchema, signReceipt, tradeMessagesVersion } from '../../sharing/trade/messages.ts';
+import { bindingClaimIn, newPreviewSchema, PREVIEW_BOX_BYTES_MAX } from '../../sharing/trade/preview-claim.ts';
+import { nodeRules } from '../../sharing/trade/rules.ts';
 import { decoded, type ProxyHeaders } from './headers.ts';
+import { deletePreviews, keepPreview, type PreviewLimits, storedPreview } from './previews.ts';
 import type { ProxyShares } from './shares.ts';
 import type { ProxyKeys } from './state.ts';
 
@@ -51,6 +55,7 @@ interface SalesOptions extends SaleMarket {
   readonly authenticateBuyer: (request: FastifyRequest) => Promise<ChainEntity>;
   /** Limits how often each signer may send HTTP requests that need a lot of CPU time. */
   readonly heavyLimiter: RateLimiter;
+  readonly limits: PreviewLimits;
 }
 
 /** The table added in version 2 of the proxy's database. */
@@ -97,9 +102,18 @@ export class ProxySales {
       return { version: proxyMessagesVersion, grant: toHex(row.encoded_grant), context: toHex(row.context) };
     });
     app.post('/v2/fragments', async (request) => this.#fragment(request));
+    app.put<OfferRoute>('/v2/previews/:offerId', { bodyLimit: 2 * PREVIEW_BOX_BYTES_MAX + 1024 }, async (request, reply) => {
+      await this.#keepPreview(request, request.params.offerId);
+      return reply.code(204).send();
+    });
+    app.get<OfferRoute>('/v2/previews/:offerId', async (request) => ({
+      version: tradeMessagesVersion,
+      box: toHex(await this.#preview(request, request.params.offerId)),
+    }));
+    app.get('/v2/rules', async () => nodeRules);
   }
 
-  /** Deletes the shares of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
+  /** Deletes the shares and previews of offers that have ended. Asks the chain once for all offers. @throws AppError `CHAIN_UNREACHABLE` */
   async deleteEnded(): Promise<void> {
     const { database, index, trade, log } = this.#options;
     const ended: string[] = [];
@@ -109,6 +123,7 @@ export class ProxySales {
         if ((await this.#boundUntil(row)) === null) ended.push(row.offer_id);
     });
     if (ended.length === 0) return;
+    deletePreviews(database, ended);
     database.prepare('DELETE FROM sale_grant WHERE offer_id IN (SELECT value FROM json_each(?))').run(JSON.stringify(ended));
     // Truncate the write-ahead log, because it still contains the deleted shares.
     database.exec('PRAGMA wal_checkpoint(TRUNCATE)');
@@ -261,6 +276,32 @@ export class ProxySales {
     throw new AppError('PROXY_GRANT_UNKNOWN', {
       what: 'The storage node has no key share for this offer.',
       consequence: 'It cannot serve the offer.',
+      remedy: 'Ask the other storage nodes.',
+    });
+  }
+
+  /** Stores a preview next to the offer's share. The share limits how long the preview stays. */
+  async #keepPreview(request: FastifyRequest, offerName: string): Promise<void> {
+    const { database, limits, heavyLimiter } = this.#options;
+    const { pseudonym: owner } = await this.#options.authenticateOwner(request);
+    takeFromRate(heavyLimiter, owner, say`storage node`);
+    const { hash, box } = readJsonBody(bodyBytes(request), newPreviewSchema);
+    const granted = parseIdentity(decodeGrantContext(this.#row(offerName).context).ownerIdentity);
+    if (granted.kind !== 'dataset' || granted.pseudonym !== owner) throw refused(say`the dataset is not recorded for the signer`);
+    keepPreview(database, limits, { name: offerName, datasetId: granted.datasetId, owner, hash, content: fromHex(box) });
+  }
+
+  /** Serves a preview only to the buyer, and only if the recorded offer names it. The preview of an abandoned draft stays hidden. */
+  async #preview(request: FastifyRequest, offerName: string): Promise<Uint8Array> {
+    const { database, trade } = this.#options;
+    const { pseudonym } = await this.#options.authenticateBuyer(request);
+    const offer = await trade.offer(BigInt(this.#row(offerName).offer_id));
+    const claim = offer?.buyer === pseudonym ? bindingClaimIn((await trade.offerWords(offer.offerId)).words) : null;
+    const box = claim && storedPreview(database, offerName, claim.hash);
+    if (box) return box;
+    throw new AppError('PROXY_PREVIEW_UNKNOWN', {
+      what: 'The storage node has no preview of this offer for you.',
+      consequence: 'Nothing was changed.',
       remedy: 'Ask the other storage nodes.',
     });
   }

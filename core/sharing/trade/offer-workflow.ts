@@ -14,6 +14,7 @@ import { sealBox } from '../../crypto/message-box.ts';
 import { generateReEncryptionKey, shareReEncryptionKey } from '../../crypto/re-encryption.ts';
 import { encodeGrant, encodeProxyShare } from '../../crypto/scheme-encodings.ts';
 import { grantHash } from '../../crypto/scheme-hashes.ts';
+import { previewLevel } from '../../dataset/table/preview-shape.ts';
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import type { ReadyDataset } from '../dataset-record.ts';
 import { contextOfDataset, datasetKeyOf } from '../dataset-workflow.ts';
@@ -35,6 +36,7 @@ const facts = z.strictObject({
   pseudonymIndex: z.int().min(0),
   /** For each column that the request asks for, the index of the matching column in the owner's dataset. */
   positions: z.array(z.int().min(0)).min(1).max(8),
+  preview: previewLevel.exactOptional(),
 });
 const proved = facts.extend({ statement: provedStatementSchema, words: z.string() });
 const granted = proved.extend({
@@ -73,18 +75,21 @@ export interface SalePorts {
   proveReadings(work: SaleWork): Promise<void>;
   /** Uploads the offer's terms of use to the proxies. `words` is the offer's JSON description, which contains the hash of the terms. */
   leaveTerms(words: string): Promise<void>;
+  /** Uploads the preview that `words` names, if any. A proxy takes a preview only after the offer's grant. */
+  leavePreview(words: string): Promise<void>;
 }
 
 /** Creates the state machine of an offer. */
 export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWork['state'], SaleWork> {
   const { documents, keysOf, trade } = tools;
-  const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions }: SaleWork) => ({
+  const factsOf = ({ version, offerId, requestId, datasetId, pseudonymIndex, positions, preview }: SaleWork) => ({
     version,
     offerId,
     requestId,
     datasetId,
     pseudonymIndex,
     positions,
+    ...(preview && { preview }),
   });
   return {
     save: (work) => documents.save(saleDocument(work.offerId), saleWorkSchema, work),
@@ -111,7 +116,9 @@ export function saleMachine(tools: TradeTools, ports: SalePorts): Machine<SaleWo
           if (running === null || running.state === 'unsold') {
             await ports.proveReadings(work);
             await ports.leaveTerms(work.words);
-            await sendOffer(tools, ports, work, await collectReceipts(tools, ports, work));
+            const receipts = await collectReceipts(tools, ports, work);
+            await ports.leavePreview(work.words);
+            await sendOffer(tools, ports, work, receipts);
           }
           return { ...factsOf(work), state: 'offered' };
         },

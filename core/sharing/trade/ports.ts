@@ -16,6 +16,11 @@ export interface SaleProxy extends Pick<ProxyPort, 'uploadCiphertext' | 'downloa
   ): Promise<Hex>;
   saleGrant(offerId: bigint, signal?: AbortSignal): Promise<{ grant: Uint8Array; context: Uint8Array }>;
   saleFragment(offerId: bigint, signal?: AbortSignal): Promise<SignedFragment>;
+  /** Stores the encrypted preview of an offer whose grant the proxy has. */
+  putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void>;
+  preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array>;
+  /** Returns the rules that the proxy knows (rules.ts). */
+  rules(signal?: AbortSignal): Promise<readonly string[]>;
 }
 
 /** Returns a client for each of the market's proxies, in order. The clients sign their requests with `keys`. */

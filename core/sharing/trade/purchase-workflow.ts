@@ -17,6 +17,7 @@ import { open } from '../../crypto/re-encryption.ts';
 import type { Fragment, IdentityKey } from '../../crypto/scheme-algebra.ts';
 import { decodeFragment, decodeGrant, decodeHeader } from '../../crypto/scheme-encodings.ts';
 import { grantHash } from '../../crypto/scheme-hashes.ts';
+import { FALSE_PREVIEW } from '../../dataset/table/preview-shape.ts';
 import type { ChainDataRecord } from '../chain-reader.ts';
 import { hexOfLength, hexUpTo } from '../enrolment.ts';
 import { answersOf, failureToTell } from '../service-ports.ts';
@@ -45,11 +46,16 @@ export const boughtWorkSchema = z.discriminatedUnion('state', [
   fetched.extend({ state: z.literal('bought') }),
   opened.extend({ state: z.literal('opened') }),
   opened.extend({ state: z.literal('received') }),
-  /** The data differs from its record on the chain, or cannot be decrypted. The judge decides the trade. */
+  /** The data differs from its record on the chain or from its preview, or cannot be decrypted. The judge decides the trade. */
   facts.extend({ state: z.literal('refused'), reason: z.string() }),
   facts.extend({ state: z.literal('ended'), outcome: z.enum(marketOutcomes), received: z.boolean() }),
 ]);
 export type BoughtWork = z.infer<typeof boughtWorkSchema>;
+
+/** Whether the buyer has the data of a refused purchase. */
+export function isKept(work: BoughtWork): boolean {
+  return work.state === 'refused' && work.reason === FALSE_PREVIEW;
+}
 
 /** Returns the name under which a purchase's record is stored. */
 export function boughtDocument(offerId: string): string {
@@ -60,7 +66,10 @@ export interface BoughtPorts extends Pick<Watch, 'onFaultyProxy'> {
   readonly ciphertextPath: string;
   /** Returns whether the encrypted file is on disk. The result can become false again, because a damaged file is deleted. */
   hasCiphertext(): boolean;
-  /** Decrypts the data and compares it with the record on the chain. Returns a description of the problem, or null if the data matches. */
+  /**
+   * Decrypts the data and compares it with the record on the chain and the preview. Returns the problem, or null if the data matches.
+   * Data that fails only its preview is kept.
+   */
   unpack(work: BoughtWork, key: Uint8Array, label: FileLabel, record: ChainDataRecord): Promise<string | null>;
   /**
    * Returns the hash of the offer's description (`describedHash`).
@@ -135,7 +144,7 @@ export function boughtMachine(tools: TradeTools, ports: BoughtPorts): Machine<Bo
           return { ...factsOf(work), state: 'ended', outcome: 'paid', received: true };
         },
       },
-      refused: { waitsFor: 'pkg', step: (work) => ended(tools, work, false) },
+      refused: { waitsFor: 'pkg', step: (work) => ended(tools, work, isKept(work)) },
       ended: { waitsFor: 'nobody' },
     },
   };

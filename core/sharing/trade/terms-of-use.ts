@@ -1,4 +1,5 @@
 /** Hashes terms of use, and writes and parses the fields of an offer that the owner states without proof (docs/catalogue-and-terms.md). */
+
 import { sha256 } from '@noble/hashes/sha2.js';
 import { z } from 'zod';
 import { type Hex, toHex, utf8 } from '../../base/bytes.ts';
@@ -8,6 +9,7 @@ import { extentShape } from '../../dataset/table/extent.ts';
 import type { Answer } from '../../proofs/conditions/answer.ts';
 import { publishedWords, WORDS_BYTES_MAX } from '../../proofs/conditions/words.ts';
 import { hexOfLength } from '../enrolment.ts';
+import type { PreviewClaim } from './preview-claim.ts';
 import { roundingShape, type StatedRounding } from './stated-rounding.ts';
 
 /**
@@ -41,7 +43,10 @@ export const statedShape = z.object({
 export type Stated = z.infer<typeof statedShape>;
 
 /** Writes an offer's JSON description. The list of rounded columns is cut to fit. Returns null if the rest is too long for the market. */
-export function describedOffer(answer: Answer, { rounding, ...stated }: Stated & { readonly rounding: StatedRounding }): string | null {
+export function describedOffer(
+  answer: Answer,
+  { rounding, ...stated }: Stated & { readonly rounding: StatedRounding; readonly preview?: PreviewClaim },
+): string | null {
   const withColumns = (length: number) =>
     publishedWords({ ...answer, ...stated, rounding: { ...rounding, columns: rounding.columns.slice(0, length) } });
   const shortest = withColumns(0);

@@ -45,6 +45,7 @@ import {
 import type { Destination } from '../connection/outgoing.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 import { pseudonymSigner, type RequestSigner } from '../request-signature.ts';
+import { rulesOf } from './rules.ts';
 
 interface PkgClientOptions extends Destination {
   /** The trusted values from the network file. */
@@ -75,6 +76,11 @@ export class PkgClient {
 
   async info(signal?: AbortSignal): Promise<PkgInfo> {
     return this.#connection.requestJson({ method: 'GET', path: '/v1/info', signal }, pkgInfoSchema);
+  }
+
+  /** Returns the rules that the authority's judge knows. */
+  rules(signal?: AbortSignal): Promise<readonly string[]> {
+    return rulesOf(this.#connection, signal);
   }
 
   /** Submits an application for membership. It is safe to repeat this call. `applicant` signs with the key created for this application. */

@@ -2,6 +2,7 @@
  * A client of one proxy (docs/formats-http.md, "Proxy over HTTP").
  * The client verifies the proxy's signatures with the proxy's public key from the network file.
  */
+
 import { AppError } from '../../../base/app-error.ts';
 import { fromHex, type Hex, toHex } from '../../../base/bytes.ts';
 import type { Clock, Random } from '../../../base/ports.ts';
@@ -22,12 +23,14 @@ import {
 } from '../../../sharing/proxy-messages.ts';
 import { type CataloguePage, type Entry, pageSchema } from '../../../sharing/trade/catalogue.ts';
 import { receiptSchema, tradeMessagesVersion, tradeProxyInfoSchema } from '../../../sharing/trade/messages.ts';
+import { previewBoxSchema } from '../../../sharing/trade/preview-claim.ts';
 import { termsSchema } from '../../../sharing/trade/terms-of-use.ts';
 import type { Destination } from '../connection/outgoing.ts';
 import { downloadFile } from '../connection/resumable-download.ts';
 import { uploadFile } from '../connection/resumable-upload.ts';
 import { ServiceConnection } from '../connection/service-connection.ts';
 import type { RequestSigner } from '../request-signature.ts';
+import { rulesOf } from './rules.ts';
 
 interface ProxyClientOptions extends Destination {
   /** This proxy's number, as shown to the user. The first proxy has the number 1. */
@@ -247,6 +250,20 @@ export class ProxyClient {
     );
     if (receipt.grantHash !== grantHash || !isReceiptSignedBy(this.#options.signingKey, receipt)) throw this.#unsigned(say`receipt`);
     return receipt;
+  }
+
+  async putPreview(offerId: bigint, hash: Hex, box: Uint8Array): Promise<void> {
+    const value = { version: tradeMessagesVersion, hash, box: toHex(box) };
+    await this.#connection.sendJson({ method: 'PUT', path: `/v2/previews/${offerId}`, value, signer: this.#signer() });
+  }
+
+  async preview(offerId: bigint, signal?: AbortSignal): Promise<Uint8Array> {
+    const request = { method: 'GET', path: `/v2/previews/${offerId}`, signer: this.#signer(), signal };
+    return fromHex((await this.#connection.requestJson(request, previewBoxSchema)).box);
+  }
+
+  rules(signal?: AbortSignal): Promise<readonly string[]> {
+    return rulesOf(this.#connection, signal);
   }
 
   async putEntry(entry: Entry): Promise<void> {

@@ -2,9 +2,15 @@
  * This worker thread decrypts and checks one file for the judge.
  * The file is untrusted, so the thread has a memory limit, and the file's key is the only secret that the thread gets.
  */
+
 import { parentPort, workerData } from 'node:worker_threads';
 import { type ExpectedTable, openTable, type TableKey } from '../../../adapters/datasets/received-table.ts';
+import { previewOfReceived } from '../../../adapters/datasets/table-preview.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
+import { previewHash } from '../../../dataset/table/preview.ts';
+import { FALSE_PREVIEW } from '../../../dataset/table/preview-shape.ts';
+import type { Judgement } from '../../../sharing/trade/messages.ts';
+import type { PreviewClaim } from '../../../sharing/trade/preview-claim.ts';
 
 export interface JudgedFile {
   readonly ciphertext: string;
@@ -14,6 +20,15 @@ export interface JudgedFile {
   readonly expected: ExpectedTable;
 }
 
-const { ciphertext, folder, key, expected } = workerData as JudgedFile;
-const verdict = await openTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
-parentPort?.postMessage(verdict.ok ? { ok: true } : verdict);
+export interface JudgedSale extends JudgedFile {
+  readonly preview: PreviewClaim | null;
+}
+
+async function judge({ ciphertext, folder, key, expected, preview }: JudgedSale): Promise<Judgement> {
+  const verdict = await openTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
+  if (!verdict.ok) return verdict;
+  if (preview === null || previewHash(await previewOfReceived(folder, preview.level)) === preview.hash) return { ok: true };
+  return { ok: false, step: 4, reason: FALSE_PREVIEW };
+}
+
+parentPort?.postMessage(await judge(workerData as JudgedSale));

@@ -8,7 +8,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { PayloadVerdict } from '../../../adapters/datasets/received-table.ts';
 import { ProxyClient } from '../../../adapters/http/clients/proxy.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { AppError, isAppError } from '../../../base/app-error.ts';
@@ -28,10 +27,11 @@ import { proxiesOfAll } from '../../../sharing/network-proxies.ts';
 import { identityOfDataset, type RecordPlace, readHeader } from '../../../sharing/trade/header-check.ts';
 import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import type { ComparisonAnswer, Judgement } from '../../../sharing/trade/messages.ts';
+import { bindingClaimIn, type PreviewClaim } from '../../../sharing/trade/preview-claim.ts';
 import type { AuthorityContext } from '../context.ts';
 import type { JudgeAccess } from '../judge-access.ts';
 import type { Verdicts } from '../verdicts.ts';
-import type { JudgedFile } from './judge-thread.ts';
+import type { JudgedFile, JudgedSale } from './judge-thread.ts';
 
 export interface JudgeOptions extends Pick<AuthorityContext, 'engine' | 'applications' | 'chain' | 'trade' | 'clock' | 'random' | 'log'> {
   readonly parameters: PublicParameters;
@@ -57,7 +57,11 @@ const PERSONS_AT_ONCE = 4;
 /** The memory limit of the thread that parses untrusted data. */
 export const JUDGE_LIMITS = { maxOldGenerationSizeMb: 1024 };
 
-type Asked = JudgedFile['expected']['asked'];
+/** What an offer promises besides its dataset. */
+interface Promised {
+  readonly asked: JudgedFile['expected']['asked'];
+  readonly preview: PreviewClaim | null;
+}
 
 export class Judge {
   readonly #options: JudgeOptions;
@@ -186,17 +190,17 @@ export class Judge {
       });
     const stored = await this.#options.verdicts.stored(offerId);
     if (stored !== undefined) return stored;
-    const asked = await this.#askedOf(offer);
-    const judged = judgedOf(offer, asked);
+    const promised = await this.#promisedIn(offer);
+    const judged = judgedOf(offer, promised);
     if (this.#passed.has(judged)) return { ok: true };
-    const first = await this.#judgeOnce(offer, asked);
-    const second = first.ok ? first : await this.#judgeOnce(offer, asked);
+    const first = await this.#judgeOnce(offer, promised);
+    const second = first.ok ? first : await this.#judgeOnce(offer, promised);
     if (second.ok) this.#passed.add(judged);
     if (first.ok || second.ok || second.step === first.step) return second;
     throw new Error(`the two checks disagree: the first failed at step ${first.step}, the second at step ${second.step}`);
   }
 
-  async #judgeOnce(offer: TradeOffer, asked: Asked): Promise<Judgement> {
+  async #judgeOnce(offer: TradeOffer, { asked, preview }: Promised): Promise<Judgement> {
     const { access, chain, trade, network, folder } = this.#options;
     const proxies = trade.markets().find(({ address }) => address === offer.market)?.proxies ?? [];
     const record = await chain.dataRecord(offer.datasetId);
@@ -207,8 +211,8 @@ export class Judge {
       const opened = await this.#open(record, await access.saleKey(identityOfDataset(network, record), offer), place, proxies);
       if ('reason' in opened) return { ok: false, step: 1, reason: opened.reason };
       const { datasetId, datasetRoot } = record;
-      const file: JudgedFile = { ...opened, expected: { datasetId, datasetRoot, asked } };
-      return await this.#inThread<PayloadVerdict>(new URL('./judge-thread.ts', import.meta.url), file);
+      const file: JudgedSale = { ...opened, expected: { datasetId, datasetRoot, asked }, preview };
+      return await this.#inThread<Judgement>(new URL('./judge-thread.ts', import.meta.url), file);
     } finally {
       await rm(place, { recursive: true, force: true });
     }
@@ -237,18 +241,19 @@ export class Judge {
   }
 
   /**
-   * Returns the requirement and the positions of the offered columns, as read from the published JSON of the request and the offer.
-   * Returns null if either JSON text does not match its hash on the chain.
+   * Reads the requirement, the positions of the offered columns and the preview from the published JSON of the request and the offer.
+   * `asked` is null if either JSON text does not match its hash on the chain.
    * The judge does not blame the owner for such a mismatch, because the buyer was able to see the mismatch before buying.
    */
-  async #askedOf({ offerId, requestId }: TradeOffer): Promise<Asked> {
+  async #promisedIn({ offerId, requestId }: TradeOffer): Promise<Promised> {
     const { trade } = this.#options;
     const hash = await loadPoseidon();
     const request = await trade.request(requestId);
     const requirement = readPublishedRequirement(await trade.requestWords(requestId), request?.requirementHash ?? 0n, hash);
     const { words, answer } = await trade.offerWords(offerId);
     const columns = requirement === null ? null : readPublishedAnswer(words, requirement, answer, hash);
-    return requirement === null || columns === null ? null : { requirement, positions: columns.columns.map(({ position }) => position) };
+    const asked = requirement && columns && { requirement, positions: columns.columns.map(({ position }) => position) };
+    return { asked, preview: bindingClaimIn(words) };
   }
 
   async #inThread<Answer>(script: URL, data: object): Promise<Answer> {
@@ -304,9 +309,9 @@ export class Judge {
   }
 }
 
-/** Returns the cache key of a judgement. It consists of the dataset id and the text values that the request asks for. */
-function judgedOf({ datasetId }: TradeOffer, asked: Asked): string {
-  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions)]);
+/** Returns the cache key of a judgement. It consists of the dataset id, the text values that the request asks for, and the preview. */
+function judgedOf({ datasetId }: TradeOffer, { asked, preview }: Promised): string {
+  return JSON.stringify([datasetId, asked === null ? [] : textsAsked(asked.requirement, asked.positions), preview]);
 }
 
 function notComparable(what: Sentence): AppError {

@@ -1,4 +1,5 @@
 /** Adds the HTTP routes through which the operator calls the judge. An answer may take minutes, so the client polls for it. */
+
 import { join } from 'node:path';
 import type { FastifyInstance } from 'fastify';
 import { bodyBytes, readJsonBody } from '../../../adapters/http/server/http-service.ts';
@@ -10,6 +11,7 @@ import {
   judgementRequestSchema,
   tradeMessagesVersion,
 } from '../../../sharing/trade/messages.ts';
+import { judgeRules } from '../../../sharing/trade/rules.ts';
 import type { AuthorityContext } from '../context.ts';
 import { JudgeAccess } from '../judge-access.ts';
 import type { KeyIssuer } from '../key-issuer.ts';
@@ -44,6 +46,7 @@ export function addJudge(app: FastifyInstance, context: AuthorityContext, issuer
 function addRoutes(app: FastifyInstance, judge: Judge, { requireOperator }: AuthorityContext): void {
   const judgements = new SlowAnswers<Judgement>();
   const comparisons = new SlowAnswers<NonNullable<ComparisonAnswer['comparison']>>();
+  app.get('/v2/rules', async () => judgeRules);
   app.post('/v2/judgements', async (request): Promise<JudgementAnswer> => {
     await requireOperator(request);
     const { offerId, decide } = readJsonBody(bodyBytes(request), judgementRequestSchema);

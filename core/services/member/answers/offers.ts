@@ -23,11 +23,13 @@ import { termsView } from './catalogue.ts';
 import { listOffers } from './offer-list.ts';
 import { columnsView, findTrade, offerGet } from './offer-views.ts';
 import { listEarnings, listPayments } from './payments.ts';
+import { previewAnswers } from './previews.ts';
 import { trialView } from './trial-view.ts';
 
 export function offerAnswers(member: Member): Answers<'requirement.offers' | 'offer.' | 'market.stated'> {
   const { participant } = member;
   return {
+    ...previewAnswers(member),
     'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
     'offer.dryRun': async ({ requestId, datasetId, columns }, caller) => {
       requireUpgraded(participant);
@@ -55,7 +57,7 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
 
 async function makeOffer(
   member: Member,
-  { requestId, datasetId, columns, acceptUnits = false }: RequestOf<'offer.make'>,
+  { requestId, datasetId, columns, acceptUnits = false, preview }: RequestOf<'offer.make'>,
   caller: Caller,
 ): Promise<OfferView> {
   const { participant, agenda } = member;
@@ -63,7 +65,7 @@ async function makeOffer(
   const { datasetId: table, state } = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
   // The window has told the user that the offer records the dataset. A script must ask for that with `dataset publish`.
   if (state !== 'ready' && !caller.isCommand) await agenda.attend({ kind: 'dataset', id: table }, caller);
-  const { offerId } = await draftSale(participant, requestId as Hex, table, { columns: columns ?? undefined, acceptUnits });
+  const { offerId } = await draftSale(participant, requestId as Hex, table, { columns: columns ?? undefined, acceptUnits, preview });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });
@@ -111,8 +113,15 @@ async function offersForRequest(
 
 function statedView(seen: OfferSeen | null): StatedView {
   if (seen === null) return { columns: null, terms: null, extent: null, notes: null };
-  const { terms, extent, described, notes } = seen;
-  return { columns: columnsView(seen), terms: termsView(terms), extent, described, notes };
+  const { terms, extent, described, notes, preview } = seen;
+  return {
+    columns: columnsView(seen),
+    terms: termsView(terms),
+    extent,
+    described,
+    notes,
+    ...(preview && { preview: preview === 'unknown' ? preview : preview.level }),
+  };
 }
 
 export async function trustIn({ network, documents }: Pick<Participant, 'network' | 'documents'>): Promise<TradeTrustView> {

@@ -80,21 +80,21 @@ export class MemberAuthorities implements TradePkg {
 
   /** Returns whether a majority of the authorities is reachable. */
   async isReachable(): Promise<boolean> {
-    const authorities = this.#listed();
+    const authorities = this.listed();
     return (await authorities.ask((client, _, signal) => client.info(signal))).values.size >= authorities.panel.threshold;
   }
 
   /** Sends the application to every authority. A majority must answer. Safe to repeat. */
   async apply(person: Applicant): Promise<Admission> {
     const { applicant, documents } = this.#options;
-    const admission = await admissionAt(this.#listed(), (client, signal) => client.apply(applicant, person, signal));
+    const admission = await admissionAt(this.listed(), (client, signal) => client.apply(applicant, person, signal));
     await documents.save(applicantDocument, applicantSchema, person);
     return admission;
   }
 
   /** Asks for the authorities' decisions, and sends the application to each authority that does not have it yet. */
   async admission(applicationId: Hex): Promise<Admission> {
-    return admissionAt(this.#listed(), this.#statusRequest(applicationId));
+    return admissionAt(this.listed(), this.#statusRequest(applicationId));
   }
 
   /**
@@ -119,7 +119,7 @@ export class MemberAuthorities implements TradePkg {
    */
   async report(applicationId: Hex, count: number, keysOf: (index: number) => PseudonymKeys, nowMs: number): Promise<void> {
     const { applicant, documents } = this.#options;
-    const authorities = this.#listed();
+    const authorities = this.listed();
     if (authorities.panel.size === 1) return;
     const {
       counts,
@@ -170,7 +170,7 @@ export class MemberAuthorities implements TradePkg {
   async #details(): Promise<Applicant | undefined> {
     const { applicant, documents } = this.#options;
     const stored = await documents.load(applicantDocument, applicantSchema);
-    const authorities = this.#listed();
+    const authorities = this.listed();
     const pkg = authorities.panel.members.find(({ account }) => account === this.#network.earlier?.enrolmentAddress);
     if (stored !== undefined || pkg === undefined) return stored;
     const person = await authorities.clientOf(pkg).applicant(applicant);
@@ -182,8 +182,13 @@ export class MemberAuthorities implements TradePkg {
    * Returns the authorities that the network file lists.
    * This method does not read the chain, so a person can apply even while the chain is offline.
    */
-  #listed(): PanelClient {
+  listed(): PanelClient {
     return new PanelClient(this.#network, panelOf(this.#network, null));
+  }
+
+  /** Returns the authorities that the chain currently lists. */
+  current(): Promise<PanelClient> {
+    return this.#withCurrent(async (authorities) => authorities);
   }
 
   /** Runs `work` with the authorities that the chain currently lists. */

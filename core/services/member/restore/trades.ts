@@ -12,10 +12,12 @@ import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-rec
 import { type Keyed, type Miss, notRestorable, type Restored } from '../../../sharing/restored.ts';
 import { marketOutcomes } from '../../../sharing/trade/market.ts';
 import { saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import { bindingClaimIn } from '../../../sharing/trade/preview-claim.ts';
 import { boughtDocument, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import { requestDocument, requestWorkSchema } from '../../../sharing/trade/request-workflow.ts';
 import type { Participant } from '../home/participant.ts';
 import { advanceBuying } from '../trade/buying.ts';
+import { notePreviewSent } from '../trade/previews.ts';
 import { requestNamed } from '../trade/requests-seen.ts';
 import { tradeTools } from '../trade/tools.ts';
 
@@ -56,7 +58,9 @@ export async function restoreSale(participant: Participant, { keys, item }: Keye
   const { words, answer } = await trade.offerWords(item);
   const { requirement } = await requestNamed(participant, requestId);
   const read = readPublishedAnswer(words, requirement, answer, await loadPoseidon());
-  const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index };
+  const preview = bindingClaimIn(words)?.level;
+  await notePreviewSent(participant, datasetId, words);
+  const facts = { version: 2 as const, offerId, requestId, datasetId, pseudonymIndex: keys.index, ...(preview && { preview }) };
   const positions = read?.columns.map(({ position }) => position) ?? [];
   const outcome = marketOutcomes.find((ended) => ended === state);
   const work = { ...facts, positions, ...(outcome === undefined ? { state: 'offered' as const } : { state: 'ended' as const, outcome }) };

@@ -7,6 +7,7 @@ import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
+import { FALSE_PREVIEW } from '../../../dataset/table/preview-shape.ts';
 import { type Answer, readPublishedAnswer } from '../../../proofs/conditions/answer.ts';
 import { encodeSlots, UnusableClaim } from '../../../proofs/conditions/encoding.ts';
 import { exampleFor } from '../../../proofs/conditions/example.ts';
@@ -19,6 +20,7 @@ import type { TradeOffer } from '../../../sharing/trade/market.ts';
 import { requireFreeElsewhere } from '../../../sharing/trade/markets.ts';
 import { describedHash } from '../../../sharing/trade/messages.ts';
 import { type OfferNotes, offerNotes } from '../../../sharing/trade/offer-notes.ts';
+import { claimIn } from '../../../sharing/trade/preview-claim.ts';
 import { type BoughtWork, boughtDocument, boughtMachine, boughtWorkSchema } from '../../../sharing/trade/purchase-workflow.ts';
 import {
   draftRequest,
@@ -37,6 +39,7 @@ import { requireAgreed } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import { requireOfferAsRead } from './offers-read.ts';
 import { keepOrigin, provedPositions } from './origin.ts';
+import { isAsPreviewed } from './previews.ts';
 import { marketOfRequest, requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
@@ -111,6 +114,7 @@ export interface OfferSeen extends TradeOffer, Stated {
   readonly described: Hex;
   /** Null if `answer` is null. */
   readonly notes: OfferNotes | null;
+  readonly preview: ReturnType<typeof claimIn>;
 }
 
 /** Reads the description of an offer. `requirement` belongs to the offer's request. */
@@ -119,7 +123,7 @@ export async function offerSeen({ trade }: Participant, offer: TradeOffer, requi
   const stated = statedIn(words);
   const answer = readPublishedAnswer(words, requirement, proved, await loadPoseidon());
   const notes = answer && offerNotes(requirement, answer, stated.rounding);
-  return { ...offer, ...stated, answer, described: describedHash(proved, words), notes };
+  return { ...offer, ...stated, answer, described: describedHash(proved, words), notes, preview: claimIn(words) };
 }
 
 /** Starts the purchase of an offer, or returns the existing purchase. The offer must be for one of the user's own requests. */
@@ -196,16 +200,16 @@ export async function advanceBuying(
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     hasCiphertext: () => existsSync(tables.ciphertextPath(work.datasetId)),
     unpack: async ({ offerId: id, requestId, datasetId }, key, label, { owner, datasetRoot, ciphertextHash }) => {
-      const folder = tables.receivedFolder(id);
+      const { words: sold } = await participant.trade.offerWords(offerId);
+      const checkPreview = async () => ((await isAsPreviewed(participant, id, sold, watch.signal)) ? null : FALSE_PREVIEW);
       // `tables.receive` creates a folder at this path only after it has unpacked and checked the data.
-      // So if the folder exists, nothing is left to do.
-      if (existsSync(folder)) return null;
-      const stated = statedIn((await participant.trade.offerWords(offerId)).words);
-      await keepOrigin(participant, id, { owner, requestId, datasetId, stated });
+      // So if the folder exists, only the preview is left to check.
+      if (existsSync(tables.receivedFolder(id))) return checkPreview();
+      await keepOrigin(participant, id, { owner, requestId, datasetId, stated: statedIn(sold) });
       await provedPositions(participant, id, requirement);
       const expected = { datasetId, datasetRoot, ciphertextHash, asked };
       const verdict = await tables.receive(id, datasetId, key, label, expected, transferOf(participant, watch));
-      return verdict.ok ? null : verdict.reason;
+      return verdict.ok ? checkPreview() : verdict.reason;
     },
   });
   const { signal, onState } = watch;

@@ -9,6 +9,7 @@ import { AppError, isAppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
+import type { PreviewLevel } from '../../../dataset/table/preview-shape.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import { answerOf } from '../../../proofs/conditions/answer.ts';
 import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
@@ -31,6 +32,7 @@ import { datasetNamed } from '../datasets/datasets.ts';
 import { sharedRowsFinder } from '../datasets/shared-rows.ts';
 import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
+import { claimOf, keepsDraft, leavePreview, requirePreviewNodes } from './previews.ts';
 import { requestNamed } from './requests-seen.ts';
 import { provingKeyOf, tradeTools } from './tools.ts';
 
@@ -76,13 +78,19 @@ export async function draftSale(
     columns: chosen,
     acceptUnits = false,
     breaksExclusive = false,
-  }: { readonly columns?: readonly number[] | undefined; readonly acceptUnits?: boolean; readonly breaksExclusive?: boolean } = {},
+    preview,
+  }: {
+    readonly columns?: readonly number[] | undefined;
+    readonly acceptUnits?: boolean;
+    readonly breaksExclusive?: boolean;
+    readonly preview?: PreviewLevel | undefined;
+  } = {},
 ): Promise<SaleWork> {
   const { documents } = participant;
   const dataset = await readyTable(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
   const known = await documents.load(saleDocument(offerId), saleWorkSchema);
-  if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
+  if (known !== undefined && (await keepsDraft(participant, known, preview))) return known;
   const { request, requirement } = await requestNamed(participant, requestId);
   requireCurrentJudges(participant.network, request.market);
   // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
@@ -110,7 +118,17 @@ export async function draftSale(
       consequence: 'Nothing was offered. You would have lost your deposit.',
       remedy: 'Do not answer this request. Report it to the operator of the network.',
     });
-  const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: dataset.pseudonymIndex, positions };
+  if (preview !== undefined) await requirePreviewNodes(participant, request.market);
+  const work: SaleWork = {
+    version: 2,
+    state: 'drafted',
+    offerId,
+    requestId,
+    datasetId,
+    pseudonymIndex: dataset.pseudonymIndex,
+    positions,
+    ...(preview && { preview }),
+  };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   return work;
 }
@@ -177,6 +195,7 @@ export async function advanceSale(participant: Participant, offerId: string, wat
     ciphertextPath: tables.ciphertextPath(work.datasetId),
     prove: async () => proveAnswer(participant, work, await tables.commitment(dataset), watch),
     leaveTerms: (words) => leaveTerms(participant, work.pseudonymIndex, statedIn(words).terms),
+    leavePreview: (words) => leavePreview(participant, work, request, words),
     proveReadings: async ({ positions }) => {
       if (request.everyReading) await proveReadings(participant, work.datasetId, watch, positions, request.market);
     },
@@ -207,13 +226,14 @@ export async function sendSale(
     prove: async () => ({ statement, words }),
     proveReadings: async () => undefined,
     leaveTerms: async () => undefined,
+    leavePreview: async () => undefined,
   };
   return advance(saleMachine(tradeTools(participant, {}, request.market), ports), work);
 }
 
 async function proveAnswer(
   participant: Participant,
-  { requestId, datasetId, offerId, positions }: SaleWork,
+  { requestId, datasetId, offerId, positions, preview }: SaleWork,
   commitment: Commitment,
   { signal, onProgress }: Watch,
 ): Promise<{ readonly statement: ProvedStatement; readonly words: string }> {
@@ -227,6 +247,7 @@ async function proveAnswer(
     terms: await termsOfDataset(participant, datasetId),
     extent: await (await participant.tables).extent(datasetId),
     rounding: roundingOf(columns),
+    ...(preview && { preview: await claimOf(participant, datasetId, preview) }),
   };
   const words = describedOffer(answerOf(columns, positions), stated);
   if (words === null)

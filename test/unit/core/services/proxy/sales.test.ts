@@ -6,6 +6,7 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { ProxyClient } from '../../../../../core/adapters/http/clients/proxy.ts';
 import { ServiceConnection } from '../../../../../core/adapters/http/connection/service-connection.ts';
@@ -24,6 +25,7 @@ import { entityRoles } from '../../../../../core/sharing/chain-reader.ts';
 import type { TradeMarket } from '../../../../../core/sharing/network-file.ts';
 import type { SaleState } from '../../../../../core/sharing/trade/market.ts';
 import { isReceiptOf } from '../../../../../core/sharing/trade/messages.ts';
+import { PREVIEW_BOX_BYTES_MAX } from '../../../../../core/sharing/trade/preview-claim.ts';
 import { pkgNetwork } from '../../../../kit/pkg-network.ts';
 import {
   type AskedRequest,
@@ -99,6 +101,53 @@ describe('a proxy', () => {
     setOffer(trade, dataset, asked, 'sold', trade.now + DAY);
     return (await world.proxyClient(service.url, asked.buyer)).saleFragment(offerIdOf());
   }
+
+  describe('with a preview', () => {
+    const hash = toHex(new Uint8Array(32).fill(1));
+    const box = systemRandom.bytes(PREVIEW_BOX_BYTES_MAX);
+    const fetched = async (reader = asked.buyer) => (await world.proxyClient(service.url, reader)).preview(offerIdOf());
+    const offerWith = (named: Hex, state: SaleState = 'open') =>
+      trade.words.set(
+        setOffer(trade, dataset, asked, state, trade.now + DAY),
+        JSON.stringify({ preview: { version: 1, level: 'rows', hash: named } }),
+      );
+
+    test('takes it only from the owner of a stored grant, and only within its limits', async () => {
+      expect(await client.rules()).toContain('preview:1');
+      expect(await codeOf(client.putPreview(offerIdOf(), hash, box))).toBe('PROXY_GRANT_UNKNOWN');
+      await uploadFiles();
+      await sign();
+      const other = await world.proxyClient(service.url, recordDataset(world, world.publicParameters).owner);
+      expect(await codeOf(other.putPreview(offerIdOf(), hash, box))).toBe('PROXY_GRANT_REFUSED');
+      expect(await codeOf(client.putPreview(offerIdOf(), hash, new Uint8Array(box.length + 1)))).toBe('REQUEST_MALFORMED');
+      for (const limits of [{ ownerPreviewBytesMax: 150 }, { totalPreviewBytesMax: 150 }]) {
+        await service.stop();
+        service = await start(limits);
+        client = await world.proxyClient(service.url, dataset.owner);
+        const put = (bytes: number) => codeOf(client.putPreview(offerIdOf(), hash, new Uint8Array(bytes)));
+        expect([await put(100), await put(150), await put(151)]).toEqual(['no error', 'no error', 'PROXY_QUOTA_EXCEEDED']);
+      }
+    });
+
+    test('serves it only to the buyer, while the recorded offer names it, and deletes it with the share', async () => {
+      await uploadFiles();
+      await sign();
+      await client.putPreview(offerIdOf(), hash, box);
+      expect(await codeOf(fetched())).toBe('PROXY_PREVIEW_UNKNOWN');
+      offerWith(toHex(new Uint8Array(32)));
+      expect(await codeOf(fetched())).toBe('PROXY_PREVIEW_UNKNOWN');
+      offerWith(hash);
+      expect(toHex(await fetched())).toBe(toHex(box));
+      expect(await codeOf(fetched(askOnChain(world, trade).buyer))).toBe('PROXY_PREVIEW_UNKNOWN');
+      offerWith(hash, 'at-fault');
+      await service.stop();
+      service = await start();
+      await expect.poll(() => codeOf(fetched())).toBe('PROXY_GRANT_UNKNOWN');
+      await service.stop();
+      using database = new DatabaseSync(join(world.folder, 'proxy', 'proxy.sqlite'));
+      expect(database.prepare('SELECT name FROM preview').all()).toEqual([]);
+    });
+  });
 
   test('signs no receipt after it has lost the file, until the owner uploads the file again', async () => {
     await uploadFiles();

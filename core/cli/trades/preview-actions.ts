@@ -1,0 +1,74 @@
+/** Implements `vouchsafe offer preview`, and words what needs an update. */
+
+import { nameForPeople } from '../../dataset/table/exported.ts';
+import type { PreviewLevel } from '../../dataset/table/preview-shape.ts';
+import type { PreviewView } from '../../operations/previews.ts';
+import type { ResponseOf } from '../../operations/table.ts';
+import type { Call } from '../../services/member/member.ts';
+import { offerIdArgument } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+
+type Runs = NonNullable<PreviewView['columns'][number]['runs']>;
+
+const BARS = '▁▂▃▄▅▆▇█';
+
+export function showPreview(offer: string, options: HomeOptions): Promise<void> {
+  const offerId = String(offerIdArgument(offer));
+  return withMember(options, async (call) => {
+    const { preview, described, isChecked, judges } = await call('offer.preview', { offerId });
+    if (described !== null) await call('purchase.read', { offers: [{ offerId, described }] });
+    const { level, rows, first, last, width, columns, sample } = preview;
+    addResult({ offerId, level, rows, first, last, width, columns, sample, checked: isChecked, judges });
+    print(...previewLines(preview), '');
+    if (isChecked) print('Checked: if the delivered data gives another preview, the buyer gets the price and the deposit.');
+    else print('NOT CHECKED: too few judges are known to compare the delivered data with this preview. A false one may be paid for.');
+    print(...updateLines({ storageNodes: [], judges: judges.outdated }));
+    if (judges.silent.length > 0) print(`These judges did not answer: ${judges.silent.join(', ')}`);
+    print('A preview cannot show that readings are genuine.');
+  });
+}
+
+/** Tells the owner where to see the preview of a new offer. */
+export async function tellPreview(call: Call, offerId: string, level: PreviewLevel, home: string): Promise<void> {
+  print(previewLine(offerId, level, home), ...updateLines(await call('offer.updatesNeeded', {})));
+}
+
+export function previewLine(offerId: string, level: string, home: string): string {
+  return `Preview (${level}): ${command(`offer preview ${offerId}`, home)}`;
+}
+
+export function updateLines({ storageNodes, judges }: ResponseOf<'offer.updatesNeeded'>): string[] {
+  return [
+    ...(storageNodes.length === 0 ? [] : [`These storage nodes need an update: ${storageNodes.join(', ')}`]),
+    ...(judges.length === 0 ? [] : [`These judges need an update: ${judges.join(', ')}`]),
+  ];
+}
+
+function previewLines({ rows, first, last, width, columns, sample, shown }: PreviewView): string[] {
+  const names = columns.map((column) => nameForPeople(column));
+  const lines = [`${rows} rows of ${width} columns${first === null ? '' : `, from ${first} to ${last}`}`];
+  for (const [position, { kind, step, runs }] of columns.entries())
+    lines.push(`${names[position]}: ${kind}${kind === 'number' ? ` in steps of ${step}` : ''}`, ...chartLines(runs ?? []));
+  if (shown < width) lines.push(`The preview has room for the content of the first ${shown} columns.`);
+  if (sample.length === 0) return lines;
+  const table = [names.slice(0, shown), ...sample.map((row) => row.map((cell) => cell ?? ''))];
+  const widthOf = (position: number) => Math.max(...table.map((row) => row[position]?.length ?? 0));
+  const aligned = table.map((row) => `  ${row.map((cell, position) => cell.padEnd(widthOf(position))).join('  ')}`.trimEnd());
+  return [...lines, '', `${sample.length} rows from the middle:`, ...aligned];
+}
+
+/** Draws the mean of each run as a bar between the column's least and greatest value. */
+function chartLines(runs: Runs): string[] {
+  const sorted = runs
+    .flatMap(({ least, greatest }) => [least ?? [], greatest ?? []].flat())
+    .sort((left, right) => Number(left) - Number(right));
+  if (sorted.length === 0) return [];
+  const [low, high] = [Number(sorted[0]), Number(sorted.at(-1))];
+  const barOf = (mean: number) => BARS[Math.round(((mean - low) / (high - low || 1)) * (BARS.length - 1))] ?? '?';
+  return [
+    `  ${runs.map(({ mean }) => (mean === null ? ' ' : barOf(Number(mean)))).join('')}`,
+    `  between ${sorted[0]} and ${sorted.at(-1)}`,
+  ];
+}

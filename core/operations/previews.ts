@@ -1,0 +1,52 @@
+/** The operations on previews, and the form in which people read a preview. */
+import { z } from 'zod';
+import { KINDS } from '../dataset/table/constants.ts';
+import { previewLevel } from '../dataset/table/preview-shape.ts';
+import { query } from './operation.ts';
+import { id32, line, nothing, offerRef } from './shapes.ts';
+
+/** A number with a decimal point, or a time in ISO 8601. Null if it is missing. */
+const figure = line(100).nullable();
+
+export const previewView = z.strictObject({
+  level: previewLevel,
+  rows: z.int(),
+  first: figure,
+  last: figure,
+  /** The number of the table's columns. A preview of a very wide table does not list them all. */
+  width: z.int(),
+  columns: z.array(
+    z.strictObject({
+      title: line(100),
+      kind: z.literal(KINDS),
+      unit: line(100),
+      step: figure,
+      /** Null for a column that is not a number, or that the preview has no room for. */
+      runs: z.array(z.strictObject({ time: figure, count: z.int(), least: figure, mean: figure, greatest: figure })).nullable(),
+    }),
+  ),
+  /** Rows with a cell for each of the first `shown` columns. */
+  sample: z.array(z.array(figure)),
+  shown: z.int(),
+});
+export type PreviewView = z.infer<typeof previewView>;
+
+export const previewOperations = {
+  /**
+   * Returns the preview of an offer to its buyer or its owner. Fails if the offer has changed since the buyer read it as `described`,
+   * or in `purchase.read`.
+   * `isChecked` says that a majority of the judges compares the delivery with the preview.
+   */
+  'offer.preview': query(
+    offerRef.extend({ described: id32.exactOptional() }),
+    z.strictObject({
+      preview: previewView,
+      /** Null for the owner. */
+      described: id32.nullable(),
+      isChecked: z.boolean(),
+      judges: z.strictObject({ outdated: z.array(z.string()), silent: z.array(z.string()) }),
+    }),
+  ),
+  /** Lists the storage nodes and the judges that lack a rule of this program. */
+  'offer.updatesNeeded': query(nothing, z.strictObject({ storageNodes: z.array(z.int()), judges: z.array(z.string()) })),
+} as const;

@@ -1,0 +1,142 @@
+/**
+ * Makes, sends, fetches and checks the previews of offers (docs/spec/previews.md).
+ * Invariant: a buyer sees a preview only if it has the hash that the offer names.
+ */
+
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import { assert } from '../../../base/assert.ts';
+import { fromHex, type Hex, utf8 } from '../../../base/bytes.ts';
+import { say } from '../../../base/sentence.ts';
+import { sealBox } from '../../../crypto/message-box.ts';
+import { previewHash } from '../../../dataset/table/preview.ts';
+import { PREVIEW_VERSION, type Preview, type PreviewLevel, previewLevel } from '../../../dataset/table/preview-shape.ts';
+import { answersOf, failureToTell } from '../../../sharing/service-ports.ts';
+import type { TradeOffer, TradeRequest } from '../../../sharing/trade/market.ts';
+import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
+import { bindingClaimIn, openPreview, type PreviewClaim, previewLabel } from '../../../sharing/trade/preview-claim.ts';
+import { PREVIEW_RULE } from '../../../sharing/trade/rules.ts';
+import { readyTable } from '../datasets/tables.ts';
+import type { Participant } from '../home/participant.ts';
+import { remembered } from '../remembered.ts';
+import { tradeTools } from './tools.ts';
+import { nodesKnowing } from './updates.ts';
+
+export const previewSentDocument = (datasetId: Hex) => `preview-sent-${datasetId.slice(2)}`;
+const sentSchema = z.strictObject({ version: z.literal(1), levels: z.array(previewLevel) });
+
+/** Returns the levels at which a preview of the dataset has left this home. */
+export async function levelsSent({ documents }: Participant, datasetId: Hex): Promise<PreviewLevel[]> {
+  return (await documents.load(previewSentDocument(datasetId), sentSchema))?.levels ?? [];
+}
+
+/** Remembers the preview of an offer with this description, if it has one. */
+export async function notePreviewSent(participant: Participant, datasetId: Hex, words: string): Promise<void> {
+  const [claim, levels] = [bindingClaimIn(words), await levelsSent(participant, datasetId)];
+  if (claim === null || levels.includes(claim.level)) return;
+  await participant.documents.save(previewSentDocument(datasetId), sentSchema, { version: 1, levels: [...levels, claim.level] });
+}
+
+/** An offer needs its preview twice: for the hash, and for the storage nodes. */
+const lastPreview = remembered<string>();
+
+/** Returns the preview of one of the owner's recorded datasets, as canonical JSON. */
+export async function ownPreview(participant: Participant, datasetId: Hex, level: PreviewLevel): Promise<string> {
+  const dataset = await readyTable(participant, datasetId);
+  return lastPreview(participant, [datasetId, level], async () => (await participant.tables).preview(dataset, level, {}));
+}
+
+/** Returns the field for the description of an offer. */
+export async function claimOf(participant: Participant, datasetId: Hex, level: PreviewLevel): Promise<PreviewClaim> {
+  return { version: PREVIEW_VERSION, level, hash: previewHash(await ownPreview(participant, datasetId, level)) };
+}
+
+/**
+ * Says whether the stored offer is the one that the owner asks for. An offer that was not sent is drafted again for another preview.
+ * @throws AppError `OFFER_HAS_OTHER_PREVIEW`
+ */
+export async function keepsDraft({ trade, outbox }: Participant, known: SaleWork, level: PreviewLevel | undefined): Promise<boolean> {
+  if (known.state === 'ended') return known.outcome !== 'unsold';
+  if (known.preview === level) return true;
+  if (known.state === 'drafted' || known.state === 'proved') return false;
+  const isSent = async () =>
+    (await outbox.pending()).includes(`offer-${known.offerId}`) ||
+    ((await trade.offer(BigInt(known.offerId)))?.state ?? 'unsold') !== 'unsold';
+  if (known.state === 'granted' && !(await isSent())) return false;
+  throw new AppError('OFFER_HAS_OTHER_PREVIEW', {
+    what:
+      known.preview === undefined
+        ? say`You have already made this offer without a preview.`
+        : say`You have already made this offer with another preview.`,
+    consequence: 'The offer stays as it is.',
+    remedy: 'To change its preview, take the offer back and make it again.',
+  });
+}
+
+/** Refuses a preview that no storage node can keep, before the work on the offer begins. @throws AppError `PREVIEW_NEEDS_UPDATE` */
+export async function requirePreviewNodes(participant: Participant, market: Hex): Promise<void> {
+  const { knowing, outdated, silent } = await nodesKnowing(participant, [PREVIEW_RULE], market);
+  if (knowing.length + silent.length === 0) throw nodesOutdated(outdated);
+}
+
+function nodesOutdated(numbers: readonly number[]): AppError {
+  return new AppError('PREVIEW_NEEDS_UPDATE', {
+    what: say`These storage nodes need an update before they can keep previews: ${numbers.join(', ')}.`,
+    consequence: 'Nothing was offered and no deposit was locked.',
+    remedy: 'Make the offer without a preview, or ask the operator of the network to update the storage nodes.',
+  });
+}
+
+/** Encrypts an offer's preview for the buyer, and leaves it at the storage nodes. One node is enough, because the hash proves it. */
+export async function leavePreview(participant: Participant, work: SaleWork, request: TradeRequest, words: string): Promise<void> {
+  const claim = bindingClaimIn(words);
+  if (claim === null) return;
+  const offerId = BigInt(work.offerId);
+  const buyer = await participant.chain.entity(request.buyer);
+  assert(buyer !== null, 'the buyer of a request must be enrolled');
+  const text = await ownPreview(participant, work.datasetId, claim.level);
+  const box = await sealBox(participant.random, fromHex(buyer.messageKey), previewLabel(offerId), utf8(text));
+  await notePreviewSent(participant, work.datasetId, words);
+  const nodes = tradeTools(participant, {}, request.market).proxies(participant.keysOf(work.pseudonymIndex));
+  const failures: AppError[] = [];
+  for await (const answer of answersOf(nodes, (node) => node.putPreview(offerId, claim.hash, box)))
+    if ('failure' in answer) failures.push(answer.failure);
+  if (failures.length < nodes.length) return;
+  throw failureToTell(failures.filter(({ code }) => code !== 'NOT_FOUND')) ?? nodesOutdated(nodes.map((_, position) => position + 1));
+}
+
+/** Fetches the preview of an offer for one of the user's requests. @throws AppError `PREVIEW_FALSE`, `PREVIEW_MISSING` */
+export async function fetchPreview(
+  participant: Participant,
+  offer: TradeOffer,
+  pseudonymIndex: number,
+  claim: PreviewClaim,
+): Promise<Preview> {
+  const keys = participant.keysOf(pseudonymIndex);
+  const nodes = tradeTools(participant, {}, offer.market).proxies(keys);
+  let isFalse = false;
+  for await (const answer of answersOf(nodes, (node, _, signal) => node.preview(offer.offerId, signal))) {
+    if ('failure' in answer) continue;
+    const preview = await openPreview(keys.messageKey, offer.offerId, claim, answer.value);
+    if (preview !== null) return preview;
+    isFalse = true;
+  }
+  if (isFalse)
+    throw new AppError('PREVIEW_FALSE', {
+      what: 'The stored preview is not the one that the offer names.',
+      consequence: 'It is not shown, because nobody would check it after delivery.',
+      remedy: 'Do not rely on any preview of this offer. If you need one, buy another offer.',
+    });
+  throw new AppError('PREVIEW_MISSING', {
+    what: 'No storage node that answers has the preview of this offer.',
+    consequence: 'You cannot see the data before you buy.',
+    remedy: 'If the offer is still open, try again later, or buy another offer.',
+  });
+}
+
+/** Whether received data gives the preview that its offer names. Data without a binding preview passes. */
+export async function isAsPreviewed(participant: Participant, offerId: string, words: string, signal?: AbortSignal): Promise<boolean> {
+  const claim = bindingClaimIn(words);
+  if (claim === null) return true;
+  return previewHash(await (await participant.tables).receivedPreview(offerId, claim.level, signal ? { signal } : {})) === claim.hash;
+}

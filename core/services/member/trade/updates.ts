@@ -1,0 +1,62 @@
+/** Asks storage nodes and judges which rules they know, to tell the user who still needs an update. */
+import type { PanelClient } from '../../../adapters/http/clients/panel.ts';
+import { isAppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { soleJudgeOf } from '../../../sharing/authorities/judges.ts';
+import type { Participant } from '../home/participant.ts';
+import { tradeTools } from './tools.ts';
+
+const ANSWER_MS = 5000;
+
+/** Which of some services know a set of rules. */
+export interface Knowing<Name> {
+  readonly knowing: Name[];
+  /** These services need an update. */
+  readonly outdated: Name[];
+  /** These services gave no answer. */
+  readonly silent: Name[];
+}
+
+interface Publisher {
+  rules(signal: AbortSignal): Promise<readonly string[]>;
+}
+
+async function whoKnows<Name>(rules: readonly string[], services: readonly (readonly [Name, Publisher])[]): Promise<Knowing<Name>> {
+  const signal = AbortSignal.timeout(ANSWER_MS);
+  const sort = (service: Publisher): Promise<keyof Knowing<Name>> =>
+    service.rules(signal).then(
+      (known) => (rules.every((rule) => known.includes(rule)) ? 'knowing' : 'outdated'),
+      (error: unknown) => {
+        if (isAppError(error) || error === signal.reason) return 'silent';
+        throw error;
+      },
+    );
+  const sorted = await Promise.all(services.map(([, service]) => sort(service)));
+  const named = (group: keyof Knowing<Name>) => services.flatMap(([name], position) => (sorted[position] === group ? [name] : []));
+  return { knowing: named('knowing'), outdated: named('outdated'), silent: named('silent') };
+}
+
+/** Sorts the storage nodes of a market by their numbers, which start at 1. The default is the newest market. */
+export function nodesKnowing(participant: Participant, rules: readonly string[], market?: Hex): Promise<Knowing<number>> {
+  const nodes = tradeTools(participant, {}, market).proxies(participant.keysOf(0));
+  return whoKnows(
+    rules,
+    nodes.map((node, position) => [position + 1, node]),
+  );
+}
+
+/** Sorts the judges of a market by their companies. `isMajority` says whether those who know the rules can decide a sale. */
+export async function judgesKnowing(
+  authorities: PanelClient,
+  rules: readonly string[],
+  market: Hex,
+): Promise<Knowing<string> & { readonly isMajority: boolean }> {
+  const { network, panel } = authorities;
+  const sole = soleJudgeOf(network, market);
+  const judges = panel.members.filter(({ account }) => account === (sole ?? account));
+  const sorted = await whoKnows(
+    rules,
+    judges.map((judge) => [judge.name, authorities.clientOf(judge)]),
+  );
+  return { ...sorted, isMajority: sorted.knowing.length >= (sole === null ? panel.threshold : 1) };
+}

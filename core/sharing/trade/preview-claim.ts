@@ -1,0 +1,55 @@
+/**
+ * An offer names its preview by a hash, and the preview travels to the buyer in a message box (docs/spec/previews.md).
+ * The hash is on the chain, so the buyer and the judge hold the owner to the same preview.
+ */
+import { z } from 'zod';
+import { isAppError } from '../../base/app-error.ts';
+import { toBigEndian } from '../../base/bytes.ts';
+import { type BoxLabel, boxOverheadBytes, type MessageKey, openBox } from '../../crypto/message-box.ts';
+import { previewHash } from '../../dataset/table/preview.ts';
+import { PREVIEW_BYTES_MAX, PREVIEW_VERSION, type Preview, previewLevel, readPreview } from '../../dataset/table/preview-shape.ts';
+import { hexOfLength, hexUpTo } from '../enrolment.ts';
+import { tradeMessagesVersion } from './messages.ts';
+
+const claimShape = z.object({ version: z.literal(PREVIEW_VERSION), level: previewLevel, hash: hexOfLength(32) });
+/** The field `preview` of an offer's description. */
+export type PreviewClaim = z.infer<typeof claimShape>;
+
+/** Reads the claim in an offer's description. It is `unknown` if this program cannot check it, and null if the offer has none. */
+export function claimIn(words: string): PreviewClaim | 'unknown' | null {
+  try {
+    const { preview = null } = Object(JSON.parse(words)) as { readonly preview?: unknown };
+    return preview === null ? null : (claimShape.safeParse(preview).data ?? 'unknown');
+  } catch (error) {
+    if (error instanceof SyntaxError) return null;
+    throw error;
+  }
+}
+
+/** Returns the claim that a buyer and a judge check after delivery. Without one, the sale is checked against its record alone. */
+export function bindingClaimIn(words: string): PreviewClaim | null {
+  const claim = claimIn(words);
+  return claim === 'unknown' ? null : claim;
+}
+
+export const PREVIEW_BOX_BYTES_MAX = PREVIEW_BYTES_MAX + boxOverheadBytes;
+/** A proxy's answer to `GET /v2/previews/:offerId`. */
+export const previewBoxSchema = z.object({ version: z.literal(tradeMessagesVersion), box: hexUpTo(PREVIEW_BOX_BYTES_MAX) });
+/** The body of `PUT /v2/previews/:offerId`. */
+export const newPreviewSchema = previewBoxSchema.extend({ hash: hexOfLength(32) });
+
+export function previewLabel(offerId: bigint): BoxLabel {
+  return { purpose: 'preview', context: toBigEndian(offerId, 32) };
+}
+
+/** Returns the preview in a box, or null unless it is the one that the offer claims. */
+export async function openPreview(key: MessageKey, offerId: bigint, claim: PreviewClaim, box: Uint8Array): Promise<Preview | null> {
+  const bytes = await openBox(key, previewLabel(offerId), box).catch((error: unknown) => {
+    // A preview of this version comes in a box of this version.
+    if (isAppError(error, 'BOX_NEWER_VERSION')) return null;
+    throw error;
+  });
+  const text = bytes && new TextDecoder().decode(bytes);
+  const preview = text !== null && previewHash(text) === claim.hash ? readPreview(text) : null;
+  return preview?.level === claim.level ? preview : null;
+}
