@@ -157,10 +157,13 @@ export const datasetOperations = {
   'watch.change': action(z.strictObject({ quietSeconds: z.int().min(1).max(quietSecondsMax) }), watchedFolderView),
   'watch.end': action(nothing, watchedFolderView),
   /**
-   * Encrypts, uploads and records the dataset, fetches its key and proves its readings. While the app is offline, the remaining steps wait.
-   * Only a command is told which prover made the proofs.
+   * Encrypts, uploads and records the dataset, and fetches its key. While the app is offline, the remaining steps wait.
+   * With `prove`, it also proves the readings of all columns and names the prover. Otherwise an offer proves what it needs.
    */
-  'dataset.publish': task(datasetRef, datasetView.extend({ engine: proofEngine.exactOptional() })),
+  'dataset.publish': task(
+    datasetRef.extend({ prove: z.boolean().exactOptional() }),
+    datasetView.extend({ engine: proofEngine.exactOptional() }),
+  ),
   'dataset.pause': action(datasetRef, datasetView),
   /** Says that the recorded units are right, although the imported file disagrees. */
   'dataset.confirm-units': action(datasetRef, done),

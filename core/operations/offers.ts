@@ -54,6 +54,8 @@ export const offerView = z.strictObject({
   price: wei,
   deposit: wei,
   words: requirementWordsView.nullable(),
+  /** As in the terms of the request. Missing if the request is unknown. */
+  checkOnDelivery: z.boolean().exactOptional(),
   /** Null in `offer.list`, and in version 1. */
   answer: offeredColumns,
   outcome: line(40).nullable(),

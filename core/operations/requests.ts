@@ -29,6 +29,8 @@ export const termsView = z.strictObject({
   deadline: seconds,
   /** No other buyer may buy the same data until this time. The value is 0 if the request is not exclusive. */
   exclusiveUntil: seconds,
+  /** Whether owners need not prove every reading. The readings are then checked only after delivery. Missing in version 1. */
+  checkOnDelivery: z.boolean().exactOptional(),
 });
 export type TermsView = z.infer<typeof termsView>;
 export const requirementView = z.strictObject({
@@ -165,6 +167,7 @@ export const requestOperations = {
       exclusiveDays: z.int().min(0).max(publicationLimits.exclusiveDays),
       /** The end of the exclusivity as a time. It takes the place of `exclusiveDays`, and must be after the deadline. */
       exclusiveUntil: z.int().optional(),
+      checkOnDelivery: termsView.shape.checkOnDelivery,
       pseudonymIndex: z.int().min(0),
       /** Only saves the draft, which `requirement.continue` then publishes. */
       draft: z.boolean().optional(),

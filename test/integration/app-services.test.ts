@@ -157,7 +157,7 @@ describe('two profiles of the app', () => {
       state: 'open',
       mine: true,
       words,
-      terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0 },
+      terms: { price, deposit: String(ether / 2n), exclusiveUntil: 0, checkOnDelivery: false },
     });
     expect((await consumer.ask('requirement.mine', {})).items).toHaveLength(1);
 
@@ -183,6 +183,7 @@ describe('two profiles of the app', () => {
     const ready = await owner.ask('dataset.publish', { datasetId }, { onProgress: (progress) => steps.push(progress) });
     expect(ready).toMatchObject({ state: 'ready', publishing: false, obstacle: null });
     expect(steps).toContainEqual({ step: 'encrypted', fraction: null });
+    expect(steps).not.toContainEqual(expect.objectContaining({ step: 'prove' }));
     await expect(owner.ask('dataset.remove', { datasetId })).rejects.toMatchObject({ code: 'DATASET_ON_CHAIN' });
 
     // The title of the owner's column differs from the title in the request, so the owner selects the column by hand.

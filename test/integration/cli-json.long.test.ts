@@ -74,12 +74,14 @@ test('enrols members, and keeps their recovery phrases out of standard error', a
 });
 
 test('offers data for a request', async () => {
-  const { requestId } = await carl('requirement publish --column level --between 0 10 --price 5');
-  expect(await ada('requirement open')).toMatchObject([{ requestId, price: '5', deadline: time, exclusiveUntil: null }]);
+  const { requestId } = await carl('requirement publish --column level --between 0 10 --price 5 --check-on-delivery');
+  expect(await ada('requirement open')).toMatchObject([
+    { requestId, price: '5', deadline: time, exclusiveUntil: null, checkOnDelivery: true },
+  ]);
   writeFileSync(at('terms.txt'), 'Do not resell.');
   writeFileSync(at('data.csv'), data);
   const { datasetId } = await ada(`dataset import ${at('data.csv')}`);
-  expect(await ada(`dataset publish ${datasetId}`)).toMatchObject({ datasetId, state: 'ready' });
+  expect(await ada(`dataset publish ${datasetId} --no-proofs`)).toMatchObject({ datasetId, state: 'ready' });
   expect(await ada(`offer check ${requestId} ${datasetId} --columns 1`, 1)).toMatchObject({ holds: false });
   const { terms } = await ada(`terms set ${datasetId} --file ${at('terms.txt')}`);
   const listing = await ada(`catalogue add ${datasetId}`);
@@ -88,7 +90,7 @@ test('offers data for a request', async () => {
   const made = await ada(`offer make ${requestId} ${datasetId}`);
   Object.assign(ids, { requestId, datasetId, offerId: made.offerId });
   expect(made).toMatchObject({ holds: true, deposit: '0.5', state: 'open', dueAt: time });
-  expect(await carl(`requirement offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }] }]);
+  expect(await carl(`requirement offers ${requestId}`)).toMatchObject([{ ...ids, columns: [{ title: 'level' }], checkOnDelivery: true }]);
 });
 
 test('buys the data, and does not print the purchase’s secret keys', async () => {

@@ -50,7 +50,11 @@ describe('on a network that the released program made', () => {
 
   test('a released owner sells to a new buyer', async () => sell(rita, nina, await draft(rita)));
 
-  test('a new owner sells to a released buyer', async () => sell(nina, rita, await draft(nina)));
+  test('a released owner answers a request that checks on delivery', async () =>
+    sell(rita, nina, await draft(rita), { asking: ['--check-on-delivery'] }));
+
+  test('a new owner records without proofs, and sells to a released buyer who needs them', async () =>
+    sell(nina, rita, await draft(nina), { recording: ['--no-proofs'] }));
 
   test('after the operator and an owner update, her old draft is recorded and sold to a released buyer', async () => {
     const ada = await admit(network, released, 'Ada', released);

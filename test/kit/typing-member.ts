@@ -30,11 +30,16 @@ export async function draft({ home, types }: Member): Promise<{ datasetId: strin
 }
 
 /** Records a draft with terms of use, and sells it through the catalogue and a request. The buyer must get the owner's file. */
-export async function sell(owner: Member, buyer: Member, { datasetId, file }: Awaited<ReturnType<typeof draft>>): Promise<void> {
+export async function sell(
+  owner: Member,
+  buyer: Member,
+  { datasetId, file }: Awaited<ReturnType<typeof draft>>,
+  { asking = [], recording = [] }: { readonly asking?: string[]; readonly recording?: string[] } = {},
+): Promise<void> {
   const request = ['--title', 'Kühlung', '--column', 'Temperature', '--unit', 'Cel', '--between', '0', '40', '--price', '2'];
   const [{ requestId }] = await Promise.all([
-    buyer.types('requirement', 'publish', ...request),
-    owner.types('dataset', 'publish', datasetId),
+    buyer.types('requirement', 'publish', ...request, ...asking),
+    owner.types('dataset', 'publish', datasetId, ...recording),
   ]);
   writeFileSync(`${file}.terms`, 'For maintenance only.');
   const { terms } = await owner.types('terms', 'set', datasetId, '--file', `${file}.terms`);

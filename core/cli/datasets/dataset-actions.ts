@@ -87,11 +87,13 @@ const proverWords = {
 } as const;
 
 /** Encrypts and uploads a dataset, records it on the chain, and makes the proofs for its readings. */
-export async function publish(text: string, options: HomeOptions): Promise<void> {
-  const { engine } = await withMember(options, async (call) =>
-    call('dataset.publish', { datasetId: await currentId(call, text, options.home) }, { onProgress: tellPublishing }),
-  );
-  if (engine !== undefined) print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
+export async function publish(text: string, options: HomeOptions & { readonly proofs: boolean }): Promise<void> {
+  const { engine } = await withMember(options, async (call) => {
+    const datasetId = await currentId(call, text, options.home);
+    return call('dataset.publish', { datasetId, prove: options.proofs }, { onProgress: tellPublishing });
+  });
+  if (engine === undefined) print('No reading was proved now. If a request needs proofs, the offer makes them for its columns.');
+  else print(`Every reading is proved, once for all buyers. ${proverWords[engine]}`);
   print(`To list the open requests, run: ${command('requirement open', options.home)}`);
 }
 

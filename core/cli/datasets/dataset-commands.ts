@@ -57,6 +57,7 @@ export function datasetCommand(): Command {
     .action(async (files, options) => (await importActions()).importFiles(files, options));
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
+    .option('--no-proofs', 'only record the dataset; an offer later proves the columns that it needs')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));
   homeCommand(dataset, 'pause', 'stop publishing a dataset until you publish it again')
     .argument('<dataset>', 'id of the dataset')

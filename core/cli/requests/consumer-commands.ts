@@ -21,6 +21,7 @@ function requirementCommand(): Command {
     .option('--bond <coins>', "has no effect: the owner's deposit is a tenth of the price")
     .option('--days <number>', 'days until the deadline', '7')
     .option('--exclusive-until <date>', 'require that the data is sold to no other buyer until the end of this date')
+    .option('--check-on-delivery', 'for large data: owners need not prove every reading; false data is refunded after delivery')
     .option('--grant-hours <number>', 'has no effect')
     .option('--deliver-hours <number>', 'has no effect')
     .option('--confirm-hours <number>', 'has no effect')

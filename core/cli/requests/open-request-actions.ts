@@ -12,6 +12,7 @@ import { printMisread, requirementLine } from '../trades/trade-words.ts';
 import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
+import { checkWords } from './check-words.ts';
 import { closedWords } from './request-actions.ts';
 import { type ConditionOptions, requirementAsked } from './requirement-options.ts';
 
@@ -32,22 +33,25 @@ const verdictWords: Readonly<Record<MatchView['verdict'], string>> = {
   unreadable: 'cannot be read',
 };
 
-function requestJson({ requestId, publisher, terms: { price, deadline, exclusiveUntil }, words }: RequirementView) {
+function requestJson({ requestId, publisher, terms, words }: RequirementView) {
+  const { price, deadline, exclusiveUntil, checkOnDelivery = false } = terms;
   return {
     requestId,
     buyer: publisher,
     price: coins(price),
     deadline: isoTime(deadline),
     exclusiveUntil: exclusiveUntil === 0 ? null : isoTime(exclusiveUntil),
+    checkOnDelivery,
     requirement: words,
   };
 }
 
-function printRequest({ requestId, terms: { price, deadline, exclusiveUntil }, words }: RequirementView): void {
+function printRequest({ requestId, terms: { price, deadline, exclusiveUntil, checkOnDelivery }, words }: RequirementView): void {
   const exclusive = exclusiveUntil === 0 ? '' : `, exclusive until ${formatSeconds(BigInt(exclusiveUntil))}`;
   print(`${requestId}  ${coins(price)} coins, until ${formatSeconds(BigInt(deadline))}${exclusive}`);
   print(`  ${words === null ? 'Its conditions are unknown.' : requirementLine(words)}`);
   if (words !== null) printMisread(words);
+  if (checkOnDelivery) print(`  ${checkWords(true)}`);
 }
 
 /** Columns are numbered from 1, as in `--columns`. */

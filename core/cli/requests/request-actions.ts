@@ -34,10 +34,10 @@ export async function publish(options: PublishOptions): Promise<void> {
     const words = await requirementAsked(options);
     const pseudonymIndex = ownPseudonym(await call('identity.stored', {}), options.pseudonym);
     const { requestId, terms, lacksCoins } = await draft(call, { words, pseudonymIndex, ...termsAsked(options), draft: true });
-    addResult({ requestId });
+    addResult({ requestId, checkOnDelivery: terms.checkOnDelivery === true });
     print(`requirement ${requestId}`);
     tellConditions(words);
-    tellTerms(terms);
+    tellTerms(terms, words);
     if (lacksCoins)
       tell(
         `Your balance is less than the price. You can publish the request, but you need ${formatCoins(BigInt(terms.price))} coins to buy.`,

@@ -12,6 +12,7 @@ import { tellBeforeFirstTrade } from '../trades/trust-words.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
 import * as version1 from '../version-1/commands.ts';
 import { extentWords, termsWords } from './catalogue-actions.ts';
+import { checkWords } from './check-words.ts';
 import { closedWords } from './request-actions.ts';
 
 /** Shows the offers for a request, and remembers what the user has seen of the open ones. */
@@ -36,21 +37,22 @@ export function listOffers(request: string, options: HomeOptions): Promise<void>
 
 /** Prints an offer, and returns its JSON form. */
 function showOffer(offer: ResponseOf<'requirement.offers'>[number], trust: TradeTrustView, home: string): object {
-  const { offerId, owner, words, sale, stated, sales } = offer;
+  const { offerId, owner, words, sale, stated, sales, checkOnDelivery = false } = offer;
   print(`${offerId}  ${stateWord(sale?.state ?? 'none', 'buyer')}, ${stated?.extent?.rows ?? 0} rows stated by ${owner}`);
   if (!stated?.columns || !words || !sale || !sales) {
     print('  Do not buy this offer. Its description does not match the proved columns.');
-    return { ...offerView(offer), columns: null, extent: null, terms: null, sales: null, ...notesView(null) };
+    return { ...offerView(offer), columns: null, extent: null, terms: null, sales: null, checkOnDelivery, ...notesView(null) };
   }
   const { columns, extent, notes } = stated;
   const terms = (stated.terms?.hash ?? null) as Hex | null;
   for (const line of offerLines(words, stated)) print(`  ${line}`);
   if (extent !== null) print(`  Stated by the owner, not proved: ${extentWords(extent)}`);
+  print(`  ${checkWords(checkOnDelivery)}`);
   print(`  Sales under this pseudonym: ${sales.paid} paid, ${sales.atFault} in which the data differed from its record`);
   print(`  ${termsWords(terms, home)}`);
   // Only the two sides of an offer have a next step.
   const side = sale.sides.includes('consumer') ? 'buyer' : sale.sides.includes('owner') ? 'owner' : null;
   if (side === 'buyer' && terms !== null && sale.state === 'open') print(`  To agree to them, buy with: --terms ${terms}`);
   if (side !== null) print(`  ${turnWords(offer, side, trust, home)}`);
-  return { ...offerView(offer), columns, extent, terms, sales, ...notesView(notes) };
+  return { ...offerView(offer), columns, extent, terms, sales, checkOnDelivery, ...notesView(notes) };
 }

@@ -3,6 +3,7 @@
 import { english } from '../../base/sentence.ts';
 import { DAYS_MAX, type TermsView } from '../../operations/requests.ts';
 import { askedUnit } from '../../proofs/conditions/asked-unit.ts';
+import { LARGE_ROWS, provingAsked } from '../../proofs/conditions/proving-time.ts';
 import { numberSlot, timeSlot } from '../../proofs/conditions/simple-slots.ts';
 import { boundOf, type Claim, parseRequirement, type Requirement, type RequirementSlot } from '../../proofs/conditions/words.ts';
 import { readFirstRequirement } from '../../version-1/door.ts';
@@ -19,6 +20,7 @@ import {
 import { tell, warn, warnIgnored } from '../output.ts';
 import { claimWords, DAY_SECONDS, slotName } from '../trades/trade-words.ts';
 import type { HomeOptions } from '../unlock.ts';
+import { checkWords } from './check-words.ts';
 
 /** Options that describe a requirement for one column. */
 export interface ConditionOptions {
@@ -43,6 +45,7 @@ export interface PublishOptions extends HomeOptions, ConditionOptions {
   readonly bond?: string;
   readonly days: string;
   readonly exclusiveUntil?: string;
+  readonly checkOnDelivery?: boolean;
   readonly grantHours?: string;
   readonly deliverHours?: string;
   readonly confirmHours?: string;
@@ -54,7 +57,8 @@ export function termsAsked(options: PublishOptions) {
   const days = wholeNumber(options.days, '--days', 1, DAYS_MAX);
   const exclusive = options.exclusiveUntil === undefined ? null : timeArgument(options.exclusiveUntil, '--exclusive-until', 'end');
   const price = parseCoins(options.price, '--price').toString();
-  return { price, days, exclusiveDays: 0, ...(exclusive && { exclusiveUntil: Math.floor(exclusive.atMs / 1000) }) };
+  const { checkOnDelivery = false } = options;
+  return { price, days, checkOnDelivery, exclusiveDays: 0, ...(exclusive && { exclusiveUntil: Math.floor(exclusive.atMs / 1000) }) };
 }
 
 /** Says how the options were understood. A published request cannot be changed. */
@@ -67,9 +71,16 @@ export function tellConditions({ title, slots, keywords }: Requirement): void {
   if (keywords.length > 0) tell(`  Keywords: ${keywords.join(', ')}`);
 }
 
-export function tellTerms({ price, deadline, exclusiveUntil }: Omit<TermsView, 'deposit'>): void {
+export function tellTerms({ price, deadline, exclusiveUntil, checkOnDelivery }: Omit<TermsView, 'deposit'>, words: Requirement): void {
   tell(`You offer ${formatCoins(BigInt(price))} coins for one dataset. The request is open until ${timeInWords(deadline * 1000)}.`);
   if (exclusiveUntil > 0) tell(`Data that you buy may be sold to nobody else until ${timeInWords(exclusiveUntil * 1000)}.`);
+  const { rows, seconds } = provingAsked(words);
+  if (checkOnDelivery) tell(checkWords(true));
+  else if (rows >= LARGE_ROWS)
+    tell(
+      `An owner needs about ${Math.ceil(seconds / 60)} minutes to prove every reading of ${rows} rows.`,
+      'A request with --check-on-delivery needs no such proofs, and false data is refunded all the same.',
+    );
 }
 
 /**

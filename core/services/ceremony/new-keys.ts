@@ -1,4 +1,4 @@
-/** Finds the datasets whose readings need new proofs, because a ceremony has replaced the proving keys. */
+/** Finds the datasets whose next offers need new proofs, because a ceremony has replaced the proving keys. */
 import { z } from 'zod';
 import type { Hex } from '../../base/bytes.ts';
 import { keysId } from '../../sharing/ceremony.ts';
@@ -8,7 +8,7 @@ import type { Participant } from '../member/home/participant.ts';
 const seenDocument = 'keys-seen';
 const seenSchema = z.object({ version: z.literal(1), keys: z.string() });
 
-/** After each ceremony, calls `schedule` once for every recorded dataset. */
+/** After each ceremony, calls `schedule` once for every recorded dataset. Its job fetches the new keys, so offers work offline. */
 export async function scheduleNewProofs(participant: Participant, schedule: (datasetId: Hex) => Promise<void>): Promise<void> {
   const { network, documents } = participant;
   if (network.markets.at(-1)?.ceremony === undefined) return;

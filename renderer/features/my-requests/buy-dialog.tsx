@@ -8,6 +8,7 @@ import { Checkbox, formatCoins, KeyValueList, Notice, Query, Text, usePersonName
 import { BeforeTrade } from '../authorities/trust.tsx';
 import { DecisionDialog } from '../catalogue/decision-dialog.tsx';
 import { TermsText } from '../catalogue/terms-of-use.tsx';
+import { checkName } from './check-choice.tsx';
 import { Doubts, ProvedColumns, SaidLines } from './offer-notes.tsx';
 
 /** What the buyer agreed to. `described` is the hash of the offer's description. `terms` is the hash of the terms of use, if any. */
@@ -59,6 +60,7 @@ export function BuyDialog({ offer, onBuy, onClose }: BuyProps) {
       <KeyValueList
         items={[
           { label: ofOffer('provedOn'), value: <ProvedColumns offer={offer} /> },
+          { label: t('check'), value: t(`check.${checkName(offer)}.says`) },
           ...(notes?.isRounded === false ? [{ label: ofData('rounding'), value: <SaidLines lines={notes.rounding} /> }] : []),
         ]}
       />

@@ -35,7 +35,7 @@ export function listedFilter(key: string): Pick<ListedView, 'owner' | 'datasetId
 
 export function startFromRequest(
   words: RequirementWordsView,
-  { price, deadline = 0, exclusiveUntil = 0 }: Pick<TermsView, 'price'> & Partial<TermsView>,
+  { price, deadline = 0, exclusiveUntil = 0, checkOnDelivery = false }: Pick<TermsView, 'price'> & Partial<TermsView>,
   mark: DecimalMark,
 ): Start {
   const time = words.slots.find(({ kind }) => kind === 'time');
@@ -44,6 +44,7 @@ export function startFromRequest(
     ...emptyDraft(),
     ...(others.length === 0 ? {} : { columns: others.slice(0, COLUMNS_MAX).map((slot, key) => columnOf(slot, key, mark)) }),
     ...(exclusiveUntil === 0 ? {} : { exclusive: true, exclusiveDays: String(Math.ceil((exclusiveUntil - deadline) / DAY_SECONDS)) }),
+    checkOnDelivery,
     title: words.title ?? '',
     minRows: bound(others[0], 'values', 'atLeast') || '1',
     timeUsed: time !== undefined,

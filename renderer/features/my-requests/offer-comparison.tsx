@@ -35,6 +35,7 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
     );
   const leading = leadingOffer(offers, offerId, now);
   const coverage = words && coverageOf(words);
+  const isOnDelivery = offers.some(({ checkOnDelivery }) => checkOnDelivery);
   const isDoubtful = offers.some(({ answer }) =>
     words?.slots.some((slot, index) => answer?.[index] && unitDoubt(slot, answer[index]) !== null),
   );
@@ -44,11 +45,12 @@ export function OfferComparison({ offers, words, offerId, isOpen }: ComparisonPr
       {coverage?.proved && offers.some(isProved) && !isDoubtful && (
         <p className={styles.meets}>
           <BadgeCheck aria-hidden />
-          {t('proved', { conditions: conditions(coverage.proved) })}
+          {t(isOnDelivery ? 'provedOfRecord' : 'proved', { conditions: conditions(coverage.proved) })}
         </p>
       )}
       <p className={styles.unproved}>
         <PackageSearch aria-hidden />
+        {isOnDelivery && `${t('check.delivery.offer')} `}
         {coverage?.afterDelivery && t('afterDelivery', { conditions: conditions(coverage.afterDelivery) })} {t('notProved')}
       </p>
       <div className={styles.offers}>

@@ -26,6 +26,7 @@ import {
 } from '../../ui/index.ts';
 import { balanceOf } from '../earnings/money.ts';
 import { RequestWords } from '../open-requests/request-words.tsx';
+import { CheckChoice, checkName } from './check-choice.tsx';
 import { decimalMarkOf } from './decimal-input.ts';
 import type { Start } from './draft-sources.ts';
 import styles from './request-builder.module.css';
@@ -95,6 +96,7 @@ export function RequestBuilder({ first }: { readonly first: Start | null }) {
           />
           <Columns draft={draft} problemAt={problemAt} onChange={setDraft} />
           <RowsAndTime draft={draft} problemAt={problemAt} onChange={change} />
+          <CheckChoice checkOnDelivery={draft.checkOnDelivery} words={reading.sketch} onChange={change} />
           <Keywords draft={draft} problemAt={problemAt} onChange={change} />
           <Price draft={draft} problemAt={problemAt} onChange={change} />
         </Stack>
@@ -216,6 +218,7 @@ function AskToPublish({
     <ConfirmDialog isOpen onClose={onClose} title={t('askTitle')} confirmLabel={t('publish')} onConfirm={() => onPublish(request)}>
       <RequestWords words={request.words} />
       <p>{t('askText', { price: formatCoins(request.price, language) })}</p>
+      <p>{t(`check.${checkName(request)}.says`)}</p>
       <p>{t('askPublic')}</p>
     </ConfirmDialog>
   );

@@ -30,6 +30,7 @@ import {
   toast,
 } from '../../ui/index.ts';
 import { MisreadRequest, RequestWords } from '../open-requests/request-words.tsx';
+import { checkName } from './check-choice.tsx';
 import { CloseRequest } from './close-request.tsx';
 import { Disclosure } from './disclosure.tsx';
 import { useNowSeconds } from './now.ts';
@@ -235,6 +236,9 @@ function Terms({ requirement: { terms, escrow } }: { readonly requirement: Requi
           ...(terms.exclusiveUntil === 0
             ? []
             : [{ label: t('exclusiveUntil'), value: <Time seconds={terms.exclusiveUntil} />, help: t('exclusiveUntilHelp') }]),
+          ...(terms.checkOnDelivery === undefined
+            ? []
+            : [{ label: t('check'), value: t(`check.${checkName(terms)}`), help: t(`check.${checkName(terms)}.says`) }]),
           ...(escrow === '0' ? [] : [{ label: t('escrow'), value: <Amount wei={escrow} />, help: t('escrowHelp') }]),
         ]}
       />

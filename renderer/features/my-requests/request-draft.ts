@@ -61,6 +61,7 @@ export interface RequestDraft {
   readonly days: string;
   readonly exclusive: boolean;
   readonly exclusiveDays: string;
+  readonly checkOnDelivery: boolean;
   readonly pseudonymIndex: number;
 }
 
@@ -120,6 +121,7 @@ export function emptyDraft(): RequestDraft {
     days: '7',
     exclusive: false,
     exclusiveDays: '90',
+    checkOnDelivery: false,
     pseudonymIndex: 0,
   };
 }
@@ -164,13 +166,16 @@ export function readDraft(draft: RequestDraft, mark: DecimalMark): DraftReading 
   const whole = (path: 'days' | 'exclusiveDays', most: number) => noted(readWhole(draft[path], 1, most), path, 'range', note) ?? 1;
   const days = whole('days', publicationLimits.days);
   const exclusiveDays = draft.exclusive ? whole('exclusiveDays', publicationLimits.exclusiveDays) : 0;
-  const { pseudonymIndex } = draft;
+  const { checkOnDelivery, pseudonymIndex } = draft;
   return {
     problems,
     suggestions,
     sketch: words,
     words: areWhole ? words : null,
-    request: problems.size === 0 && price !== null ? { words, price: price.toString(), days, exclusiveDays, pseudonymIndex } : null,
+    request:
+      problems.size === 0 && price !== null
+        ? { words, price: price.toString(), days, exclusiveDays, checkOnDelivery, pseudonymIndex }
+        : null,
     price,
   };
 }

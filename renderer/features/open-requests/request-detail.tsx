@@ -15,6 +15,7 @@ import {
   Time,
   usePersonName,
 } from '../../ui/index.ts';
+import { checkName } from '../my-requests/check-choice.tsx';
 import { useRequestTitle } from '../my-requests/request-words.ts';
 import { Answer } from './answer.tsx';
 import { closedBecause } from './matching.ts';
@@ -64,6 +65,7 @@ function OpenRequest({ requirement, datasetId }: { readonly requirement: Require
 
 function Terms({ requirement: { terms, publisher } }: { readonly requirement: RequirementView }) {
   const t = useTexts('open-requests');
+  const ofBuyer = useTexts('my-requests');
   return (
     <Section title={t('terms')}>
       <KeyValueList
@@ -74,6 +76,15 @@ function Terms({ requirement: { terms, publisher } }: { readonly requirement: Re
           ...(terms.exclusiveUntil === 0
             ? []
             : [{ label: t('exclusive'), value: <Time seconds={terms.exclusiveUntil} />, help: t('exclusive-help') }]),
+          ...(terms.checkOnDelivery === undefined
+            ? []
+            : [
+                {
+                  label: ofBuyer('check'),
+                  value: ofBuyer(`check.${checkName(terms)}`),
+                  help: t(`check-help.${checkName(terms)}`),
+                },
+              ]),
           { label: t('publisher'), value: <PersonName address={publisher} side="consumer" /> },
         ]}
       />

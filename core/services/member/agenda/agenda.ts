@@ -118,7 +118,7 @@ export class Agenda {
     signal.throwIfAborted();
     const item = this.#put(name, (earlier) => {
       const { accept, confirm } = isCommand ? undecided : earlier;
-      return { accept: accept || decided.accept === true, confirm: confirm || decided.confirm === true };
+      return { ...decided, accept: accept || decided.accept === true, confirm: confirm || decided.confirm === true };
     });
     item.callers.add(caller);
     let isRunning = false;

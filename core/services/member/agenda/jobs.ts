@@ -16,7 +16,7 @@ const done: Outcome = { kind: 'done' };
 export async function goOn(participant: Participant, job: Job, caller: Caller): Promise<Outcome> {
   const { kind, id, decided } = job;
   const watch = watchFor(caller, kind);
-  if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller);
+  if (kind === 'dataset') return publishDataset(participant, id as Hex, watch, caller, decided.prove);
   if (kind === 'requirement') {
     // A draft of version 1 has no such document. It is published only when the user asks.
     if ((await participant.documents.list(requestDocument(id))).length === 0) return done;
@@ -35,7 +35,13 @@ export async function goOn(participant: Participant, job: Job, caller: Caller): 
   return { kind: 'waits', dueAt: caller.isCommand ? null : await deadlineOf(participant, id) };
 }
 
-async function publishDataset(participant: Participant, id: Hex, watch: CallerWatch, { isCommand }: Caller): Promise<Outcome> {
+async function publishDataset(
+  participant: Participant,
+  id: Hex,
+  watch: CallerWatch,
+  { isCommand }: Caller,
+  prove = false,
+): Promise<Outcome> {
   requireUpgraded(participant);
   const { datasetId, state } = await tableOfDataset(participant, id, watch);
   watch.begin(state);
@@ -45,6 +51,7 @@ async function publishDataset(participant: Participant, id: Hex, watch: CallerWa
   // These files let the member prove offline later. A command downloads only the files that it needs now.
   if (!isCommand)
     await participant.fetchProvingFiles({ signal: watch.signal, onProgress: (bytes, total) => watch.onTransfer?.(bytes, total) });
+  if (!prove) return done;
   watch.begin('prove');
   await proveReadings(participant, datasetId, watch);
   return done;

@@ -8,8 +8,8 @@ const jobSchema = z.strictObject({
   kind: z.enum(['dataset', 'requirement', 'offer', 'purchase']),
   id: z.string().min(1).max(80),
   paused: z.boolean(),
-  /** The user's decisions about a purchase. */
-  decided: z.strictObject({ accept: z.boolean(), confirm: z.boolean() }),
+  /** The user's decisions about a purchase. For a dataset, `prove` asks for the proofs of all readings. */
+  decided: z.strictObject({ accept: z.boolean(), confirm: z.boolean(), prove: z.boolean().exactOptional() }),
   sinceMs: z.int(),
 });
 export type Job = z.infer<typeof jobSchema>;

@@ -47,7 +47,7 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'
       return { ...(await viewOf(member, work, 0)), report };
     },
     'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(member, datasetId as Hex, requestId as Hex),
-    'dataset.publish': ({ datasetId }, context) => datasetPublish(member, datasetId as Hex, context),
+    'dataset.publish': ({ datasetId, prove = false }, context) => datasetPublish(member, datasetId as Hex, prove, context),
     'dataset.pause': async ({ datasetId }) => {
       await member.agenda.pause(name(datasetId as Hex));
       return datasetGet(member, datasetId as Hex);
@@ -115,12 +115,17 @@ async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Prom
 }
 
 /** Hands a dataset to the agenda, which takes the steps that are left. Even a ready dataset may still lack proofs. */
-async function datasetPublish(member: Member, datasetId: Hex, context: CallContext): Promise<ResponseOf<'dataset.publish'>> {
+async function datasetPublish(
+  member: Member,
+  datasetId: Hex,
+  prove: boolean,
+  context: CallContext,
+): Promise<ResponseOf<'dataset.publish'>> {
   const { participant, agenda } = member;
   requireUpgraded(participant);
   const work = await tableOfDataset(participant, datasetId, { signal: context.signal });
-  await agenda.attend(name(work.datasetId), context);
-  return { ...(await datasetGet(member, work.datasetId)), ...(context.isCommand ? { engine: await participant.prover.engine() } : {}) };
+  await agenda.attend(name(work.datasetId), context, prove ? { prove } : {});
+  return { ...(await datasetGet(member, work.datasetId)), ...(prove ? { engine: await participant.prover.engine() } : {}) };
 }
 
 async function viewOf(member: Member, work: DatasetWork, offered: number): Promise<DatasetView> {

@@ -84,6 +84,7 @@ export async function listedView(member: Member, view: OfferView): Promise<Offer
     price: String(price),
     deposit: String(depositOf({ price })),
     words: known?.requirement ?? null,
+    ...(known && { checkOnDelivery: !known.request.everyReading }),
     obstacle: obstacleOf(member, { kind: side === 'owner' ? 'offer' : 'purchase', id: offerId }),
   };
 }

@@ -113,7 +113,7 @@ export async function requestPublish(
   context: CallContext,
 ): Promise<ResponseOf<'requirement.publish'>> {
   const { participant } = member;
-  const { price, pseudonymIndex } = asked;
+  const { price, pseudonymIndex, checkOnDelivery } = asked;
   const now = context.isCommand ? await participant.trade.timeSeconds() : await timeNow(member);
   const deadline = Number(now) + asked.days * DAY_SECONDS;
   if (asked.exclusiveUntil !== undefined && asked.exclusiveUntil <= deadline)
@@ -130,7 +130,7 @@ export async function requestPublish(
   // Text that was pasted into a form can contain invisible characters.
   const words = context.isCommand ? asked.words : requirementWordsView.parse(asked.words);
   const lacksCoins = asked.draft === true && (await balanceOf(member, pseudonymIndex)) < BigInt(price);
-  const work = await askFor(participant, words, { price, deadline, exclusiveUntil, everyReading: true }, pseudonymIndex);
+  const work = await askFor(participant, words, { price, deadline, exclusiveUntil, everyReading: !checkOnDelivery }, pseudonymIndex);
   member.changed('requirements');
   return asked.draft ? { ...viewOfStored(member, work, now), lacksCoins } : requestContinue(member, work.requestId, context);
 }
@@ -215,7 +215,7 @@ async function viewOfOwn(member: Member, work: RequestWork, now: bigint): Promis
 
 function viewOfStored(member: Member, work: RequestWork, now: bigint): RequirementView {
   const { requestId, buyer } = work;
-  const { price, deadline, exclusiveUntil } = work.terms;
+  const { price, deadline, exclusiveUntil, everyReading } = work.terms;
   return {
     requestId,
     state: work.state !== 'published' ? work.state : isPast(deadline, now) ? 'closed' : 'open',
@@ -224,7 +224,7 @@ function viewOfStored(member: Member, work: RequestWork, now: bigint): Requireme
     marketClosed: isMarketClosed(member.participant, work),
     publisher: buyer,
     words: requirementOf(work),
-    terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil },
+    terms: { price, deposit: String(depositOf({ price: BigInt(price) })), deadline, exclusiveUntil, checkOnDelivery: !everyReading },
     escrow: '0',
     requirementHash: work.state === 'proved' ? (work.statement.publicSignals[1] ?? null) : null,
     publishedInBlock: work.state === 'published' ? work.publishedInBlock : null,
@@ -250,6 +250,7 @@ export async function viewOfPublished(member: Member, { request, requirement }: 
       deposit: String(depositOf({ price })),
       deadline: secondsView(deadline),
       exclusiveUntil: secondsView(exclusiveUntil),
+      checkOnDelivery: !request.everyReading,
     },
     escrow: '0',
     requirementHash: String(requirementHash),

@@ -97,7 +97,7 @@ test('repeats the request in words, and includes the last day', async () => {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   tellConditions(requirement);
   const { price, days, exclusiveUntil = 0 } = termsAsked(options);
-  tellTerms({ price, deadline: Date.UTC(2027, 0, 1 + days) / 1000, exclusiveUntil });
+  tellTerms({ price, deadline: Date.UTC(2027, 0, 1 + days) / 1000, exclusiveUntil }, requirement);
   expect(write.mock.calls.join('')).toBe(`You ask for:
   level (kWh)
     the least value at least -5 kWh
@@ -110,4 +110,15 @@ test('repeats the request in words, and includes the last day', async () => {
 You offer 2.5 coins for one dataset. The request is open until 8 January 2027, 00:00:00 UTC.
 Data that you buy may be sold to nobody else until 31 January 2027, 23:59:59 UTC.
 `);
+});
+
+test('suggests the check on delivery for many rows, and confirms that choice', async () => {
+  const { requirement, options } = await asked('--min-rows 1500000 --price 1 --check-on-delivery');
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const terms = { ...termsAsked(options), deadline: 0, exclusiveUntil: 0 };
+  tellTerms({ ...terms, checkOnDelivery: false }, requirement);
+  expect(write.mock.calls.join('')).toMatch(/about \d+ minutes to prove every reading of 1500000 rows.\nA request with --check-on-delivery/);
+  write.mockClear();
+  tellTerms(terms, requirement);
+  expect(write.mock.calls.join('')).toContain('Check on delivery: only the recorded statistics are proved before payment.');
 });

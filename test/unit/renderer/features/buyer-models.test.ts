@@ -34,9 +34,10 @@ describe('a draft', () => {
       price: '1,125',
       exclusive: true,
       exclusiveDays: '2',
+      checkOnDelivery: true,
     };
     const { sketch, price } = readDraft(draft, ',');
-    const terms = { price: String(price), deadline: 5, exclusiveUntil: 5 + 2 * 86_400 };
+    const terms = { price: String(price), deadline: 5, exclusiveUntil: 5 + 2 * 86_400, checkOnDelivery: true };
     expect(startFromRequest(sketch, terms, ',')).toEqual({ draft, source: 'request', isWhole: true });
   });
 

@@ -1,0 +1,25 @@
+/** Estimates how long an owner needs to prove every reading. */
+
+import { SEGMENT_CELLS } from '../../dataset/table/constants.ts';
+import { boundOf, type Requirement } from './words.ts';
+
+/** From this number of rows on, a buyer is advised to check on delivery. */
+export const LARGE_ROWS = 100_000;
+/** The processor time of one proof of the `readings` circuit (docs/benchmarks.md). */
+const PROOF_SECONDS = 3;
+/** The buyer does not know the owner's computer, and assumes a small one. */
+const ASSUMED_CORES = 2;
+/** More cores hardly help, because the witness and the transactions take their time. */
+const CORES_MAX = 6;
+
+/** Returns the time for `columns` columns of numbers or times. Text columns need no such proofs. */
+export function provingSeconds(rows: number, columns: number, cores = ASSUMED_CORES): number {
+  return Math.ceil((Math.ceil(rows / SEGMENT_CELLS) * columns * PROOF_SECONDS) / Math.min(cores, CORES_MAX));
+}
+
+/** Returns the fewest rows that a request accepts, and the time to prove them. */
+export function provingAsked({ slots }: Pick<Requirement, 'slots'>): { readonly rows: number; readonly seconds: number } {
+  const counts = slots.flatMap(({ claims }) => claims.filter((claim) => claim.fact === 'values' && 'atLeast' in claim));
+  const rows = Math.max(1, ...counts.map((claim) => Math.ceil(Number(boundOf(claim))) || 1));
+  return { rows, seconds: provingSeconds(rows, slots.filter(({ kind }) => kind !== 'text').length) };
+}
