@@ -58,12 +58,18 @@ export async function proveSegments(
   return proved;
 }
 
-/** Proves every reading of a dataset. The dataset's commitment is computed first, unless it is already stored. */
-export async function proveAhead(tools: ReadingsTools, facts: TableFacts, hash: FieldHash, signal: AbortSignal): Promise<void> {
+/** Proves every reading in the columns at `positions` (default: all). Computes the dataset's commitment first, unless it is stored. */
+export async function proveAhead(
+  tools: ReadingsTools,
+  facts: TableFacts,
+  hash: FieldHash,
+  signal: AbortSignal,
+  positions?: readonly number[],
+): Promise<void> {
   const { datasetId } = facts;
   const { columns }: Commitment = await tools.tables.commitment(facts, { signal });
   for (const [position, column] of columns.entries()) {
-    if (column.summary === null) continue;
+    if (column.summary === null || positions?.includes(position) === false) continue;
     const proofs = readingsProofs(column, await tools.tables.cells(datasetId, position), hash);
     await proveSegments(tools, { datasetId, position, proofs, from: 0, until: proofs.states.length - 1 }, signal, () => undefined);
   }

@@ -15,7 +15,9 @@ import { linkRunner } from './files.ts';
 
 const requestShape = z.strictObject({
   home: path,
-  datasets: z.array(z.strictObject({ datasetId: hexOfLength(32), seed: hexOfLength(32) })).max(100_000),
+  datasets: z
+    .array(z.strictObject({ datasetId: hexOfLength(32), seed: hexOfLength(32), positions: z.array(z.int().min(0)).exactOptional() }))
+    .max(100_000),
   files: z.strictObject({ witnessCalculator: artifact, provingKey: artifact }),
 });
 
@@ -44,7 +46,7 @@ export class ReadingsLeft {
       const { signal } = this.#stopping;
       this.#work = this.#work.then(async () => {
         for (const facts of datasets)
-          await proveAhead(tools, facts, this.#hash, signal).catch((error: unknown) => {
+          await proveAhead(tools, facts, this.#hash, signal, facts.positions).catch((error: unknown) => {
             // After the user unlocks the app, the vault makes the missing proofs.
             if (!signal.aborted) this.#log(`could not prove the readings, will retry after unlocking: ${String(error)}`);
           });

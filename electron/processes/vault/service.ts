@@ -15,13 +15,13 @@ import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
 import { warnOfAuthority } from '../../../core/services/member/answers/network.ts';
-import { datasets } from '../../../core/services/member/datasets/datasets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
 import type { Member, MemberHost } from '../../../core/services/member/member.ts';
 import { enrolFirst } from '../../../core/services/member/membership/upkeep.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
 import { progressShown } from '../../../core/services/member/progress.ts';
+import { readingsUnderWay } from '../../../core/services/member/trade/readings-needed.ts';
 import { inLanguage } from '../../language.ts';
 import { serviceWords } from '../../service-words.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
@@ -100,16 +100,14 @@ async function serve(program: MemberProgram, surroundings: Surroundings): Promis
 }
 
 /**
- * Before the vault stops, asks the data process to finish proving the readings of published datasets.
- * This applies to each version 2 dataset that is still on the agenda and is not paused.
+ * Before the vault stops, asks the data process to finish proving the readings that the agenda's jobs need.
  * In the result, `left` is true if the vault gave the data process any such work.
  */
 async function leaveReadings(participant: Participant, agenda: Agenda, data: () => Promise<Link>): Promise<{ left: boolean }> {
-  const asked = new Set(agenda.views().flatMap(({ entry }) => (entry.kind === 'dataset' && !entry.paused ? [entry.id] : [])));
-  const open = (await datasets(participant)).filter((work) => work.version === 2 && work.state === 'ready' && asked.has(work.datasetId));
+  const open = await readingsUnderWay(participant, agenda);
   const files = open.length === 0 ? undefined : await participant.filesForReadings();
   if (files === undefined) return { left: false };
-  const facts = open.map(({ datasetId, seed }) => ({ datasetId, seed }));
+  const facts = open.map(({ dataset: { datasetId, seed }, ...columns }) => ({ datasetId, seed, ...columns }));
   await (await data()).call('readings.prove', { home: participant.home, datasets: facts, files });
   return { left: true };
 }

@@ -117,7 +117,9 @@ test('suggests the check on delivery for many rows, and confirms that choice', a
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const terms = { ...termsAsked(options), deadline: 0, exclusiveUntil: 0 };
   tellTerms({ ...terms, checkOnDelivery: false }, requirement);
-  expect(write.mock.calls.join('')).toMatch(/about \d+ minutes to prove every reading of 1500000 rows.\nA request with --check-on-delivery/);
+  expect(write.mock.calls.join('')).toMatch(
+    /about \d+ minutes to prove every reading of 1500000 rows.\nA request with --check-on-delivery/,
+  );
   write.mockClear();
   tellTerms(terms, requirement);
   expect(write.mock.calls.join('')).toContain('Check on delivery: only the recorded statistics are proved before payment.');
