@@ -23,7 +23,7 @@ files:
   - "!core/**/*.d.ts"
   - circuits/circuits.json
   - circuits/first-keys.json
-  - circuits/groth16/{ceremony,prover}.wasm
+  - circuits/groth16/{ceremony,poseidon,poseidon-plain,prover}.wasm
   - build/app/**
   - build/main/**
   - build/artifacts.json

@@ -14,11 +14,13 @@ const folder = path.dirname(fileURLToPath(import.meta.url));
 const compiler = process.env['CLANG'] ?? 'clang++-19';
 const options = [
   ...['--target=wasm32', '-std=c++20', '-O2', '-nostdlib', '-ffreestanding', '-fno-exceptions', '-Wall', '-Werror'],
-  ...['-msimd128', '-mrelaxed-simd', '-matomics', '-mbulk-memory'],
+  ...['-matomics', '-mbulk-memory'],
   '-Wl,--no-entry,--import-memory,--shared-memory,--max-memory=4294967296',
   // The stack pointer is exported so that each thread can use its own stack. Each stack has the size given by `stack-size`.
   '-Wl,--export=__stack_pointer,--export=__heap_base,-z,stack-size=262144',
 ];
+/** A program whose name ends in `-plain` is for processors without vector instructions. */
+const vectorOptions = (name: string): string[] => (name.endsWith('-plain') ? [] : ['-msimd128', '-mrelaxed-simd']);
 
 /** The name of the WebAssembly custom section in which a module stores the hash of its source files. */
 export const sourcesSection = 'sources';
@@ -57,7 +59,7 @@ function compile(name: string): Uint8Array {
   try {
     const made = path.join(work, 'module.wasm');
     const runtime = path.join(runCompiler(['-print-resource-dir']), 'lib', 'wasi', 'libclang_rt.builtins-wasm32.a');
-    runCompiler([...options, `${name}.cpp`, runtime, '-o', made]);
+    runCompiler([...options, ...vectorOptions(name), `${name}.cpp`, runtime, '-o', made]);
     // Append a WebAssembly custom section. Its layout is: section id 0, section length, name length, name, content.
     const content = Buffer.concat([Buffer.from([sourcesSection.length]), Buffer.from(sourcesSection), hashOfSources(name)]);
     return Buffer.concat([readFileSync(made), Buffer.from([0, content.length]), content]);

@@ -12,7 +12,15 @@ import { FIELD_ORDER } from './constants.ts';
 export interface FieldHash {
   /** Hashes the inputs. The caller must ensure that every input is a field element. */
   hash(inputs: readonly bigint[]): bigint;
+  /**
+   * Returns the roots of many trees (poseidon-tree.ts), each with the same number of leaves. Uses all processor cores.
+   * `words` holds the leaves of one tree after the other, each as {@link FIELD_WORDS} words, lowest first. Leaves must be field elements.
+   */
+  treeRoots(words: Uint32Array, leaves: number): Promise<bigint[]>;
 }
+
+/** The number of 32-bit words in a field element. */
+export const FIELD_WORDS = 8;
 
 const FIELD_HASH_BYTES = 31;
 

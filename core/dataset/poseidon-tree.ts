@@ -34,12 +34,6 @@ export function treeLevels(hash: FieldHash, leaves: readonly bigint[], depth: nu
 
 function parentLevel(hash: FieldHash, level: readonly bigint[]): bigint[] {
   const parents: bigint[] = [];
-  for (let first = 0; first < level.length; first += TREE_ARITY) {
-    const children = fillChildren(level.slice(first, first + TREE_ARITY));
-    // If this node has the same children as the previous node, reuse the previous hash.
-    // Equal children are common for evenly spaced times and constant readings. Hashing is the slowest part of recording a dataset.
-    const repeats = children.every((child, index) => child === level[first - TREE_ARITY + index]);
-    parents.push(repeats ? (parents.at(-1) as bigint) : hash.hash(children));
-  }
+  for (let first = 0; first < level.length; first += TREE_ARITY) parents.push(hashChildren(hash, level.slice(first, first + TREE_ARITY)));
   return parents;
 }

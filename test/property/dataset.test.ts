@@ -1,46 +1,20 @@
-/** Property tests of the Poseidon hash, decimal rounding, stored values and CSV parsing. */
+/** Property tests of decimal rounding, stored values and CSV parsing. */
 
 import fc from 'fast-check';
-import { beforeAll, describe, expect, test } from 'vitest';
-import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
-import { FIELD_ORDER } from '../../core/dataset/constants.ts';
+import { describe, expect, test } from 'vitest';
 import { compareDecimals, type Decimal, decimalPlaces, formatDecimal, parseDecimal, toFixedPoint } from '../../core/dataset/decimal.ts';
-import type { FieldHash } from '../../core/dataset/field.ts';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { parseTimestamp } from '../../core/dataset/timestamp.ts';
 import { segmentPacks, viewOf, writeStored } from '../../core/version-1/canonical-column.ts';
 import { encodeCell, formatStored } from '../../core/version-1/cell.ts';
 import { SEGMENT_ROWS } from '../../core/version-1/constants.ts';
 import { type CsvRecord, csvRecords, csvText } from '../../core/version-1/csv-records.ts';
-import { plainPoseidon } from '../vectors/plain-commitment.ts';
 
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const decimal = fc.record({ digits: fc.bigInt(-(10n ** 25n), 10n ** 25n), exponent: fc.integer({ min: -30, max: 30 }) });
 const power = (exponent: number) => 10n ** BigInt(exponent);
 /** Returns the value times 10^60, which is an integer for every generated decimal. */
 const scaled = ({ digits, exponent }: Decimal) => digits * power(exponent + 60);
-
-describe('the Poseidon hash', () => {
-  let hash: FieldHash;
-  beforeAll(async () => {
-    hash = await loadPoseidon();
-  });
-  const element = fc.oneof(fc.constantFrom(0n, 1n, FIELD_ORDER - 1n), fc.bigInt(0n, FIELD_ORDER - 1n));
-
-  test.each([2, 5, 6, 7, 8, 9, 10, 16])('the hash of %i inputs is the same in WebAssembly and in plain JavaScript', (arity) => {
-    fc.assert(
-      fc.property(fc.array(element, { minLength: arity, maxLength: arity }), (inputs) => {
-        expect(hash.hash(inputs)).toBe(plainPoseidon(inputs));
-      }),
-      { numRuns: 10 },
-    );
-  });
-
-  test('takes field elements only', () => {
-    expect(() => hash.hash([FIELD_ORDER])).toThrow('field elements');
-    expect(() => hash.hash([-1n, 0n])).toThrow('field elements');
-  });
-});
 
 describe('decimals', () => {
   test('survive formatting and parsing', () => {

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { ArtifactFile } from './artifact-files.ts';
 import { DamagedFileError } from './proof-engine.ts';
+import { aligned } from './wasm-threads.ts';
 
 const MAGIC = 'zkey\x01\0\0\0';
 const HEAD_BYTES = 12;
@@ -27,11 +28,6 @@ export interface KeyFunctions {
 
 /** Returns a range of the WebAssembly module's memory, and grows that memory if needed. @throws RangeError if memory runs out */
 type MemoryRange = (address: number, bytes: number) => Buffer;
-
-/** Rounds an address up to a multiple of the cache line size. */
-export function aligned(address: number): number {
-  return Math.ceil(address / 64) * 64;
-}
 
 /**
  * Loads the key into memory at `address`, and returns the address at which the loaded key ends.

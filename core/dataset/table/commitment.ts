@@ -7,13 +7,16 @@
 import { assert } from '../../base/assert.ts';
 import { Encoder } from '../../base/codec.ts';
 import { FIELD_ORDER } from '../constants.ts';
-import { type FieldHash, fieldHash, prf, toField } from '../field.ts';
-import { fillChildren, treeLevels, treeRoot } from '../poseidon-tree.ts';
+import { FIELD_WORDS, type FieldHash, fieldHash, prf, toField } from '../field.ts';
+import { fillChildren, treeLevels } from '../poseidon-tree.ts';
 import { type Cells, numberCells, timeCells } from './cells.ts';
 import { COLUMN_LEVELS, KINDS, PACK_CELLS, SEGMENT_CELLS, TAG_LEAF, TAG_ROOT, TAG_STATE, TAG_SUMMARY } from './constants.ts';
 import { conversionOf } from './conversion.ts';
 import { numberFacts, textFacts, timeFacts } from './facts.ts';
 import { type Column, checkColumns, requireTable, type Table } from './table.ts';
+
+/** Hashing this many segments takes about 0.1 s on two cores. Progress and cancellation come between such steps. */
+const SEGMENTS_AT_ONCE = 128;
 
 /** The description of a column. It becomes public when the owner offers the column. */
 export interface Description {
@@ -137,10 +140,11 @@ async function commitColumn(
   const cells = await (column.kind === 'number' ? numberCells(read, table.rows) : timeCells(read, table.rows));
   const facts = column.kind === 'number' ? numberFacts(cells, table.rows) : timeFacts(cells, table.rows, column.decimals);
   const segments: bigint[] = [];
-  for (let segment = 0; segment < segmentCount(cells.cells.length); segment++) {
+  while (segments.length < segmentCount(cells.cells.length)) {
     watch.signal?.throwIfAborted();
-    segments.push(segmentRoot(segmentCells(cells.cells, segment), hash));
-    watch.onProgress?.(Math.min(segment * SEGMENT_CELLS, cells.cells.length), cells.cells.length);
+    const first = segments.length * SEGMENT_CELLS;
+    watch.onProgress?.(first, cells.cells.length);
+    segments.push(...(await segmentRoots(cells.cells.subarray(first, first + SEGMENTS_AT_ONCE * SEGMENT_CELLS), hash)));
     await watch.pause?.();
   }
   const summary = {
@@ -198,14 +202,12 @@ export function segmentCells(cells: Uint32Array, segment: number): Uint32Array {
   return part;
 }
 
-function segmentRoot(cells: Uint32Array, hash: FieldHash): bigint {
-  const packs: bigint[] = [];
-  for (let first = 0; first < cells.length; first += PACK_CELLS) {
-    let pack = 0n;
-    for (let index = PACK_CELLS - 1; index >= 0; index--) pack = (pack << 32n) + BigInt(cells[first + index] as number);
-    packs.push(pack);
-  }
-  return treeRoot(hash, packs);
+function segmentRoots(cells: Uint32Array, hash: FieldHash): Promise<bigint[]> {
+  const packs = SEGMENT_CELLS / PACK_CELLS;
+  const words = new Uint32Array(segmentCount(cells.length) * packs * FIELD_WORDS);
+  for (let first = 0, word = 0; first < cells.length; first += PACK_CELLS, word += FIELD_WORDS)
+    for (let index = 0; index < PACK_CELLS && first + index < cells.length; index++) words[word + index] = cells[first + index] as number;
+  return hash.treeRoots(words, packs);
 }
 
 /** The running totals of all segments before a given segment. */
