@@ -4,7 +4,8 @@
  * For a number, the distance is (number - the column's minimum). For a time, the distance is (time - the previous time).
  */
 import { SPREAD_MAX } from './constants.ts';
-import { EMPTY, INTEGER_END, requireTable } from './table.ts';
+import { EMPTY_HIGH, HALF } from './frames.ts';
+import { EMPTY, requireTable } from './table.ts';
 
 /** A column's encoded cells, and the totals that go into the column's `Summary` (commitment.ts). */
 export interface Cells {
@@ -24,49 +25,67 @@ const EMPTY_CELL = 1;
 
 /** Encodes each number as its distance from the minimum. @throws MalformedTable */
 export async function numberCells(blocks: () => AsyncIterable<BigInt64Array>, rows: number): Promise<Cells> {
-  let least = INTEGER_END;
-  let greatest = -INTEGER_END;
+  let first: bigint | undefined;
+  let [below, above] = [0, 0];
   for await (const block of blocks()) {
-    for (const value of block) {
-      if (value === EMPTY) continue;
-      if (value < least) least = value;
-      if (value > greatest) greatest = value;
+    first ??= block.find((value) => value !== EMPTY);
+    if (first === undefined) continue;
+    const distances = distancesFrom(first, block);
+    for (let row = 0; row < distances.length; row++) {
+      const distance = distances[row] as number;
+      if (distance < below) below = distance;
+      if (distance > above) above = distance;
     }
   }
-  requireTable(least <= greatest, 'a number column must have a value');
-  requireTable(greatest - least <= SPREAD_MAX, 'the stored integers of a column must differ by at most 2^32 - 3');
+  requireTable(first !== undefined, 'a number column must have a value');
+  requireTable(above - below <= SPREAD_MAX, 'the stored integers of a column must differ by at most 2^32 - 3');
+  const least = first + BigInt(below);
   const collected = new Collector(rows);
-  for await (const block of blocks()) for (const value of block) collected.add(value === EMPTY ? null : Number(value - least));
+  for await (const block of blocks()) collected.add(distancesFrom(least, block));
   return { ...collected.finish(), least };
 }
 
 /** Encodes the gaps between neighbouring times. The earliest time has no gap before it, so it gets no cell. @throws MalformedTable */
 export async function timeCells(blocks: () => AsyncIterable<BigInt64Array>, rows: number): Promise<Cells> {
   const collected = new Collector(rows - 1);
-  let earliest: bigint | null = null;
+  let earliest: bigint | undefined;
   let last = 0n;
   let ended = false;
   for await (const block of blocks()) {
-    for (const value of block) {
-      if (value === EMPTY) {
-        requireTable(earliest !== null, 'a time column must have a value');
+    const times = earliest === undefined ? block.subarray(1) : block;
+    if (earliest === undefined) earliest = last = block[0] ?? EMPTY;
+    requireTable(earliest !== EMPTY, 'a time column must have a value');
+    const gaps = distancesFrom(last, times);
+    for (let row = 0, before = 0; row < gaps.length; row++) {
+      const distance = gaps[row] as number;
+      if (Number.isNaN(distance)) {
         ended = true;
-        collected.add(null);
         continue;
       }
       requireTable(!ended, 'rows without a time must come last');
-      if (earliest === null) earliest = value;
-      else {
-        const gap = value - last;
-        requireTable(gap >= 0n, 'times must never decrease');
-        requireTable(gap <= SPREAD_MAX, 'the stored integers of neighbouring times must differ by at most 2^32 - 3');
-        collected.add(Number(gap));
-      }
-      last = value;
+      requireTable(distance >= before, 'times must never decrease');
+      requireTable(distance - before <= SPREAD_MAX, 'the stored integers of neighbouring times must differ by at most 2^32 - 3');
+      gaps[row] = distance - before;
+      before = distance;
     }
+    collected.add(gaps);
+    last = times.at(-1) ?? last;
   }
-  requireTable(earliest !== null, 'a time column must have a value');
+  requireTable(earliest !== undefined, 'a time column must have a value');
   return { ...collected.finish(), least: earliest };
+}
+
+/** Returns (value - origin) for each cell, and NaN for an empty cell. A result is exact below 2^53, far beyond the limits of a column. */
+function distancesFrom(origin: bigint, block: BigInt64Array): Float64Array {
+  const [originHigh, originLow] = [Number(origin >> 32n), Number(BigInt.asUintN(32, origin))];
+  const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
+  const distances = new Float64Array(block.length);
+  for (let row = 0; row < distances.length; row++) {
+    const high = view.getInt32(8 * row + 4, true);
+    const low = view.getUint32(8 * row, true);
+    distances[row] = high === EMPTY_HIGH && low === 0 ? Number.NaN : (high - originHigh) * HALF + (low - originLow);
+  }
+  return distances;
 }
 
 /** Collects the encoded cells of a column and sums their distances. */
@@ -76,36 +95,34 @@ class Collector {
   #values = 0;
   #spread = 0;
   #sum = 0n;
-  /**
-   * The part of the sum that is not yet in `#sum`.
-   * A JavaScript number is exact up to 2^53, which is enough for the sum of two million distances.
-   */
-  #part = 0;
 
   constructor(length: number) {
     this.#cells = new Uint32Array(length);
   }
 
-  /** Appends a cell with this distance. Null appends an empty cell. */
-  add(distance: number | null): void {
-    requireTable(this.#count < this.#cells.length, 'a column must have a cell for each row');
-    this.#cells[this.#count++] = distance === null ? EMPTY_CELL : FIRST_VALUE + distance;
-    if (distance === null) return;
-    this.#values++;
-    if (distance > this.#spread) this.#spread = distance;
-    this.#part += distance;
-    if (this.#values % 2 ** 20 === 0) this.#carry();
+  /** Appends the cells of one block. NaN appends an empty cell. */
+  add(distances: Float64Array): void {
+    requireTable(this.#count + distances.length <= this.#cells.length, 'a column must have a cell for each row');
+    const cells = this.#cells.subarray(this.#count);
+    // A JavaScript number is exact up to 2^53, which is enough for the sum of two million distances.
+    let [values, spread, sum] = [0, this.#spread, 0];
+    for (let row = 0; row < distances.length; row++) {
+      const distance = distances[row] as number;
+      cells[row] = Number.isNaN(distance) ? EMPTY_CELL : FIRST_VALUE + distance;
+      if (Number.isNaN(distance)) continue;
+      values++;
+      sum += distance;
+      if (distance > spread) spread = distance;
+    }
+    this.#count += distances.length;
+    this.#values += values;
+    this.#spread = spread;
+    this.#sum += BigInt(sum);
   }
 
   finish(): Omit<Cells, 'least'> {
     requireTable(this.#count === this.#cells.length, 'a column must have a cell for each row');
-    this.#carry();
     return { cells: this.#cells, values: this.#values, spread: this.#spread, sum: this.#sum };
-  }
-
-  #carry(): void {
-    this.#sum += BigInt(this.#part);
-    this.#part = 0;
   }
 }
 
@@ -115,12 +132,15 @@ class Collector {
  */
 export function distancesAt(cells: Uint32Array, ranks: readonly number[]): number[] {
   const high = new Uint32Array(2 ** 16);
-  for (const cell of cells) if (cell >= FIRST_VALUE) count(high, (cell - FIRST_VALUE) >>> 16);
+  for (let row = 0; row < cells.length; row++) {
+    const distance = (cells[row] as number) - FIRST_VALUE;
+    if (distance >= 0) count(high, distance >>> 16);
+  }
   const found = ranks.map((rank) => bucketOf(high, rank));
   const low = new Map(found.map(({ index }) => [index, new Uint32Array(2 ** 16)]));
-  for (const cell of cells) {
-    if (cell < FIRST_VALUE) continue;
-    const distance = cell - FIRST_VALUE;
+  for (let row = 0; row < cells.length; row++) {
+    const distance = (cells[row] as number) - FIRST_VALUE;
+    if (distance < 0) continue;
     const counts = low.get(distance >>> 16);
     if (counts !== undefined) count(counts, distance & 0xffff);
   }

@@ -5,6 +5,7 @@ import { Encoder } from '../../base/codec.ts';
 import { fieldHash, fieldInteger } from '../field.ts';
 import { type Cells, distancesAt } from './cells.ts';
 import { FACTS } from './constants.ts';
+import { encodeTexts } from './frames.ts';
 import { ceilDivide, floorDivide, powerOfTen } from './integers.ts';
 import type { ColumnKind } from './table.ts';
 
@@ -92,10 +93,8 @@ export async function textFacts(
   const numberOf = textNumbers();
   let values = 0;
   for await (const block of blocks) {
-    for (const text of block) {
-      hash.update(new Encoder().text(text).finish());
-      if (text !== '') numbers[values++] = numberOf(text);
-    }
+    hash.update(encodeTexts(block));
+    for (const text of block) if (text !== '') numbers[values++] = numberOf(text);
   }
   const facts = countFacts(values, rows);
   const sorted = numbers.subarray(0, values).sort();

@@ -3,7 +3,7 @@
  * Each integer is stored as its difference from the previous one. The differences are split into byte planes, which compress well.
  * Plane n is an array with byte n of every row's encoded difference.
  */
-import { EMPTY, INTEGER_END, requireTable } from './table.ts';
+import { EMPTY, requireTable } from './table.ts';
 
 const PLANES = 8;
 const LENGTH_BYTES = 4;
@@ -12,9 +12,10 @@ const encoder = new TextEncoder();
 
 /** If the magnitude of every value is below this limit, a JavaScript number can represent each encoded difference exactly. */
 const PLAIN_END = 2 ** 51;
-const HALF = 2 ** 32;
+/** Bigints are ten times slower than JavaScript numbers. So loops over cells read each integer as a high and a low half of 32 bits. */
+export const HALF = 2 ** 32;
 /** The upper 32 bits of {@link EMPTY}. The lower 32 bits are 0. */
-const EMPTY_HIGH = Number(EMPTY >> 32n);
+export const EMPTY_HIGH = Number(EMPTY >> 32n);
 
 export function encodeIntegers(cells: BigInt64Array): Uint8Array {
   return encodePlainIntegers(cells) ?? encodeAnyIntegers(cells);
@@ -64,26 +65,37 @@ function encodeAnyIntegers(cells: BigInt64Array): Uint8Array {
 export function decodeIntegers(planes: Uint8Array, rows: number): BigInt64Array {
   requireTable(planes.length === PLANES * rows, 'a frame of integers must have 8 bytes per row');
   const cells = new BigInt64Array(rows);
-  let last = 0n;
+  const view = new DataView(cells.buffer);
+  let [high, low] = [0, 0];
   for (let row = 0; row < rows; row++) {
-    const code = codeAt(planes, rows, row);
-    if (code === 0n) {
-      cells[row] = EMPTY;
+    const codeLow = wordAt(planes, row, rows);
+    const codeHigh = wordAt(planes, row + 4 * rows, rows);
+    if ((codeLow | codeHigh) === 0) {
+      view.setInt32(8 * row + 4, EMPTY_HIGH, true);
       continue;
     }
-    const zigzag = code - 1n;
-    last += (zigzag & 1n) === 0n ? zigzag >> 1n : -(zigzag >> 1n) - 1n;
-    requireTable(last > -INTEGER_END && last < INTEGER_END, 'the magnitude of an integer must be below 2^63');
-    cells[row] = last;
+    const zigzagLow = (codeLow - 1) | 0;
+    const zigzagHigh = codeLow === 0 ? (codeHigh - 1) | 0 : codeHigh;
+    // The step is half of the zigzag number. If that number is odd, all bits of the step are inverted.
+    const sign = -(zigzagLow & 1);
+    const sum = low + ((((zigzagLow >>> 1) | (zigzagHigh << 31)) ^ sign) >>> 0);
+    low = sum >>> 0;
+    high += ((zigzagHigh >>> 1) ^ sign) + (sum - low) / HALF;
+    requireTable(Math.abs(high) < -EMPTY_HIGH || (high === EMPTY_HIGH && low > 0), 'the magnitude of an integer must be below 2^63');
+    view.setUint32(8 * row, low, true);
+    view.setInt32(8 * row + 4, high, true);
   }
   return cells;
 }
 
-function codeAt(planes: Uint8Array, rows: number, row: number): bigint {
-  const byte = (plane: number): number => planes[plane * rows + row] as number;
-  const low = byte(0) + 256 * (byte(1) + 256 * (byte(2) + 256 * byte(3)));
-  const high = byte(4) + 256 * (byte(5) + 256 * (byte(6) + 256 * byte(7)));
-  return high === 0 ? BigInt(low) : (BigInt(high) << 32n) + BigInt(low);
+/** Collects one byte from each of four planes. */
+function wordAt(planes: Uint8Array, first: number, rows: number): number {
+  return (
+    (planes[first] as number) |
+    ((planes[first + rows] as number) << 8) |
+    ((planes[first + 2 * rows] as number) << 16) |
+    ((planes[first + 3 * rows] as number) << 24)
+  );
 }
 
 /** Concatenates the texts, each prefixed with its length. */

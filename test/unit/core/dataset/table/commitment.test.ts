@@ -9,6 +9,7 @@ import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { fromHex } from '../../../../../core/base/bytes.ts';
 import { numberCells, timeCells } from '../../../../../core/dataset/table/cells.ts';
 import { type Commitment, commitTable, runningTotals, stateHash, summaryHash } from '../../../../../core/dataset/table/commitment.ts';
+import { BLOCK_ROWS } from '../../../../../core/dataset/table/constants.ts';
 import { factNames, placeOfFact } from '../../../../../core/dataset/table/facts.ts';
 import type { ColumnKind } from '../../../../../core/dataset/table/table.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
@@ -97,6 +98,9 @@ describe('malformed tables', () => {
   const cases: Record<string, readonly FilledColumn[]> = {
     'with a number column whose cells are all empty': [number([null, null])],
     'with numbers too far apart': [number([0n, 2n ** 32n - 2n])],
+    'with numbers at both ends of the range': [number([1n - 2n ** 63n, 2n ** 63n - 1n])],
+    'with a time column whose first cell is empty': [time([null, 1n])],
+    'with a time that decreases between two blocks': [time(Array.from({ length: BLOCK_ROWS + 1 }, (_, row) => BigInt(row % BLOCK_ROWS)))],
     'with two time columns': [time([1n]), time([1n])],
     'with times that decrease': [time([2n, 1n])],
     'with an empty time between two times': [time([1n, null, 2n])],
