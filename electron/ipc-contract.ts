@@ -311,10 +311,10 @@ export const contract = {
   'received.save': withoutPath('received.save', operations['received.save'].request.omit({ path: true })),
   'received.export': withoutPath('received.export', operations['received.export'].request.omit({ path: true })),
   'activity.export': withoutPath('activity.export', operations['activity.export'].request.omit({ path: true })),
-  'table.rows': call('data', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
-  'table.statistics': call('data', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
+  'table.rows': call('vault', z.strictObject({ place: tablePlace, offset: z.int().min(0), count: z.int().min(1).max(1000) }), tableView),
+  'table.statistics': call('vault', z.strictObject({ place: tablePlace, source: z.int().min(0) }), statisticsView),
   'table.series': call(
-    'data',
+    'vault',
     z.strictObject({
       place: tablePlace,
       source: z.int().min(0),

@@ -1,5 +1,6 @@
 /** Reads passphrases and unlocks homes for commands. */
 
+import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
 import { type PassphraseRequest, readNewPassphrase, readPassphrase } from '../adapters/home/passphrase-input.ts';
 import { english, type Sentence } from '../base/sentence.ts';
 import type { DocumentLock } from '../crypto/sealed-document.ts';
@@ -8,6 +9,7 @@ import type { RunningHome } from '../services/member/running/client.ts';
 import type { Documents } from '../sharing/documents.ts';
 import { argumentInvalid } from './arguments.ts';
 import { printError, warn } from './output.ts';
+import { showSealing } from './sealing-progress.ts';
 
 export interface HomeOptions {
   readonly home: string;
@@ -48,16 +50,24 @@ export async function servedOrAlone<Result>(
 }
 
 /** Runs `work` on a home's documents, without loading the chain and proof modules. */
-export function withDocuments<Result>(options: HomeOptions, work: (documents: Documents) => Promise<Result>): Promise<Result> {
+export function withDocuments<Result>(
+  options: HomeOptions,
+  work: (documents: Documents, keys: FolderKeys) => Promise<Result>,
+): Promise<Result> {
   return servedOrAlone(
     options,
-    ({ documents }) => work(documents),
+    ({ documents, folderKey }) => work(documents, folderKey),
     async (lock) => {
       const { HomeStore } = await import('../adapters/home/home-store.ts');
-      const { readHome } = await import('../services/member/home/person-home.ts');
+      const { datasetIdsIn, readHome } = await import('../services/member/home/person-home.ts');
+      const { settleFolders } = await import('../adapters/datasets/home-folders.ts');
+      const { sealFolders } = await import('../adapters/datasets/folder-sealing.ts');
       const store = await HomeStore.open(options.home, lock);
       try {
-        return await work((await readHome(store)).documents);
+        const { documents } = await readHome(store);
+        await settleFolders(options.home, await datasetIdsIn(documents));
+        await sealFolders(options.home, store.folderKey, { onSealing: showSealing, onUnreadable: printError });
+        return await work(documents, store.folderKey);
       } finally {
         await store.close();
       }
@@ -82,10 +92,12 @@ async function withOwnProgram<Result>(home: string, lock: DocumentLock, work: (c
   const { openParticipant, withLatestNetwork } = await import('../services/member/home/participant-home.ts');
   const { openProgram, prepareForCommand } = await import('../services/member/program.ts');
   const onFaultyAuthority = (_: string, warning: Sentence) => warn(english(warning));
-  const config = { home, lock, onUnreadable: printError, onFaultyAuthority };
+  const config = { home, lock, onUnreadable: printError, onFaultyAuthority, onSealing: showSealing };
   const participant = await withLatestNetwork(await openParticipant(config), config, printError);
   const program = await openProgram(participant, { tell: () => undefined, log: warn, translate: english });
   try {
+    // Opening the tables encrypts the data of earlier releases.
+    await participant.tables;
     await prepareForCommand(program.member);
     return await work((name, request, caller) => program.call(name, request, { ...caller, isCommand: true }));
   } finally {

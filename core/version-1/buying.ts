@@ -65,9 +65,9 @@ export async function advancePurchase(
   const { documents, engine, parameters, chain, market, outbox, pkg, keysOf } = home;
   const { network, proxies } = withFirstProxies(home);
   const firstFiles = await home.files();
-  const files = {
+  const files: Parameters<typeof purchaseMachine>[0]['files'] = {
     ciphertextPath: (datasetId: Hex) => datasetPaths.ciphertext(home.home, datasetId),
-    unpack: firstFiles.unpack.bind(firstFiles),
+    unpack: ({ offerId }, ...rest) => firstFiles.unpack({ kind: 'received', offerId }, ...rest),
   };
   const tools = { documents, network, engine, parameters, chain, market, outbox, pkg, proxies, keysOf };
   const machine = purchaseMachine({ ...tools, files, transfer: transferOf(home, watch), decided });

@@ -3,6 +3,7 @@
  * original file.
  */
 
+import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
 import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { ColumnView } from '../operations/datasets.ts';
 import type { TransferOptions } from '../sharing/service-ports.ts';
@@ -23,8 +24,8 @@ export class FirstCells implements OpenCells {
     this.#folder = folder;
   }
 
-  static async open(path: string): Promise<FirstCells> {
-    return new FirstCells(await DatasetFolder.open(path));
+  static async open(folder: KeyedFolder): Promise<FirstCells> {
+    return new FirstCells(await DatasetFolder.open(folder));
   }
 
   get totalRows(): number {
@@ -71,7 +72,7 @@ export class FirstCells implements OpenCells {
     const { reading, file } = this.#folder.document;
     const index =
       this.#index ??
-      CsvRowIndex.build(this.#folder.sourcePath, reading, file.size, {
+      CsvRowIndex.build(this.#folder.source, reading, file.size, {
         signal,
         onProgress: ({ bytesRead, bytesTotal }) => onProgress?.(bytesRead, bytesTotal),
       });

@@ -4,9 +4,9 @@
  * The copy, the hash and the rows therefore come from the same bytes, even if the file changes during the import.
  */
 
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
+import { KeyedFile, type KeyedPath } from '../adapters/system/keyed-file.ts';
 import { AppError } from '../base/app-error.ts';
 import { type Sentence, say } from '../base/sentence.ts';
 import { formatDecimal } from '../dataset/decimal.ts';
@@ -43,14 +43,15 @@ export interface ImportOptions {
  * `DATASET_SCHEMA_INVALID`, `DATASET_CELL_REFUSED` with line and column, and the errors of `DatasetFolderWriter`
  */
 export async function importCsv(
-  file: string,
+  source: string | KeyedPath,
   schema: Schema,
   reading: FileReading,
-  folder: string,
+  folder: KeyedFolder,
   options: ImportOptions & { readonly rowsMax?: number } = {},
 ): Promise<DatasetDocument> {
   const encoder = new RowEncoder(parseSchema(schema), reading);
-  const name = basename(file);
+  const file = typeof source === 'string' ? { path: source, key: null } : source;
+  const name = basename(file.path);
   if (!isPlainFileName(name)) throw unusableName(name);
   const writer = await DatasetFolderWriter.create(folder, encoder.columns.length);
   try {
@@ -69,7 +70,7 @@ export async function importCsv(
       schema,
       reading,
       rows,
-      file: { name, ...writer.sealSource() },
+      file: { name, ...(await writer.sealSource()) },
       statistics: encoder.statistics.map(({ missing, minimum, maximum }) => ({
         missing,
         minimum: minimum?.toString() ?? null,
@@ -126,18 +127,21 @@ async function* dataRecords(
   if (rows === 0) throw empty();
 }
 
-async function* readSource(file: string, options: ImportOptions): AsyncGenerator<Uint8Array> {
+async function* readSource(place: KeyedPath, options: ImportOptions): AsyncGenerator<Uint8Array> {
+  let file: KeyedFile | undefined;
   try {
-    const bytesTotal = (await stat(file)).size;
+    file = await KeyedFile.open(place);
     let bytesRead = 0;
-    for await (const chunk of createReadStream(file, { highWaterMark: READ_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
+    for await (const chunk of file.pieces(0, file.size, READ_CHUNK_BYTES)) {
       options.signal?.throwIfAborted();
       bytesRead += chunk.length;
       yield chunk;
-      options.onProgress?.({ bytesRead, bytesTotal });
+      options.onProgress?.({ bytesRead, bytesTotal: file.size });
     }
   } catch (error) {
-    throw unreadable(file, error);
+    throw unreadable(place.path, error);
+  } finally {
+    await file?.close();
   }
 }
 

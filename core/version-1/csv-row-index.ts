@@ -3,7 +3,7 @@
  * A row ends only at a line break outside quotes. A line break is outside quotes if it follows an even number of quote characters.
  * This rule needs balanced quotes, so build the index only for files that were imported successfully.
  */
-import { createReadStream } from 'node:fs';
+import { KeyedFile, type KeyedPath } from '../adapters/system/keyed-file.ts';
 import type { ImportOptions } from './csv-import.ts';
 import { csvRecords, csvText } from './csv-records.ts';
 import type { FileReading } from './description.ts';
@@ -17,25 +17,25 @@ const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
 
 export class CsvRowIndex {
-  readonly #file: string;
+  readonly #file: KeyedPath;
   readonly #reading: FileReading;
   /** Offsets of data rows 0, ROWS_PER_OFFSET, 2 * ROWS_PER_OFFSET, ... */
   readonly #offsets: readonly number[];
 
-  private constructor(file: string, reading: FileReading, offsets: readonly number[]) {
+  private constructor(file: KeyedPath, reading: FileReading, offsets: readonly number[]) {
     this.#file = file;
     this.#reading = reading;
     this.#offsets = offsets;
   }
 
   /** Builds the index in one pass over the file. `bytesTotal` is the file's size. */
-  static async build(file: string, reading: FileReading, bytesTotal: number, options: ImportOptions = {}): Promise<CsvRowIndex> {
+  static async build(file: KeyedPath, reading: FileReading, bytesTotal: number, options: ImportOptions = {}): Promise<CsvRowIndex> {
     const offsets: number[] = [];
     let row = reading.header ? -1 : 0;
     let offset = 0;
     let inQuotes = false;
     let begin = -1; // offset of the current row, or -1 between rows
-    for await (const chunk of createReadStream(file, { highWaterMark: READ_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
+    for await (const chunk of KeyedFile.pieces(file, READ_CHUNK_BYTES)) {
       options.signal?.throwIfAborted();
       const isMarked = offset === 0 && BYTE_ORDER_MARK.every((byte, index) => chunk[index] === byte);
       for (let index = isMarked ? BYTE_ORDER_MARK.length : 0; index < chunk.length; index++) {
@@ -64,14 +64,18 @@ export class CsvRowIndex {
     if (start === undefined || count < 1) return [];
     const skip = first - block * ROWS_PER_OFFSET;
     const next = this.#offsets[Math.ceil((first + count) / ROWS_PER_OFFSET)];
-    const bytes = createReadStream(this.#file, { start, ...(next === undefined ? {} : { end: next - 1 }) }) as AsyncIterable<Uint8Array>;
-    const found: (readonly string[])[] = [];
-    let row = 0;
-    for await (const { cells } of csvRecords(csvText(bytes), this.#reading.delimiter)) {
-      if (row++ < skip) continue;
-      found.push(cells);
-      if (found.length === count) break;
+    const file = await KeyedFile.open(this.#file);
+    try {
+      const found: (readonly string[])[] = [];
+      let row = 0;
+      for await (const { cells } of csvRecords(csvText(file.pieces(start, next ?? file.size)), this.#reading.delimiter)) {
+        if (row++ < skip) continue;
+        found.push(cells);
+        if (found.length === count) break;
+      }
+      return found;
+    } finally {
+      await file.close();
     }
-    return found;
   }
 }

@@ -1,14 +1,15 @@
 /**
- * A dataset's folder on disk. It holds the original file, one file for each committed column (canonical-column.ts), and `dataset.json`.
+ * A dataset's encrypted folder. It holds the original file, one file for each committed column (canonical-column.ts), and `dataset.json`.
  * The folder is written under a temporary name, flushed and renamed. A folder with its final name is therefore complete.
  */
 
 import { createHash, type Hash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { type FileHandle, mkdir, open, readFile, rm, stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { mkdir, readFile, rm, stat } from 'node:fs/promises';
+import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { flushFolder, renameDurably } from '../adapters/system/atomic-file.ts';
+import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from '../adapters/datasets/keyed-folder.ts';
+import { renameDurably } from '../adapters/system/atomic-file.ts';
+import { KeyedFile, type KeyedPath } from '../adapters/system/keyed-file.ts';
 import { AppError, isAppError } from '../base/app-error.ts';
 import { assert } from '../base/assert.ts';
 import { type Hex, toHex } from '../base/bytes.ts';
@@ -21,8 +22,6 @@ const FOLDER_VERSION = 1;
 const DOCUMENT_NAME = 'dataset.json';
 const SOURCE_NAME = 'original';
 const PARTIAL_SUFFIX = '.partial';
-/** Only the user can read the files. They are read-only, to prevent accidental changes. */
-const FILE_MODE = 0o400;
 const READ_CHUNK_BYTES = 256 * 1024;
 
 const storedText = z
@@ -54,11 +53,11 @@ export interface DatasetDocument extends DatasetDescription {
 /** A dataset folder being written. */
 export class DatasetFolderWriter {
   readonly #folder: string;
-  readonly #partial: string;
+  readonly #partial: KeyedFolder;
   readonly #source: HashedFile;
   readonly #columns: readonly HashedFile[];
 
-  private constructor(folder: string, partial: string, source: HashedFile, columns: readonly HashedFile[]) {
+  private constructor(folder: string, partial: KeyedFolder, source: HashedFile, columns: readonly HashedFile[]) {
     this.#folder = folder;
     this.#partial = partial;
     this.#source = source;
@@ -69,16 +68,17 @@ export class DatasetFolderWriter {
    * Creates the temporary folder, after removing any files from an earlier attempt.
    * @throws AppError `DATASET_FOLDER_EXISTS`, `DATASET_STORAGE_FAILED`
    */
-  static async create(folder: string, columnCount: number): Promise<DatasetFolderWriter> {
-    const place = resolve(folder);
-    const partial = place + PARTIAL_SUFFIX;
+  static async create(folder: KeyedFolder, columnCount: number): Promise<DatasetFolderWriter> {
+    const place = resolve(folder.path);
+    const partial = { ...folder, path: place + PARTIAL_SUFFIX };
     return storage(place, async () => {
       if (await exists(place)) throw folderExists(place);
-      await rm(partial, { recursive: true, force: true });
-      await mkdir(partial, { recursive: true, mode: 0o700 });
-      const source = await createHashedFile(join(partial, SOURCE_NAME));
+      await rm(partial.path, { recursive: true, force: true });
+      await mkdir(partial.path, { recursive: true, mode: 0o700 });
+      const source = await createHashedFile(fileIn(partial, SOURCE_NAME));
       const columns: HashedFile[] = [];
-      for (let position = 0; position < columnCount; position++) columns.push(await createHashedFile(join(partial, columnName(position))));
+      for (let position = 0; position < columnCount; position++)
+        columns.push(await createHashedFile(fileIn(partial, columnName(position))));
       return new DatasetFolderWriter(place, partial, source, columns);
     });
   }
@@ -95,32 +95,30 @@ export class DatasetFolderWriter {
 
   /** Reads back a byte range of a column. */
   async readColumn(position: number, offset: number, length: number): Promise<Uint8Array> {
-    return storage(this.#folder, () => readExactly(this.#column(position).file, offset, length));
+    return storage(this.#folder, () => this.#column(position).file.read(offset, length));
   }
 
-  /** The temporary path of the original file. Do not write to it. */
-  get sourcePath(): string {
-    return join(this.#partial, SOURCE_NAME);
+  /** The original file. It can be read after {@link sealSource}. */
+  get source(): KeyedPath {
+    return fileIn(this.#partial, SOURCE_NAME);
   }
 
-  /** Returns the size and SHA-256 of the original file. Do not call `writeSource` afterwards. */
-  sealSource(): { readonly size: number; readonly sha256: Hex } {
-    return { size: this.#source.size, sha256: toHex(this.#source.hash.digest()) };
+  /** Ends the original file, and returns its size and SHA-256. */
+  async sealSource(): Promise<{ readonly size: number; readonly sha256: Hex }> {
+    const { file, hash } = this.#source;
+    await file.finish();
+    return { size: file.size, sha256: toHex(hash.digest()) };
   }
 
   /** Flushes all files and gives the folder its final name. Returns the complete document. */
   async finish(content: Omit<DatasetDocument, 'columnHashes'>): Promise<DatasetDocument> {
     const document = { ...content, columnHashes: this.#columns.map(({ hash }) => toHex(hash.digest())) };
     return storage(this.#folder, async () => {
-      const description = await open(join(this.#partial, DOCUMENT_NAME), 'wx', FILE_MODE);
-      await description.writeFile(`${JSON.stringify({ version: FOLDER_VERSION, ...document }, null, 2)}\n`);
-      for (const file of [this.#source.file, ...this.#columns.map((column) => column.file), description]) {
-        await file.sync();
-        await file.close();
-      }
-      await flushFolder(this.#partial);
+      for (const { file } of this.#columns) await file.finish();
+      for (const { file } of [this.#source, ...this.#columns]) await file.close();
+      await writeDescription(this.#partial, DOCUMENT_NAME, JSON.stringify({ version: FOLDER_VERSION, ...document }));
       if (await exists(this.#folder)) throw folderExists(this.#folder);
-      await renameDurably(this.#partial, this.#folder);
+      await renameDurably(this.#partial.path, this.#folder);
       return document;
     });
   }
@@ -128,7 +126,7 @@ export class DatasetFolderWriter {
   /** Deletes the unfinished folder. */
   async abandon(): Promise<void> {
     for (const { file } of [this.#source, ...this.#columns]) await file.close();
-    await rm(this.#partial, { recursive: true, force: true });
+    await rm(this.#partial.path, { recursive: true, force: true });
   }
 
   #column(position: number): HashedFile {
@@ -140,42 +138,33 @@ export class DatasetFolderWriter {
 
 /** A file that is hashed as it is written. */
 interface HashedFile {
-  readonly file: FileHandle;
+  readonly file: KeyedFile;
   readonly hash: Hash;
-  size: number;
 }
 
-async function createHashedFile(path: string): Promise<HashedFile> {
-  return { file: await open(path, 'wx+', FILE_MODE), hash: createHash('sha256'), size: 0 };
+async function createHashedFile({ path, key }: ReturnType<typeof fileIn>): Promise<HashedFile> {
+  return { file: await KeyedFile.create(path, key), hash: createHash('sha256') };
 }
 
-async function append(target: HashedFile, bytes: Uint8Array): Promise<void> {
-  await target.file.writeFile(bytes);
-  target.hash.update(bytes);
-  target.size += bytes.length;
-}
-
-/** Reads `length` bytes at `offset`, or fewer if the file ends first. */
-async function readExactly(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {
-  const bytes = new Uint8Array(length);
-  let filled = 0;
-  while (filled < length) {
-    const { bytesRead } = await file.read(bytes, filled, length - filled, offset + filled);
-    if (bytesRead === 0) break;
-    filled += bytesRead;
-  }
-  return bytes.subarray(0, filled);
+async function append({ file, hash }: HashedFile, bytes: Uint8Array): Promise<void> {
+  file.append(bytes);
+  hash.update(bytes);
 }
 
 /** Reads a dataset folder that has been written completely. */
 export class DatasetFolder implements ColumnReader {
   readonly path: string;
   readonly document: DatasetDocument;
-  readonly #columns: readonly FileHandle[];
+  /** The original file. */
+  readonly source: KeyedPath;
+  readonly #folder: KeyedFolder;
+  readonly #columns: readonly KeyedFile[];
 
-  private constructor(path: string, document: DatasetDocument, columns: readonly FileHandle[]) {
-    this.path = path;
+  private constructor(folder: KeyedFolder, document: DatasetDocument, source: KeyedPath, columns: readonly KeyedFile[]) {
+    this.path = resolve(folder.path);
     this.document = document;
+    this.source = source;
+    this.#folder = folder;
     this.#columns = columns;
   }
 
@@ -183,26 +172,28 @@ export class DatasetFolder implements ColumnReader {
    * Opens a folder and checks the sizes of its files against `dataset.json`.
    * @throws AppError `DATASET_FOLDER_NEWER`, `DATASET_FOLDER_DAMAGED`, `DATASET_STORAGE_FAILED`
    */
-  static async open(folder: string): Promise<DatasetFolder> {
-    const path = resolve(folder);
-    const document = await readDocument(path);
-    const columns: FileHandle[] = [];
+  static async open(folder: KeyedFolder): Promise<DatasetFolder> {
+    const path = resolve(folder.path);
+    const document = await readDocument({ ...folder, path });
+    const columns: KeyedFile[] = [];
     try {
-      await storage(path, async () => {
+      return await storage(path, async () => {
         for (const [position, column] of promisedColumns(document.schema).entries()) {
-          const file = await open(join(path, columnName(position)), 'r');
+          const file = await KeyedFile.open(await storedFile(folder, columnName(position)));
           columns.push(file);
-          if ((await file.stat()).size !== columnLength(column.width, document.rows))
+          if (file.size !== columnLength(column.width, document.rows))
             throw damaged(path, say`the column "${column.name}" has the wrong length`);
         }
-        if ((await stat(join(path, SOURCE_NAME))).size !== document.file.size)
-          throw damaged(path, say`the original file has the wrong length`);
+        const source = await storedFile(folder, SOURCE_NAME);
+        const original = await KeyedFile.open(source);
+        await original.close();
+        if (original.size !== document.file.size) throw damaged(path, say`the original file has the wrong length`);
+        return new DatasetFolder(folder, document, source, columns);
       });
     } catch (error) {
       for (const file of columns) await file.close();
       throw error;
     }
-    return new DatasetFolder(path, document, columns);
   }
 
   async read(position: number, firstRow: number, rows: number): Promise<Uint8Array> {
@@ -210,7 +201,7 @@ export class DatasetFolder implements ColumnReader {
     const file = this.#columns[position];
     assert(column !== undefined && file !== undefined, 'the column must exist');
     const length = columnLength(column.width, rows);
-    const bytes = await storage(this.path, () => readExactly(file, firstRow * storedBytes(column.width), length));
+    const bytes = await storage(this.path, () => file.read(firstRow * storedBytes(column.width), length));
     if (bytes.length !== length) throw damaged(this.path, say`the column "${column.name}" ends early`);
     return bytes;
   }
@@ -231,16 +222,16 @@ export class DatasetFolder implements ColumnReader {
     return this.#verified(SOURCE_NAME, this.document.file.sha256);
   }
 
-  /** The path of the original file. Do not write to it. */
-  get sourcePath(): string {
-    return join(this.path, SOURCE_NAME);
-  }
-
   async *#verified(name: string, sha256: Hex | undefined): AsyncGenerator<Uint8Array> {
     const hash = createHash('sha256');
-    for await (const chunk of createReadStream(join(this.path, name), { highWaterMark: READ_CHUNK_BYTES }) as AsyncIterable<Uint8Array>) {
-      hash.update(chunk);
-      yield chunk;
+    try {
+      for await (const chunk of KeyedFile.pieces(await storedFile(this.#folder, name), READ_CHUNK_BYTES)) {
+        hash.update(chunk);
+        yield chunk;
+      }
+    } catch (error) {
+      // The hash then differs, which the next line reports.
+      if (!isAppError(error, 'STORED_DATA_DAMAGED')) throw error;
     }
     if (toHex(hash.digest()) !== sha256) throw damaged(this.path, say`the file "${name}" was changed`);
   }
@@ -250,14 +241,11 @@ export class DatasetFolder implements ColumnReader {
   }
 }
 
-async function readDocument(path: string): Promise<DatasetDocument> {
-  const text = await storage(path, () => readFile(join(path, DOCUMENT_NAME), 'utf8'));
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (error) {
-    throw damaged(path, say`dataset.json is not JSON`, error);
-  }
+/** Reads a folder's `dataset.json`. Throws like {@link DatasetFolder.open}. */
+export async function readDocument(folder: KeyedFolder): Promise<DatasetDocument> {
+  const { path } = folder;
+  const json = await storage(path, async () => openDescription(folder, DOCUMENT_NAME, await readFile(join(path, DOCUMENT_NAME), 'utf8')));
+  if (json === undefined) throw damaged(path, say`dataset.json is not JSON`);
   const version = z.looseObject({ version: z.int() }).safeParse(json);
   if (version.success && version.data.version > FOLDER_VERSION) {
     throw new AppError('DATASET_FOLDER_NEWER', {
@@ -295,6 +283,8 @@ async function storage<Result>(path: string, operation: () => Promise<Result>): 
   try {
     return await operation();
   } catch (error) {
+    if (isAppError(error, 'STORED_DATA_DAMAGED'))
+      throw damaged(path, say`the file "${basename(String(error.data.path))}" was changed`, error);
     if (isAppError(error) || !(error instanceof Error) || !('code' in error)) throw error;
     throw new AppError(
       'DATASET_STORAGE_FAILED',

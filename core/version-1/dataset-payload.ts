@@ -4,7 +4,9 @@
  * - the hash of its original file equals the hash in its manifest (the payload's JSON metadata), and
  * - importing that file gives the same cells.
  */
+
 import { rm } from 'node:fs/promises';
+import { type KeyedFolder, temporaryFolder } from '../adapters/datasets/keyed-folder.ts';
 import { AppError } from '../base/app-error.ts';
 import { equalBytes, fromHex, type Hex } from '../base/bytes.ts';
 import { type Sentence, say } from '../base/sentence.ts';
@@ -48,7 +50,7 @@ export type ReceivedPayload =
 export async function receivePayload(
   bytes: AsyncIterable<Uint8Array>,
   expected: ExpectedDataset,
-  folder: string,
+  folder: KeyedFolder,
   hash: FieldHash,
   options: { readonly signal?: AbortSignal | undefined; readonly onProgress?: ((progress: CommitProgress) => void) | undefined } = {},
 ): Promise<ReceivedPayload> {
@@ -65,13 +67,13 @@ export async function receivePayload(
     });
     if (!reading.ok) return reading;
     const { manifest, statistics } = reading;
-    const { sha256 } = begun().sealSource();
+    const { sha256 } = await begun().sealSource();
     if (sha256 !== manifest.file.sha256) return refusal('file-differs', say`the original file does not match the hash in the manifest`);
     const facts = { ...manifest, totalRows: manifest.rows, fileHash: sha256, owner: expected.owner, datasetId: expected.datasetId };
     const { datasetRoot } = await commitDataset(facts, fromHex(manifest.seed), writtenColumns(begun(), manifest), hash, options);
     if (datasetRoot !== expected.datasetRoot)
       return refusal('root-differs', say`its cells do not match the owner's commitment on the chain`);
-    const contradiction = await contradictionOfFile(begun(), manifest, `${folder}.imported`, options.signal);
+    const contradiction = await contradictionOfFile(begun(), manifest, temporaryFolder(`${folder.path}.imported`), options.signal);
     if (contradiction !== null)
       return {
         ok: false,
@@ -106,13 +108,13 @@ export async function receivePayload(
 async function contradictionOfFile(
   writer: DatasetFolderWriter,
   manifest: PayloadManifest,
-  folder: string,
+  folder: KeyedFolder,
   signal: AbortSignal | undefined,
 ): Promise<Sentence | null> {
   const { schema, reading, rows } = manifest;
-  await rm(folder, { recursive: true, force: true });
+  await rm(folder.path, { recursive: true, force: true });
   try {
-    const document = await importCsv(writer.sourcePath, schema, reading, folder, { signal, rowsMax: rows });
+    const document = await importCsv(writer.source, schema, reading, folder, { signal, rowsMax: rows });
     if (document.rows !== rows) return say`it has ${document.rows} rows instead of ${rows}.`;
     const imported = await DatasetFolder.open(folder);
     try {
@@ -124,7 +126,7 @@ async function contradictionOfFile(
     if (error instanceof AppError && fileRefusals.includes(error.code)) return error.sentences.what;
     throw error;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(folder.path, { recursive: true, force: true });
   }
 }
 

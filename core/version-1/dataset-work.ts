@@ -22,9 +22,9 @@ export interface Recomputed {
 export interface FirstWorkshop {
   /** Reads a dataset's `dataset.json`. Returns undefined if the dataset is not in this home. */
   description(place: DatasetPlace): Promise<DatasetDocument | undefined>;
-  /** Decrypts an offer's payload, checks it against the record on the chain, and writes it to a new folder. Idempotent. */
+  /** Decrypts a payload, checks it against the record on the chain, and writes it to a new folder. Idempotent. */
   unpack(
-    work: { readonly offerId: string; readonly datasetId: Hex },
+    place: DatasetPlace,
     key: Uint8Array,
     label: FileLabel,
     expected: { datasetRoot: bigint; owner: Hex; datasetId: Hex },

@@ -3,6 +3,8 @@
  * Each function loads its code on the first call, so a network that never had version 1 does not pay for it.
  */
 
+import type { FolderKeys } from '../adapters/datasets/home-folders.ts';
+import type { KeyedFolder } from '../adapters/datasets/keyed-folder.ts';
 import type { OpenCells } from '../adapters/datasets/open-cells.ts';
 import type { FieldHash } from '../dataset/field.ts';
 import type { Requirement } from '../proofs/conditions/words.ts';
@@ -20,12 +22,12 @@ export async function openVersion1(home: OpenHome, openFiles: () => Promise<Firs
 }
 
 /** Opens the datasets of version 1 in the home folder `home`. */
-export async function openFirstFiles(home: string, hash: FieldHash): Promise<FirstWorkshop> {
-  return new (await import('./dataset-files.ts')).FirstDatasets(home, hash);
+export async function openFirstFiles(home: string, hash: FieldHash, keys: FolderKeys): Promise<FirstWorkshop> {
+  return new (await import('./dataset-files.ts')).FirstDatasets(home, hash, keys);
 }
 
 /** Opens the cells of the version 1 dataset in `folder`. */
-export async function openFirstCells(folder: string): Promise<OpenCells> {
+export async function openFirstCells(folder: KeyedFolder): Promise<OpenCells> {
   return (await import('./cells.ts')).FirstCells.open(folder);
 }
 

@@ -161,7 +161,6 @@ function callsOf(parts: Parts, languageChanged: () => void): WindowCalls {
     requireUnlocked: () => void lock.key(),
     serviceFor: (kind) => (kind === 'vault' ? profiles.vault() : profiles.dataService()),
     operatorOf: (networkId) => networks.operatorOf(networkId),
-    activeHome: () => profiles.activeHome(),
     fileOf: (token) => files.get(token),
     askWhereToSave: (defaultPath) => dialogs.askWhereToSave(defaultPath),
     askForFolder: () => dialogs.askForFolder(),

@@ -1,7 +1,7 @@
 /**
  * Routes a window's call to the main process or to a service. Validates the request and the answer against ipc-contract.ts.
  * A window refers to a file by a token, which this module replaces with the file's path.
- * The module also adds the active profile's folder to each `table.*` request, and runs slow calls as tasks that show their progress.
+ * The module also runs slow calls as tasks that show their progress.
  */
 
 import { RateLimiter } from '../../core/adapters/http/server/rate-limiter.ts';
@@ -47,8 +47,6 @@ export interface RoutingPorts {
   serviceFor(kind: 'vault' | 'data'): Promise<string>;
   /** Returns the id of a network's operator service, and starts that service if needed. @throws AppError `LOCKED`, `NETWORK_UNKNOWN` */
   operatorOf(networkId: string): Promise<string>;
-  /** Returns the active profile's folder. @throws AppError `NO_PROFILE` */
-  activeHome(): string;
   /** @throws AppError `FILE_TOKEN_UNKNOWN` */
   fileOf(token: string): FileView;
   /** Returns the chosen path, or null if the user cancels. */
@@ -159,7 +157,6 @@ export class CallRouting {
         ...rest,
         ...(chosen === undefined ? {} : { path: chosen.path }),
         ...(more === undefined ? {} : { morePaths: more.map((each) => this.#ports.fileOf(each).path) }),
-        ...(name.startsWith('table.') ? { home: this.#ports.activeHome() } : {}),
       },
       context,
     );

@@ -99,11 +99,6 @@ export class Profiles {
     });
   }
 
-  /** Returns the active profile's folder. */
-  activeHome(): string {
-    return this.#ports.places.profile(this.activeId());
-  }
-
   /** Returns the id of the data service, and starts that service if needed. */
   async dataService(): Promise<string> {
     await this.#ports.services.start(dataPlan);

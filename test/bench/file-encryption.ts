@@ -4,14 +4,15 @@
  * `age` neither hashes its output nor flushes it to disk. It is timed from start to exit, both alone and followed by `sync FILE`.
  * The order of our code and `age` alternates from round to round. Usage: file-encryption.ts [bytes] [rounds]
  */
+
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { createCipheriv, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, statSync } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { open, writeFile } from 'node:fs/promises';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decryptToFile, encryptToFile, fileSource } from '../../core/adapters/system/encrypted-file.ts';
+import { encryptToFile, fileSource, readDecrypted } from '../../core/adapters/system/encrypted-file.ts';
 import { assert } from '../../core/base/assert.ts';
 
 interface Measurement {
@@ -41,7 +42,7 @@ async function measureHere(sourcePath: string): Promise<void> {
   const middle = performance.now();
   const { user, system } = process.cpuUsage(processorBefore);
   const encryptPeakMebibytes = process.resourceUsage().maxRSS / 1024;
-  await decryptToFile({ inputPath: sealedPath, outputPath: openedPath, encapsulatedKey, label });
+  await readDecrypted({ inputPath: sealedPath, encapsulatedKey, label }, (blocks) => writeFile(openedPath, blocks, { flush: true }));
   const measurement: Measurement = {
     encryptSeconds: (middle - start) / 1000,
     decryptSeconds: (performance.now() - middle) / 1000,

@@ -120,7 +120,7 @@ async function examineTrade(network: Network, story: string, owner: Participant,
     found.violations.push(
       `${story}: the offer is ${paid?.state} on the chain, ${offer.state} in the owner's home and ${purchase.state} in the buyer's home`,
     );
-  await readTableDocument((await consumer.tables).receivedFolder(purchase.offerId));
+  await readTableDocument((await consumer.tables).receivedFiles(purchase.offerId));
   const buyer = consumer.keysOf(purchase.pseudonymIndex).account.address;
   const identities = [datasetIdentity(network, dataset), receiverOf(tradeTools(consumer).place, buyer, BigInt(purchase.offerId))];
   return { identities, ciphertextHash: dataset.ciphertextHash };

@@ -1,5 +1,5 @@
 /** Tests refused actions. The window must show the reason and an error code, and nothing may change. */
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { launch, type RunningApp } from './app.ts';
@@ -151,17 +151,14 @@ describe('refused actions', () => {
   }
 });
 
-/** Changes one digit in the received file. */
+/** Changes one bit in the received file. */
 function damageReceived(userData: string, offerId: string): void {
   const found = readdirSync(userData, { recursive: true, encoding: 'utf8' }).filter((path) =>
     path.endsWith(join('received', offerId, 'original')),
   );
   expect(found).not.toEqual([]);
   for (const path of found) {
-    // The app stores received files as read-only.
-    chmodSync(join(userData, path), 0o600);
-    const text = readFileSync(join(userData, path), 'utf8');
-    const digit = text.search(/\d\n$/);
-    writeFileSync(join(userData, path), `${text.slice(0, digit)}${(Number(text[digit]) + 1) % 10}${text.slice(digit + 1)}`);
+    const bytes = readFileSync(join(userData, path));
+    writeFileSync(join(userData, path), bytes.with(100, (bytes[100] as number) ^ 1));
   }
 }

@@ -2,20 +2,23 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fromBufferPromise } from 'yauzl';
-import { KeyedFile } from '../../core/adapters/system/keyed-file.ts';
+import { HomeFolders } from '../../core/adapters/datasets/home-folders.ts';
+import { readTableDocument } from '../../core/adapters/datasets/table-folder.ts';
+import { HomeStore } from '../../core/adapters/home/home-store.ts';
 import { english } from '../../core/base/sentence.ts';
 import type { RequestOf } from '../../core/operations/table.ts';
 import { openParticipant } from '../../core/services/member/home/participant-home.ts';
 import { openProgram } from '../../core/services/member/program.ts';
 import { makeOpeningCheap } from '../kit/cheap-passphrase.ts';
 import { begin, vouchsafe } from '../kit/command-line.ts';
+import { originalIn } from '../kit/folder-keys.ts';
 import { createStoryNetwork } from '../kit/story-network.ts';
 
 const passphrase = 'the passphrase of a person';
@@ -70,12 +73,10 @@ describe('several files', () => {
     const output = await does('dataset', 'import', file('feb.csv', february), file('jan.csv', january));
     expect(output).toContain('4 rows\ncolumn 1 "time": time\ncolumn 2 "level": number\ncolumn 3 "state": text\n');
     const id = /dataset 0x([0-9a-f]{64})/.exec(output)?.[1] as string;
-    const place = join(home, 'datasets', id);
-    const { original } = JSON.parse(readFileSync(join(place, 'table.json'), 'utf8'));
-    expect(original.name).toBe('feb (2 files).zip');
-    const pieces: Uint8Array[] = [];
-    for await (const piece of KeyedFile.pieces({ path: join(place, 'original'), key: original.key })) pieces.push(piece);
-    const zip = await fromBufferPromise(Buffer.concat(pieces));
+    const store = await HomeStore.openToRead(home, { passphrase });
+    const place = new HomeFolders(home, store.folderKey).ownFiles(`0x${id}`);
+    expect((await readTableDocument(place)).original?.name).toBe('feb (2 files).zip');
+    const zip = await fromBufferPromise(await originalIn(place));
     const contents: string[] = [];
     for await (const entry of zip.eachEntry()) contents.push(entry.fileName, await text(await zip.openReadStreamPromise(entry)));
     expect(contents).toEqual(['feb.csv', february, 'jan.csv', january]);

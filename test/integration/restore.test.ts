@@ -2,6 +2,7 @@
  * Uses recovery phrases to restore an owner and a buyer who have unfinished trades. The restore reads only from the chain, proxies and PKG.
  * Another test restores a home from a backup file on the command line.
  */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -22,6 +23,7 @@ import { advanceBuying, askFor, boughtOffers, publishRequest, requests, saveBoug
 import { writeOriginNote } from '../../core/services/member/trade/origin.ts';
 import { advanceSale, draftSale, sales, takeBack } from '../../core/services/member/trade/selling.ts';
 import { termsHash } from '../../core/sharing/trade/terms-of-use.ts';
+import { originalIn } from '../kit/folder-keys.ts';
 import { startTradeNetwork, type TradeNetwork, writeReadings } from '../kit/trade-network.ts';
 
 const ETHER = 10n ** 18n;
@@ -123,9 +125,7 @@ describe('restoring a lost home', () => {
       const ignored = { identityKey: '', name: '', createdAtMs: 0, recordedInBlock: 0 };
       expect({ ...dataset, ...ignored }).toEqual({ ...before, ...ignored });
       expect(dataset?.name).toBe('readings.csv');
-      expect(readFileSync(at('ada-again', 'datasets', datasetId.slice(2), 'original'), 'utf8')).toBe(
-        readFileSync(at('readings.csv'), 'utf8'),
-      );
+      expect(String(await originalIn(participant.folders.ownFiles(datasetId)))).toBe(readFileSync(at('readings.csv'), 'utf8'));
       expect(await termsOfDataset(participant, datasetId)).toBe(termsHash(TERMS));
       expect(await ownListing(participant, datasetId)).toMatchObject({ title: 'Oven' });
       await unlistDataset(participant, datasetId);

@@ -34,6 +34,7 @@ import { contractDomain, enrolmentTypes } from '../../core/sharing/enrolment.ts'
 import { advancePurchase, saveReceivedFile } from '../../core/version-1/buying.ts';
 import { advanceOffer } from '../../core/version-1/offers.ts';
 import { asFirst, type FirstNetwork, lock, startFirstNetwork } from '../kit/first-network.ts';
+import { originalIn } from '../kit/folder-keys.ts';
 
 const DAY = 24 * 3600;
 const PRICE = 10n ** 18n;
@@ -234,10 +235,10 @@ test('an owner with only the recovery phrase and the version 1 network file reco
   const config = { home: at('recovered'), lock };
   await (await createParticipant({ ...config, networkFile: firstFile, phrase: owner.phrase })).participant.close();
   const { participant, report } = await restoreHome(config);
-  const folder = (await participant.tables).ownFolder(net.contents.datasetId);
+  const folder = (await participant.tables).ownFiles(net.contents.datasetId);
   await participant.close();
   expect(report.restored.filter(({ kind }) => kind === 'dataset')).toMatchObject(new Array(4).fill({ state: 'ready', known: false }));
-  expect(readFileSync(join(folder, 'original'), 'utf8')).toBe(textOf('readings.csv'));
+  expect(String(await originalIn(folder))).toBe(textOf('readings.csv'));
 });
 
 test('an existing member enrols new pseudonyms after getting the approval of the new companies', async () => {

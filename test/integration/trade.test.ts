@@ -13,6 +13,7 @@ import { ChainProvider } from '../../core/adapters/chain/ethers-provider.ts';
 import { sendAndWait } from '../../core/adapters/chain/ethers-transaction-sender.ts';
 import { ChainIndex } from '../../core/adapters/chain/index/chain-index.ts';
 import { indexedMarkets } from '../../core/adapters/chain/index/indexed-trade.ts';
+import { writeNote } from '../../core/adapters/datasets/keyed-folder.ts';
 import { payloadOf } from '../../core/adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../core/adapters/proving/poseidon.ts';
 import { encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
@@ -150,7 +151,7 @@ async function withFalseFact(): Promise<Hex> {
   });
   const commitment = { ...honest, columns, ...rootOver(columns, honest.original, honest.datasetId, hash) };
   const text = JSON.stringify(commitment, (_, value) => (typeof value === 'bigint' ? `${value}n` : value));
-  writeFileSync(join(tables.ownFolder(id), 'commitment.json'), text);
+  await writeNote(tables.ownFiles(id), 'commitment.json', text);
   return id;
 }
 
@@ -178,7 +179,7 @@ async function recorded(
   const tables = await owner.tables;
   const changed = async (seed: Hex): Promise<Uint8Array> => {
     const chunks: Uint8Array[] = [];
-    for await (const chunk of (await payloadOf(tables.ownFolder(id), seed)).source()) chunks.push(chunk);
+    for await (const chunk of (await payloadOf(tables.ownFiles(id), seed)).source()) chunks.push(chunk);
     return payload(new Uint8Array(Buffer.concat(chunks)));
   };
   const files: DatasetFiles = {

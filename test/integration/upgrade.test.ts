@@ -151,7 +151,7 @@ test('the owner sees a dataset of version 1 with its rows, and a restore finds i
   const program = await openProgram(owner, host);
   const dataset = await program.call('dataset.get', { datasetId });
   expect(dataset).toMatchObject({ fileName: 'readings.csv', obstacle: null, offers: Object.keys(offers).length });
-  const table = await DataTable.open((await owner.tables).ownFolder(datasetId));
+  const table = await DataTable.open((await owner.tables).ownFiles(datasetId));
   const page = await table.rows(0, 2, {}).finally(() => table.close());
   expect(page).toMatchObject({ totalRows: dataset.rows, columns: dataset.columns, rows: { length: 2 } });
   await owner.documents.remove(offerDocument(offers.paid));

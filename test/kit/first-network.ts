@@ -40,7 +40,8 @@ interface Contents {
 }
 
 /** Returns what the inner functions of version 1 take. */
-export const asFirst = (member: Participant) => firstHome(member, async () => openFirstFiles(member.home, await loadPoseidon()));
+export const asFirst = (member: Participant) =>
+  firstHome(member, async () => openFirstFiles(member.home, await loadPoseidon(), member.folders.keyOf));
 
 export type FirstNetwork = Awaited<ReturnType<typeof startFirstNetwork>>;
 

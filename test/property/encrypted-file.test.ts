@@ -2,13 +2,15 @@
  * Tests encrypted files on disk. Files must survive a round trip, even if their size is near the boundary of a chunk or a cipher block.
  * Decryption must refuse a file if any part of the file was changed.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { decryptToFile, encryptToFile } from '../../core/adapters/system/encrypted-file.ts';
+import { encryptToFile, readDecrypted } from '../../core/adapters/system/encrypted-file.ts';
 import { concatBytes, utf8 } from '../../core/base/bytes.ts';
 import { ciphertextLength, type FileLabel, fileHeaderBytes } from '../../core/crypto/file-stream.ts';
 
@@ -45,13 +47,11 @@ async function encrypted(plaintext: Uint8Array, key = new Uint8Array(randomBytes
 async function codeOfDecrypting(ciphertext: Uint8Array, key: Uint8Array, label: FileLabel): Promise<string> {
   const inputPath = join(folder, 'input');
   await writeFile(inputPath, ciphertext);
-  await rm(join(folder, 'output'), { force: true });
-  const code = await decryptToFile({ inputPath, outputPath: join(folder, 'output'), encapsulatedKey: key, label }).then(
+  // The reader takes nothing, and the file must be authenticated all the same.
+  return readDecrypted({ inputPath, encapsulatedKey: key, label }, async () => undefined).then(
     () => 'accepted',
     (error: { code?: string }) => error.code ?? String(error),
   );
-  if (code !== 'accepted') expect((await readdir(folder)).filter((name) => name.includes('output'))).toEqual([]);
-  return code;
 }
 
 describe('files on disk', () => {
@@ -68,9 +68,8 @@ describe('files on disk', () => {
       ciphertextSha256: sha256(ciphertext),
     });
     expect(ciphertext.length).toBe(report.ciphertextBytes);
-    const outputPath = join(folder, 'plaintext');
-    await decryptToFile({ inputPath: join(folder, 'ciphertext'), outputPath, encapsulatedKey: key, label });
-    expect(Buffer.compare(await readFile(outputPath), plaintext)).toBe(0);
+    const read = await readDecrypted({ inputPath: join(folder, 'ciphertext'), encapsulatedKey: key, label }, buffer);
+    expect(Buffer.compare(read, plaintext)).toBe(0);
   });
 
   test('the ciphertext does not depend on the block sizes of the source', async () => {

@@ -2,6 +2,7 @@
  * Sends random tables through each import format, a sale and each export format.
  * Every value must arrive with its meaning, unless the owner and the buyer were told why not.
  */
+
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,6 +23,7 @@ import { offerNotes } from '../../core/sharing/trade/offer-notes.ts';
 import { concealedIn, roundingOf } from '../../core/sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../core/sharing/trade/terms-of-use.ts';
 import { exportedCells } from '../kit/exported-cells.ts';
+import { testKeys } from '../kit/folder-keys.ts';
 import {
   converted,
   fileWriters,
@@ -43,7 +45,7 @@ const datasetId = toHex(new Uint8Array(32).fill(1));
 /** Imports a file without answering any question, commits to it, encrypts it, and checks it as a buyer does. */
 async function sell(table: MeasuredTable, fileName: string) {
   const home = mkdtempSync(join(folder, 'home-'));
-  const tables = new TableDatasets(home, loadPoseidon);
+  const tables = new TableDatasets(home, loadPoseidon, testKeys);
   writeFileSync(join(home, fileName), fileWriters[fileName]?.(table) ?? '');
   const choices = { units: new Map(), answers: { zone: 'Europe/Berlin' } };
   const { report } = await tables.importTable(join(home, fileName), datasetId, choices, {});

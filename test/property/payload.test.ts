@@ -3,6 +3,7 @@
  * for an altered payload. If `openTable` threw an exception instead, the judge could not decide, and a cheating owner would keep the
  * deposit.
  */
+
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,6 +20,7 @@ import { Encoder } from '../../core/base/codec.ts';
 import { encodeIntegers, encodeTexts } from '../../core/dataset/table/frames.ts';
 import { encodeManifest } from '../../core/dataset/table/payload.ts';
 import { decimalsOf, EMPTY } from '../../core/dataset/table/table.ts';
+import { keyed } from '../kit/folder-keys.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-payload-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -57,7 +59,7 @@ test('a payload with extreme cells, unusual units or a changed byte gets a verdi
     const label = { chunkBytes: 4096, plaintextBytes: bytes.length, context: Uint8Array.of(1) };
     await encryptToFile({ source: Readable.from([bytes]), outputPath, encapsulatedKey: key, label });
     const expected = { datasetId: seed, datasetRoot: 1n, asked: null };
-    const verdict = await openTable(outputPath, `${outputPath}-table`, { key, label }, expected, hash, {});
+    const verdict = await openTable(outputPath, keyed(`${outputPath}-table`), { key, label }, expected, hash, {});
     steps.add(verdict.ok ? null : verdict.step);
   });
   await fc.assert(judged, { numRuns: 100 });

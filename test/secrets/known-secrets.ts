@@ -9,7 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { mnemonicToEntropy } from '@scure/bip39';
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { z } from 'zod';
-import { datasetPaths } from '../../core/adapters/datasets/home-folders.ts';
+import { HomeFolders } from '../../core/adapters/datasets/home-folders.ts';
 import { withTable } from '../../core/adapters/datasets/table-folder.ts';
 import { systemSealing } from '../../core/adapters/home/argon2id.ts';
 import { HomeStore } from '../../core/adapters/home/home-store.ts';
@@ -130,7 +130,11 @@ export async function knownSecrets({ passphrase, lock, owner, consumer, network,
   assert(dataKey !== null, 'the header must open with the key of its identity');
   secrets.push(key('the seed of the dataset', dataset.seed), key('the data-encryption key', dataKey));
   secrets.push(point(engine, 'A1 of the dataset', identityKey.a1), point(engine, 'A2 of the dataset', identityKey.a2));
-  return [...secrets, ...(await grantSecrets(engine, network.proxies, lock)), ...(await readings(owner.home, dataset.datasetId, data))];
+  return [
+    ...secrets,
+    ...(await grantSecrets(engine, network.proxies, lock)),
+    ...(await readings(owner.home, lock, dataset.datasetId, data)),
+  ];
 }
 
 async function pkgSecrets(engine: PairingEngine, home: string, lock: DocumentLock): Promise<Secret[]> {
@@ -203,12 +207,13 @@ async function homeKey(who: string, home: string, lock: DocumentLock): Promise<S
 }
 
 /** Returns the readings in two forms: as text from the CSV file, and as the integers with which a column is stored in memory. */
-async function readings(ownerHome: string, datasetId: Hex, data: string): Promise<Secret[]> {
+async function readings(ownerHome: string, lock: DocumentLock, datasetId: Hex, data: string): Promise<Secret[]> {
   const lines = (await readFile(data, 'utf8')).trim().split('\n').slice(1);
   const rows = lines.slice(0, -rowsInARow).map((_, first) => lines.slice(first, first + rowsInARow));
   const secrets = rows.map((row) => text('readings as text', row.join('\n')));
   secrets.push(...lines.map((line) => text('a reading as text', line.slice(line.indexOf(',') + 1))));
-  await withTable(datasetPaths.own(ownerHome, datasetId), async (table) => {
+  const store = await HomeStore.openToRead(ownerHome, lock);
+  await withTable(new HomeFolders(ownerHome, store.folderKey).ownFiles(datasetId), async (table) => {
     for (const position of table.columns.keys())
       for await (const block of table.integers(position))
         for (const first of rows.keys()) {

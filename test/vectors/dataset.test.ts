@@ -2,6 +2,7 @@
  * Checks the dataset code in core/ against the known answers in dataset.json. As a second check, plain-commitment.ts also computes the root
  * hash of the sample dataset.
  */
+import { keyed } from '../kit/folder-keys.ts';
 import { fileURLToPath } from 'node:url';
 import { normalizeKeyword } from '../../core/dataset/keywords.ts';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -64,9 +65,9 @@ test('the root of the sample', async () => {
   const home = await mkdtemp(join(tmpdir(), 'dataset-vectors-'));
   const schema = { columns: [sample.column] };
   const reading = { delimiter: ',', header: true, decimalMark: '.', time: { format: 'calendar', zoneOffsetMinutes: 0 } } as const;
-  const document = await importCsv(fileURLToPath(new URL(`../../${sample.file}`, import.meta.url)), schema, reading, join(home, 'sample'));
+  const document = await importCsv(fileURLToPath(new URL(`../../${sample.file}`, import.meta.url)), schema, reading, keyed(join(home, 'sample')));
   expect(document).toMatchObject({ rows: sample.rows, file: { sha256: sample.fileHash } });
-  const folder = await DatasetFolder.open(join(home, 'sample'));
+  const folder = await DatasetFolder.open(keyed(join(home, 'sample')));
   const facts = { ...sample, schema, totalRows: document.rows };
   const commitment = await commitDataset(facts, fromHex(sample.seed), folder, await loadPoseidon());
   const stored = storedValues(sample.column.width, await folder.read(0, 0, document.rows));

@@ -1,4 +1,5 @@
 /** Copies received data to a file that the user chooses. */
+
 import { createHash } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -7,6 +8,29 @@ import { AppError, isAppError } from '../../base/app-error.ts';
 import { type Hex, toHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+import { type KeyedFolder, storedFile } from './keyed-folder.ts';
+
+/** Decrypts the original file of received data to a new file. @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED` */
+export async function saveOriginal(
+  folder: KeyedFolder,
+  { size, sha256 }: { readonly size: number; readonly sha256: Hex },
+  target: string,
+  options: TransferOptions,
+): Promise<{ readonly sha256: Hex; readonly bytes: number }> {
+  try {
+    const copied = await copyToNewFile(KeyedFile.pieces(await storedFile(folder, 'original')), target, size, options);
+    if (copied.sha256 === sha256) return copied;
+    await rm(target, { force: true });
+  } catch (error) {
+    if (!isAppError(error, 'STORED_DATA_DAMAGED')) throw error;
+  }
+  throw new AppError('RECEIVED_DATA_DAMAGED', {
+    what: say`The received file in ${folder.path} has changed since it was checked: its SHA-256 differs.`,
+    consequence: 'The copy was thrown away.',
+    remedy: 'Restore the home from a backup, or check the disk.',
+  });
+}
 
 /** Copies bytes to a new file and flushes the file to disk. If the copy fails, this function deletes the incomplete file. */
 export async function copyToNewFile(

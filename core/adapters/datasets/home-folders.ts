@@ -4,18 +4,68 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Hex } from '../../base/bytes.ts';
+import type { TablePlace } from '../../operations/tables.ts';
 import { clearPartialFiles, ifWritable, renameDurably } from '../system/atomic-file.ts';
+import type { KeyedFolder } from './keyed-folder.ts';
+
+/** Returns the key of a folder, by its name in {@link folderName}. */
+export type FolderKeys = (name: string) => Hex;
+
+export const folderName = {
+  own: (datasetId: string): string => `datasets/${datasetId.slice(2)}`,
+  received: (offerId: string): string => `received/${offerId}`,
+  at: (place: TablePlace): string => (place.kind === 'own' ? folderName.own(place.datasetId) : folderName.received(place.offerId)),
+} as const;
 
 export const datasetPaths = {
-  own: (home: string, datasetId: Hex): string => join(home, 'datasets', datasetId.slice(2)),
+  own: (home: string, datasetId: Hex): string => join(home, folderName.own(datasetId)),
   /**
    * Returns the temporary folder of an import.
    * To complete the import, first save the dataset's document (its metadata in the home), then call {@link finishImport}.
    */
   imported: (home: string, datasetId: Hex): string => `${datasetPaths.own(home, datasetId)}.import`,
-  received: (home: string, offerId: string): string => join(home, 'received', offerId),
+  received: (home: string, offerId: string): string => join(home, folderName.received(offerId)),
   ciphertext: (home: string, datasetId: Hex): string => join(home, 'ciphertexts', datasetId.slice(2)),
 } as const;
+
+/** The places of a home's data. The methods that end in `Files` add the key. */
+export class HomeFolders {
+  protected readonly home: string;
+  readonly keyOf: FolderKeys;
+
+  constructor(home: string, keys: FolderKeys) {
+    this.home = home;
+    this.keyOf = keys;
+  }
+
+  ownFolder(datasetId: Hex): string {
+    return datasetPaths.own(this.home, datasetId);
+  }
+
+  receivedFolder(offerId: string): string {
+    return datasetPaths.received(this.home, offerId);
+  }
+
+  ciphertextPath(datasetId: Hex): string {
+    return datasetPaths.ciphertext(this.home, datasetId);
+  }
+
+  filesAt(place: TablePlace): KeyedFolder {
+    return { path: join(this.home, folderName.at(place)), key: this.keyOf(folderName.at(place)) };
+  }
+
+  ownFiles(datasetId: Hex): KeyedFolder {
+    return this.filesAt({ kind: 'own', datasetId });
+  }
+
+  importedFiles(datasetId: Hex): KeyedFolder {
+    return { ...this.ownFiles(datasetId), path: datasetPaths.imported(this.home, datasetId) };
+  }
+
+  receivedFiles(offerId: string): KeyedFolder {
+    return this.filesAt({ kind: 'received', offerId });
+  }
+}
 
 /**
  * Cleans up after a crash. No other process may use the home during this call.

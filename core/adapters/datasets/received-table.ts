@@ -3,24 +3,24 @@
  * A buyer runs this check before confirming a sale, and an owner runs it before making an offer.
  * The judge runs the same check, so buyer, owner and judge reach the same result.
  */
-import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
-import { type FileHandle, mkdir, open, rm } from 'node:fs/promises';
+
+import { mkdir, rm } from 'node:fs/promises';
 import { isAppError } from '../../base/app-error.ts';
 import { ByteSource } from '../../base/byte-source.ts';
-import { fromHex, type Hex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
 import type { FieldHash } from '../../dataset/field.ts';
 import { type Commitment, commitTable } from '../../dataset/table/commitment.ts';
-import { type Manifest, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
+import { readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
 import { MalformedTable } from '../../dataset/table/table.ts';
 import { hasTextOfSameNumber } from '../../proofs/conditions/texts.ts';
 import type { Requirement } from '../../proofs/conditions/words.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { decryptToFile } from '../system/encrypted-file.ts';
+import { readDecrypted } from '../system/encrypted-file.ts';
+import type { KeyedFolder } from './keyed-folder.ts';
 import { TableFile } from './table-file.ts';
-import { describeFolder, type TableDocument, tablePaths } from './table-folder.ts';
+import { describeFolder, openCells, type TableDocument, writeCells, writeOriginal } from './table-folder.ts';
 
 /** The properties that the data must have, according to the chain. */
 export interface ExpectedTable {
@@ -58,48 +58,26 @@ const undecryptable: readonly string[] = [
 ];
 
 /**
- * Decrypts a payload into a new folder, and compares the payload with the dataset's record on the chain.
+ * Unpacks a payload into a new encrypted folder, and compares the payload with the dataset's record on the chain.
  * If the file cannot be decrypted, the result reports a failure of step 2.
+ * Deletes the folder if the payload fails the check, or if an error occurs.
  */
 export async function openTable(
   ciphertext: string,
-  folder: string,
+  folder: KeyedFolder,
   { key, label }: TableKey,
-  expected: ExpectedTable,
-  hash: FieldHash,
-  options: TransferOptions,
-): Promise<PayloadVerdict> {
-  const payload = `${folder}.payload`;
-  const { signal } = options;
-  await rm(payload, { force: true });
-  try {
-    await decryptToFile({ inputPath: ciphertext, outputPath: payload, encapsulatedKey: key, label, ...(signal ? { signal } : {}) });
-  } catch (error) {
-    if (!isAppError(error) || !undecryptable.includes(error.code)) throw error;
-    return { ok: false, step: 2, reason: english(error.sentences.what) };
-  }
-  try {
-    return await receiveTable(payload, folder, expected, hash, options);
-  } finally {
-    await rm(payload, { force: true });
-  }
-}
-
-/** Unpacks a payload into a new folder. Deletes the folder if the payload fails the check, or if an error occurs. */
-async function receiveTable(
-  payload: string,
-  folder: string,
   expected: ExpectedTable,
   hash: FieldHash,
   { signal, onProgress }: TransferOptions,
 ): Promise<PayloadVerdict> {
-  await rm(folder, { recursive: true, force: true });
+  await rm(folder.path, { recursive: true, force: true });
   let kept = false;
   try {
-    await mkdir(folder, { recursive: true, mode: 0o700 });
-    const manifest = await unpack(payload, folder);
+    await mkdir(folder.path, { recursive: true, mode: 0o700 });
+    const file = { inputPath: ciphertext, encapsulatedKey: key, label, ...(signal ? { signal } : {}) };
+    const manifest = await readDecrypted(file, (payload) => unpack(payload, folder));
     const { document, original } = manifest;
-    const table = await TableFile.open(tablePaths.cells(folder), document);
+    const table = await openCells(folder, document);
     try {
       const facts = { seed: fromHex(manifest.seed), original, datasetId: BigInt(expected.datasetId) };
       const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
@@ -114,53 +92,33 @@ async function receiveTable(
       await table.close();
     }
   } catch (error) {
+    if (isAppError(error) && undecryptable.includes(error.code)) return { ok: false, step: 2, reason: english(error.sentences.what) };
     if (error instanceof UnknownPayloadVersion) return { ok: false, step: 2, reason: error.message };
     if (error instanceof MalformedTable) return { ok: false, step: 3, reason: error.message };
     throw error;
   } finally {
-    if (!kept) await rm(folder, { recursive: true, force: true });
+    if (!kept) await rm(folder.path, { recursive: true, force: true });
   }
 }
 
 /** Writes each part of a payload to its own file in `folder`. @throws MalformedTable, UnknownPayloadVersion */
 async function unpack(
-  payload: string,
-  folder: string,
+  payload: AsyncIterable<Uint8Array>,
+  folder: KeyedFolder,
 ): Promise<{ readonly document: TableDocument; readonly seed: Hex; readonly original: Uint8Array | null }> {
-  const stream = createReadStream(payload, { highWaterMark: 1 << 20 });
-  const bytes = new ByteSource(stream, () => new MalformedTable('the payload is truncated'));
-  try {
-    const manifest = await readManifest(bytes);
-    await TableFile.receive(tablePaths.cells(folder), manifest, bytes);
-    const original = manifest.original === null ? null : await writeOriginal(tablePaths.original(folder), manifest.original, bytes);
-    if (!(await bytes.ended())) throw new MalformedTable('the payload has extra bytes after its last part');
-    const { columns, rows, seed } = manifest;
-    const document = {
-      columns: [...columns],
-      rows,
-      seed,
-      original: manifest.original && original && { ...manifest.original, sha256: toHex(original) },
-    };
-    return { document, seed, original };
-  } finally {
-    await bytes.close();
-    stream.destroy();
-  }
+  const bytes = new ByteSource(payload, () => new MalformedTable('the payload is truncated'));
+  const manifest = await readManifest(bytes);
+  await writeCells(folder, (file) => TableFile.receive(file, manifest, bytes));
+  const { columns, rows, seed, original: named } = manifest;
+  const original = named && { ...named, ...(await writeOriginal(folder, piecesOf(bytes, named.size))) };
+  if (!(await bytes.ended())) throw new MalformedTable('the payload has extra bytes after its last part');
+  return { document: { columns: [...columns], rows, seed, original }, seed, original: original && fromHex(original.sha256) };
 }
 
-async function writeOriginal(path: string, { size }: NonNullable<Manifest['original']>, bytes: ByteSource): Promise<Uint8Array> {
-  const hash = createHash('sha256');
-  const file: FileHandle = await open(path, 'wx', 0o600);
-  try {
-    for (let left = size; left > 0; ) {
-      const piece = await bytes.atMost(left);
-      hash.update(piece);
-      await file.writeFile(piece);
-      left -= piece.length;
-    }
-    await file.sync();
-  } finally {
-    await file.close();
+async function* piecesOf(bytes: ByteSource, size: number): AsyncGenerator<Uint8Array> {
+  for (let left = size; left > 0; ) {
+    const piece = await bytes.atMost(left);
+    left -= piece.length;
+    yield piece;
   }
-  return new Uint8Array(hash.digest());
 }

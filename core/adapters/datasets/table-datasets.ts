@@ -1,9 +1,9 @@
 /** Manages the files of a home's datasets of format version 2: tables, commitments, proofs, encrypted payloads and received data. */
 
-import { createReadStream, existsSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppError } from '../../base/app-error.ts';
+import { AppError, isAppError } from '../../base/app-error.ts';
 import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
 import { say, verbatim } from '../../base/sentence.ts';
 import type { FileLabel } from '../../crypto/file-stream.ts';
@@ -30,9 +30,11 @@ import { inspectTable, readHeader } from '../import/inspect.ts';
 import { sha256OfFile } from '../proving/artifact-store.ts';
 import { renameDurably, writeFileAtomically, writing } from '../system/atomic-file.ts';
 import { encryptToFile } from '../system/encrypted-file.ts';
+import { sha256OfKeyed } from '../system/keyed-file.ts';
 import { releaseGarbage } from '../system/small-heap.ts';
-import { copyToNewFile } from './copy-to-new-file.ts';
-import { datasetPaths, finishImport, removeDatasetFiles } from './home-folders.ts';
+import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
+import { type FolderKeys, finishImport, HomeFolders, removeDatasetFiles } from './home-folders.ts';
+import { jsonOf, type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import {
   committedOriginal,
@@ -40,7 +42,6 @@ import {
   payloadOf,
   readTableDocument,
   type TableDocument,
-  tablePaths,
   withTable,
   writeTableFolder,
 } from './table-folder.ts';
@@ -88,25 +89,12 @@ export interface ImportReport extends Pick<Reading, 'decisions' | 'questions' | 
 export type TableWorkshop = Pick<TableDatasets, keyof TableDatasets>;
 
 /** Manages the files of all tables in one home. */
-export class TableDatasets {
-  readonly #home: string;
+export class TableDatasets extends HomeFolders {
   readonly #hash: () => Promise<FieldHash>;
 
-  constructor(home: string, hash: () => Promise<FieldHash>) {
-    this.#home = home;
+  constructor(home: string, hash: () => Promise<FieldHash>, keys: FolderKeys) {
+    super(home, keys);
     this.#hash = hash;
-  }
-
-  ownFolder(datasetId: Hex): string {
-    return datasetPaths.own(this.#home, datasetId);
-  }
-
-  receivedFolder(offerId: string): string {
-    return datasetPaths.received(this.#home, offerId);
-  }
-
-  ciphertextPath(datasetId: Hex): string {
-    return datasetPaths.ciphertext(this.#home, datasetId);
   }
 
   /** Imports a table into a temporary folder. `finishImport` completes the import. */
@@ -132,7 +120,7 @@ export class TableDatasets {
     const kept = chosen === undefined ? {} : { columns: new Set(chosen) };
     const original = originalOf(await inputFiles(source));
     const named = { ...original, name: fileName ?? original.name };
-    const folder = datasetPaths.imported(this.#home, datasetId);
+    const folder = this.importedFiles(datasetId);
     const document = await writeTableFolder(folder, (room) => fillTable(reading, kept, room), named, signal);
     await confirmUnitsIn(folder);
     const { decisions, questions, losses } = reading;
@@ -143,11 +131,11 @@ export class TableDatasets {
 
   /** Returns the columns whose recorded unit disagrees with the original file. */
   misreadUnits(datasetId: Hex): Promise<readonly MisreadUnit[]> {
-    return misreadUnitsIn(this.ownFolder(datasetId));
+    return misreadUnitsIn(this.ownFiles(datasetId));
   }
 
   confirmUnits(datasetId: Hex): Promise<void> {
-    return confirmUnitsIn(this.ownFolder(datasetId));
+    return confirmUnitsIn(this.ownFiles(datasetId));
   }
 
   /**
@@ -155,12 +143,12 @@ export class TableDatasets {
    * After a crash, the cleanup keeps an import only if that document exists.
    */
   finishImport(datasetId: Hex): Promise<void> {
-    return finishImport(this.#home, datasetId);
+    return finishImport(this.home, datasetId);
   }
 
   /** Deletes the files of one of the owner's datasets. */
   remove(datasetId: Hex): Promise<void> {
-    return removeDatasetFiles(this.#home, datasetId);
+    return removeDatasetFiles(this.home, datasetId);
   }
 
   /** Returns a file's column names. The caller uses them to look up a preset (saved import settings). */
@@ -169,50 +157,53 @@ export class TableDatasets {
   }
 
   document(datasetId: Hex): Promise<TableDocument> {
-    return readTableDocument(this.ownFolder(datasetId));
+    return readTableDocument(this.ownFiles(datasetId));
   }
 
   received(offerId: string): Promise<TableDocument> {
-    return readTableDocument(this.receivedFolder(offerId));
+    return readTableDocument(this.receivedFiles(offerId));
   }
 
   extent(datasetId: Hex): Promise<Extent> {
-    return withTable(this.ownFolder(datasetId), extentOf);
+    return withTable(this.ownFiles(datasetId), extentOf);
   }
 
   hasTextOfSameNumber(datasetId: Hex, requirement: Requirement, positions: readonly number[]): Promise<boolean> {
-    return withTable(this.ownFolder(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
+    return withTable(this.ownFiles(datasetId), (table) => hasTextOfSameNumber(table, requirement, positions));
   }
 
   receivedExtent(offerId: string): Promise<Extent> {
-    return withTable(this.receivedFolder(offerId), extentOf);
+    return withTable(this.receivedFiles(offerId), extentOf);
   }
 
-  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. */
+  /** Reads received data from disk, and recomputes its dataset root and the SHA-256 of its original file. A changed file gives zero. */
   async recompute(
     offerId: string,
     datasetId: Hex,
     { signal, onProgress }: TransferOptions,
   ): Promise<{ readonly root: bigint; readonly fileSha256: Hex | null }> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const { seed, original } = await readTableDocument(folder);
     const facts = { seed: fromHex(seed ?? '0x'), original: original && fromHex(original.sha256), datasetId: BigInt(datasetId) };
-    const { root } = await withTable(folder, async (table) => commitTable(table, facts, await this.#hash(), watch));
-    return { root, fileSha256: original === null ? null : await sha256OfFile(tablePaths.original(folder)) };
+    const root = await unlessDamaged(
+      withTable(folder, async (table) => (await commitTable(table, facts, await this.#hash(), watch)).root),
+      0n,
+    );
+    if (original === null) return { root, fileSha256: null };
+    return { root, fileSha256: await unlessDamaged(sha256OfKeyed(await storedFile(folder, 'original')), toHex(new Uint8Array(32))) };
   }
 
   /** Computes an imported table's commitment. The commitment is stored, because each proof needs it. */
   async commit(facts: TableFacts, options: TransferOptions): Promise<{ datasetRoot: bigint; payloadBytes: number }> {
     const { root } = await this.commitment(facts, options);
-    return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFolder(facts.datasetId), facts.seed)).bytes };
+    return { datasetRoot: root, payloadBytes: (await payloadOf(this.ownFiles(facts.datasetId), facts.seed)).bytes };
   }
 
   async commitment({ datasetId, seed }: TableFacts, { signal, onProgress }: TransferOptions = {}): Promise<Commitment> {
-    const folder = this.ownFolder(datasetId);
-    const path = join(folder, commitmentName);
+    const folder = this.ownFiles(datasetId);
     // Reuse the stored commitment. It was computed from this folder's table and written atomically, so it is current and complete.
-    const cached = await readCache(path);
+    const cached = jsonOf(readNote(folder, commitmentName), revived);
     if (cached !== undefined) return cached as Commitment;
     const watch = { signal, onProgress, pause: () => new Promise((resolve) => setImmediate(resolve)) };
     const commitment = await withTable(folder, async (table, document) =>
@@ -223,7 +214,7 @@ export class TableDatasets {
         watch,
       ),
     );
-    await writeFileAtomically(path, utf8(JSON.stringify(commitment, withIntegers)));
+    await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
     return commitment;
   }
 
@@ -232,8 +223,8 @@ export class TableDatasets {
    * This method writes nothing, so it can run while other code works on the dataset.
    */
   async facts(dataset: TableFacts): Promise<(readonly bigint[])[]> {
-    const folder = this.ownFolder(dataset.datasetId);
-    const columns = existsSync(join(folder, commitmentName))
+    const folder = this.ownFiles(dataset.datasetId);
+    const columns = existsSync(join(folder.path, commitmentName))
       ? (await this.commitment(dataset)).columns
       : await withTable(folder, sampleColumns);
     return columns.map(({ facts }) => facts);
@@ -241,7 +232,7 @@ export class TableDatasets {
 
   /** Returns the cells of a number or time column, encoded for proofs. */
   cells(datasetId: Hex, position: number): Promise<Uint32Array> {
-    return withTable(this.ownFolder(datasetId), async (table, { columns, rows }) => {
+    return withTable(this.ownFiles(datasetId), async (table, { columns, rows }) => {
       const read = () => table.integers(position);
       return (await (columns[position]?.kind === 'time' ? timeCells(read, rows) : numberCells(read, rows))).cells;
     });
@@ -253,7 +244,7 @@ export class TableDatasets {
    * @throws AppError `DATASET_NOT_SOUND`
    */
   async encrypt(facts: TableFacts, key: Uint8Array, label: FileLabel, options: TransferOptions): Promise<{ sha256: Hex; bytes: number }> {
-    const { bytes, source } = await payloadOf(this.ownFolder(facts.datasetId), facts.seed);
+    const { bytes, source } = await payloadOf(this.ownFiles(facts.datasetId), facts.seed);
     const outputPath = this.ciphertextPath(facts.datasetId);
     await rm(outputPath, { force: true });
     const { signal, onProgress } = options;
@@ -267,9 +258,9 @@ export class TableDatasets {
     });
     const { root: datasetRoot } = await this.commitment(facts);
     const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
-    const folder = `${this.ownFolder(facts.datasetId)}.check`;
+    const folder = checked(this.ownFiles(facts.datasetId));
     const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
-    await rm(folder, { recursive: true, force: true });
+    await rm(folder.path, { recursive: true, force: true });
     // Collect the garbage now. The next step is proving, which allocates little memory in this process.
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
@@ -290,9 +281,9 @@ export class TableDatasets {
     expected: ExpectedTable & { readonly ciphertextHash: Hex },
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const ciphertext = this.ciphertextPath(datasetId);
-    const verdict = await openTable(ciphertext, `${folder}.check`, { key, label }, expected, await this.#hash(), options);
+    const verdict = await openTable(ciphertext, checked(folder), { key, label }, expected, await this.#hash(), options);
     // A failed check is the owner's fault only if the encrypted file matches the hash on the chain.
     if (!verdict.ok && (await sha256OfFile(ciphertext)) !== expected.ciphertextHash) {
       await rm(ciphertext, { force: true });
@@ -303,7 +294,7 @@ export class TableDatasets {
       });
     }
     if (verdict.ok) {
-      await renameDurably(`${folder}.check`, folder);
+      await renameDurably(checked(folder).path, folder.path);
     }
     return verdict;
   }
@@ -316,25 +307,19 @@ export class TableDatasets {
     datasetRoot: bigint,
     options: TransferOptions,
   ): Promise<PayloadVerdict> {
-    const folder = this.ownFolder(datasetId);
+    const folder = this.ownFiles(datasetId);
     const expected = { datasetId, datasetRoot, asked: null };
-    const verdict = await openTable(
-      this.ciphertextPath(datasetId),
-      `${folder}.check`,
-      { key, label },
-      expected,
-      await this.#hash(),
-      options,
-    );
+    const verdict = await openTable(this.ciphertextPath(datasetId), checked(folder), { key, label }, expected, await this.#hash(), options);
     if (verdict.ok) {
-      await renameDurably(`${folder}.check`, folder);
+      await renameDurably(checked(folder).path, folder.path);
     }
     return verdict;
   }
 
   /** Returns the stored proof of a segment (a run of consecutive cells in a column). `key` is the SHA-256 of the proving key. */
   async provedReadings(datasetId: Hex, key: Hex, position: number, segment: number): Promise<ProvedStatement | undefined> {
-    return provedStatementSchema.safeParse(await readCache(this.#proofPath(datasetId, key, position, segment))).data;
+    const path = this.#proofPath(datasetId, key, position, segment);
+    return existsSync(path) ? provedStatementSchema.safeParse(jsonOf(await readFile(path, 'utf8'))).data : undefined;
   }
 
   /** Stores the proof of a segment, because the owner may need the same proof again for another market. */
@@ -350,11 +335,12 @@ export class TableDatasets {
 
   /** Exports received data for other programs. @throws the errors of `exportTable` */
   async export(offerId: string, target: ExportTarget, options: TransferOptions): Promise<Exported> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const source = `Offer ${offerId}, received with Vouchsafe`;
-    if (holdsTable(folder)) return withTable(folder, (table) => exportTable(table, target, source, options));
+    if (holdsTable(folder.path)) return withTable(folder, (table) => exportTable(table, target, source, options));
     // Data of format version 1 has no stored table, so we build the table from the original file.
-    return exportTable(await tableOf(await inspectTable(tablePaths.original(folder), options), {}), target, source, options);
+    const original = { ...(await storedFile(folder, 'original')), name: 'original' };
+    return exportTable(await tableOf(await inspectTable(original, options), {}), target, source, options);
   }
 
   /**
@@ -362,7 +348,7 @@ export class TableDatasets {
    * @throws AppError `FILE_EXISTS`, `FILE_NOT_WRITABLE`, `RECEIVED_DATA_DAMAGED`
    */
   async save(offerId: string, path: string, options: TransferOptions): Promise<{ sha256: Hex; bytes: number; name: string }> {
-    const folder = this.receivedFolder(offerId);
+    const folder = this.receivedFiles(offerId);
     const { original } = await readTableDocument(folder);
     if (original === null) {
       return withTable(folder, async (table) => {
@@ -370,15 +356,17 @@ export class TableDatasets {
         return { ...copied, name: `${offerId.slice(0, 8)}.csv` };
       });
     }
-    const copied = await copyToNewFile(createReadStream(tablePaths.original(folder)), path, original.size, options);
-    if (copied.sha256 === original.sha256) return { ...copied, name: original.name };
-    await rm(path, { force: true });
-    throw new AppError('RECEIVED_DATA_DAMAGED', {
-      what: say`The received file in ${folder} has changed since it was checked: its SHA-256 differs.`,
-      consequence: 'The copy was thrown away.',
-      remedy: 'Restore the home from a backup, or check the disk.',
-    });
+    return { ...(await saveOriginal(folder, original, path, options)), name: original.name };
   }
+}
+
+function unlessDamaged<Result>(reading: Promise<Result>, otherwise: Result): Promise<Result> {
+  return reading.catch((error: unknown) => (isAppError(error, 'STORED_DATA_DAMAGED') ? otherwise : Promise.reject(error)));
+}
+
+/** Returns the temporary folder in which a payload is checked before it becomes `folder`. */
+function checked(folder: KeyedFolder): KeyedFolder {
+  return { ...folder, path: `${folder.path}.check` };
 }
 
 /** @throws AppError `DATASET_NO_COLUMN` */
@@ -397,15 +385,4 @@ function withIntegers(_: string, value: unknown): unknown {
 
 function revived(_: string, value: unknown): unknown {
   return typeof value === 'string' && integerText.test(value) ? BigInt(value.slice(0, -1)) : value;
-}
-
-/** Reads a cached result. Returns undefined if the file is missing or is not JSON. The caller then computes the result again. */
-async function readCache(path: string): Promise<unknown> {
-  if (!existsSync(path)) return undefined;
-  try {
-    return JSON.parse(await readFile(path, 'utf8'), revived);
-  } catch (error) {
-    if (error instanceof SyntaxError) return undefined;
-    throw error;
-  }
 }

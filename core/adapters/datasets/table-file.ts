@@ -2,19 +2,16 @@
  * Stores a table in a file as a sequence of compressed frames. A frame contains one column's cells for one block of rows.
  * A payload uses the same format (docs/data-and-proofs.md, "The payload"). To limit memory use, we write and read one block at a time.
  */
-import { open } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { zstdCompressSync, zstdDecompress } from 'node:zlib';
 import type { ByteSource } from '../../base/byte-source.ts';
-import { fromHex, type Hex } from '../../base/bytes.ts';
 import { textsTooLong } from '../../dataset/import/refusals.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import type { Cells } from '../../dataset/table/exported.ts';
 import { decodeIntegers, decodeTexts, encodeIntegers, encodeTexts } from '../../dataset/table/frames.ts';
 import { blockCount, blockRows, FRAMES_BYTES_MAX, TEXT_FRAME_BYTES_MAX } from '../../dataset/table/payload.ts';
 import { type Column, MalformedTable, requireTable, type Table } from '../../dataset/table/table.ts';
-
-import { KeyedFile } from '../system/keyed-file.ts';
+import { KeyedFile, type KeyedPath } from '../system/keyed-file.ts';
 
 const decompress = promisify(zstdDecompress);
 const LENGTH_BYTES = 4;
@@ -23,14 +20,11 @@ const INTEGER_BYTES = 8;
 const INTEGER_FRAME_BYTES_MAX = INTEGER_BYTES * BLOCK_ROWS;
 /** Compression can make random data slightly larger. The size limit for a compressed frame is therefore higher by this factor. */
 const COMPRESSION_GROWTH = 1.01;
-const FILE_MODE = 0o600;
 
 /** The parameters needed to read a table file. */
 export interface TableShape {
   readonly columns: readonly Column[];
   readonly rows: number;
-  /** The key that decrypts the file. It is absent if the file is not encrypted. */
-  readonly key?: Hex;
 }
 
 /** Appends a block of rows. @throws AppError `DATASET_TOO_LARGE` */
@@ -64,30 +58,24 @@ export class TableFile implements Table {
     this.#bytes = Float64Array.from(this.columns, ({ kind }) => (kind === 'text' ? 0 : INTEGER_BYTES * rows));
   }
 
-  /** Copies the frames of a payload to a new file. @throws MalformedTable if a frame's length is invalid */
-  static async receive(path: string, { columns, rows }: TableShape, bytes: ByteSource): Promise<void> {
+  /** Copies the frames of a payload to `file`. @throws MalformedTable if a frame's length is invalid */
+  static async receive(file: KeyedFile, { columns, rows }: TableShape, bytes: ByteSource): Promise<void> {
     requireIntegers({ columns, rows });
-    const file = await open(path, 'wx', FILE_MODE);
-    try {
-      for (let block = 0; block < blockCount(rows); block++) {
-        for (const { kind } of columns) {
-          const length = await bytes.exactly(LENGTH_BYTES);
-          const size = lengthOf(length);
-          requireFrame(kind, size);
-          await file.writeFile(length);
-          await file.writeFile(await bytes.exactly(size));
-        }
+    for (let block = 0; block < blockCount(rows); block++) {
+      for (const { kind } of columns) {
+        const length = await bytes.exactly(LENGTH_BYTES);
+        const size = lengthOf(length);
+        requireFrame(kind, size);
+        file.append(length);
+        file.append(await bytes.exactly(size));
       }
-      await file.sync();
-    } finally {
-      await file.close();
     }
   }
 
   /** @throws MalformedTable if the file's frames do not match `shape` */
-  static async open(path: string, shape: TableShape): Promise<TableFile> {
+  static async open(place: KeyedPath, shape: TableShape): Promise<TableFile> {
     requireIntegers(shape);
-    const file = await KeyedFile.open(path, shape.key === undefined ? null : fromHex(shape.key));
+    const file = await KeyedFile.open(place);
     try {
       const offsets = new Float64Array(blockCount(shape.rows) * shape.columns.length + 1);
       for (let frame = 0; frame + 1 < offsets.length; frame++) {

@@ -1,11 +1,11 @@
 /**
- * Stores a table in a folder: the cells, the original file and a description (`table.json`).
+ * Stores a table in an encrypted folder (keyed-folder.ts): the cells, the original file and a description (`table.json`).
  * The folder gets its final name only when all its files are complete.
  */
 
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, rm, stat } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
@@ -13,10 +13,11 @@ import { say } from '../../base/sentence.ts';
 import type { TableFacts, TableRoom } from '../../dataset/import/rows/filled-table.ts';
 import { columnShape, encodeManifest, type Manifest } from '../../dataset/table/payload.ts';
 import { cancellable } from '../import/scratch-file.ts';
-import { flushFolder, writeFileAtomically, writing } from '../system/atomic-file.ts';
-import { KeyedFile } from '../system/keyed-file.ts';
+import { writing } from '../system/atomic-file.ts';
+import { damaged, KeyedFile, randomKey } from '../system/keyed-file.ts';
 import { textFile } from '../system/text-file.ts';
-import { appendBlock, TableFile } from './table-file.ts';
+import { fileIn, type KeyedFolder, openDescription, storedFile, writeDescription } from './keyed-folder.ts';
+import { appendBlock, TableFile, type TableShape } from './table-file.ts';
 
 const documentName = 'table.json';
 const tableName = 'table';
@@ -24,16 +25,12 @@ const originalName = 'original';
 const scratchName = 'scratch';
 const nameBytesMax = 255;
 
-const keyShape = z.custom<Hex>((value) => isHex(value) && value.length === 66);
-const documentShape = z.strictObject({
+/** Parsing drops the keys in the descriptions of earlier releases. */
+const documentShape = z.object({
   version: z.literal(2),
   columns: z.array(columnShape),
   rows: z.int().positive(),
-  /** The key of the file that holds the cells, if that file is encrypted. The original file has its own key. */
-  key: keyShape.exactOptional(),
-  original: z
-    .strictObject({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex), key: keyShape.exactOptional() })
-    .nullable(),
+  original: z.object({ name: z.string(), size: z.int().min(0), sha256: z.custom<Hex>(isHex) }).nullable(),
   /** The seed of the commitment, if the table was unpacked from a payload. Null for an imported table. */
   seed: z.custom<Hex>(isHex).nullable(),
 });
@@ -52,71 +49,62 @@ export interface Original {
   pieces(): AsyncIterable<Uint8Array>;
 }
 
-/**
- * Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder.
- * Both files are encrypted, and the description holds their keys.
- * The description is written last, so nobody can decrypt the files if a crash interrupts the import.
- */
+/** Writes a table and its original file to a new folder. If an error occurs, this function deletes the folder. */
 export async function writeTableFolder(
-  folder: string,
+  folder: KeyedFolder,
   fill: (room: TableRoom) => Promise<TableFacts>,
-  original: Original,
+  original: Original | null,
   signal: AbortSignal | undefined,
 ): Promise<TableDocument> {
-  await rm(folder, { recursive: true, force: true });
+  const { path } = folder;
+  await rm(path, { recursive: true, force: true });
   try {
-    await writing(folder, () => mkdir(folder, { recursive: true, mode: 0o700 }));
-    const { columns, rows, key } = await writeCells(folder, ({ put, scratch }) => fill({ put, scratch: cancellable(scratch, signal) }));
-    const document = { columns: [...columns], rows, key, original: await writeOriginal(folder, original, signal), seed: null };
+    await writing(path, () => mkdir(path, { recursive: true, mode: 0o700 }));
+    const { columns, rows } = await writeCells(folder, async (file) => {
+      const scratch = await KeyedFile.create(join(path, scratchName), randomKey());
+      try {
+        return await fill({ put: (block) => appendBlock(file, block), scratch: cancellable(scratch, signal) });
+      } finally {
+        await scratch.close();
+        await rm(join(path, scratchName));
+      }
+    });
+    const kept = original && { name: cutName(original.name), ...(await writeOriginal(folder, original.pieces(), signal)) };
+    const document = { columns: [...columns], rows, original: kept, seed: null };
     await describeFolder(folder, document);
     return document;
   } catch (error) {
-    await rm(folder, { recursive: true, force: true });
+    await rm(path, { recursive: true, force: true });
     throw error;
   }
 }
 
-async function writeCells(folder: string, fill: (room: TableRoom) => Promise<TableFacts>): Promise<TableFacts & { readonly key: Hex }> {
-  const key = randomBytes(32);
-  const file = await writing(folder, () => KeyedFile.create(join(folder, tableName), key));
-  const scratch = await writing(folder, () => KeyedFile.create(join(folder, scratchName), randomBytes(32)));
-  try {
-    const facts = await fill({ put: (block) => appendBlock(file, block), scratch });
-    await writing(folder, () => file.flush());
-    return { ...facts, key: toHex(key) };
-  } finally {
-    await file.close();
-    await scratch.close();
-    await rm(join(folder, scratchName));
-  }
+/** Creates the file of a folder's cells. */
+export function writeCells<Result>(folder: KeyedFolder, fill: (file: KeyedFile) => Promise<Result>): Promise<Result> {
+  const { path, key } = fileIn(folder, tableName);
+  return KeyedFile.write(path, key, fill);
 }
 
-async function writeOriginal(
-  folder: string,
-  { name, pieces }: Original,
-  signal: AbortSignal | undefined,
-): Promise<TableDocument['original']> {
-  const key = randomBytes(32);
-  const hash = createHash('sha256');
-  const file = await writing(folder, () => KeyedFile.create(join(folder, originalName), key));
-  try {
-    for await (const piece of pieces()) {
+export function writeOriginal(
+  folder: KeyedFolder,
+  pieces: AsyncIterable<Uint8Array>,
+  signal?: AbortSignal,
+): Promise<{ readonly size: number; readonly sha256: Hex }> {
+  const { path, key } = fileIn(folder, originalName);
+  return KeyedFile.write(path, key, async (file) => {
+    const hash = createHash('sha256');
+    for await (const piece of pieces) {
       signal?.throwIfAborted();
       hash.update(piece);
       file.append(piece);
     }
-    await writing(folder, () => file.flush());
-    return { name: cutName(name), size: file.size, sha256: toHex(hash.digest()), key: toHex(key) };
-  } finally {
-    await file.close();
-  }
+    return { size: file.size, sha256: toHex(hash.digest()) };
+  });
 }
 
 /** Writes the description. Call this function last, because the description marks the folder as complete. */
-export async function describeFolder(folder: string, document: TableDocument): Promise<void> {
-  const checked = documentShape.parse({ version: 2, ...document });
-  await writeFileAtomically(join(folder, documentName), utf8(`${JSON.stringify(checked, null, 2)}\n`));
-  await flushFolder(folder);
+export function describeFolder(folder: KeyedFolder, document: TableDocument): Promise<void> {
+  return writeDescription(folder, documentName, JSON.stringify(documentShape.parse({ version: 2, ...document })));
 }
 
 function cutName(given: string): string {
@@ -125,25 +113,27 @@ function cutName(given: string): string {
   return name;
 }
 
-export async function readTableDocument(folder: string): Promise<TableDocument> {
-  const { version: _, ...document } = documentShape.parse(
-    JSON.parse(await textFile(join(folder, documentName), say`the description of a dataset`)),
-  );
+/** @throws AppError `FILE_NOT_READABLE`, `STORED_DATA_DAMAGED` */
+export async function readTableDocument(folder: KeyedFolder): Promise<TableDocument> {
+  const path = join(folder.path, documentName);
+  const read = documentShape.safeParse(openDescription(folder, documentName, await textFile(path, say`the description of a dataset`)));
+  if (!read.success) throw damaged(path);
+  const { version: _, ...document } = read.data;
   return document;
 }
 
-export const tablePaths = {
-  cells: (folder: string): string => join(folder, tableName),
-  original: (folder: string): string => join(folder, originalName),
-} as const;
+/** Opens the cells of a folder. Close the table when done. */
+export async function openCells(folder: KeyedFolder, shape: TableShape): Promise<TableFile> {
+  return TableFile.open(await storedFile(folder, tableName), shape);
+}
 
 /** Opens a folder's table, calls `work`, and then closes the table. */
 export async function withTable<Result>(
-  folder: string,
+  folder: KeyedFolder,
   work: (table: TableFile, document: TableDocument) => Promise<Result>,
 ): Promise<Result> {
   const document = await readTableDocument(folder);
-  const table = await TableFile.open(tablePaths.cells(folder), document);
+  const table = await openCells(folder, document);
   try {
     return await work(table, document);
   } finally {
@@ -154,16 +144,16 @@ export async function withTable<Result>(
 /**
  * Returns the size of a folder's payload in bytes, and a function `source` that reads the payload. You can call `source` more than once.
  */
-export async function payloadOf(folder: string, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
-  const { columns, rows, original, key } = await readTableDocument(folder);
+export async function payloadOf(folder: KeyedFolder, seed: Hex): Promise<{ readonly bytes: number; source(): AsyncGenerator<Uint8Array> }> {
+  const { columns, rows, original } = await readTableDocument(folder);
   const manifest: Manifest = { columns, rows, seed, original: original && { name: original.name, size: original.size } };
   const begin = encodeManifest(manifest);
-  const parts = [
-    { path: tablePaths.cells(folder), key: key ?? null },
-    ...(original === null ? [] : [{ path: tablePaths.original(folder), key: original.key ?? null }]),
-  ];
+  const cells = await storedFile(folder, tableName);
+  const parts = original === null ? [cells] : [cells, await storedFile(folder, originalName)];
+  const file = await KeyedFile.open(cells);
+  await file.close();
   return {
-    bytes: begin.length + (await stat(tablePaths.cells(folder))).size + (original?.size ?? 0),
+    bytes: begin.length + file.size + (original?.size ?? 0),
     source: async function* () {
       yield begin;
       for (const part of parts) yield* KeyedFile.pieces(part);

@@ -4,6 +4,7 @@
  * Invariants: documents are replaced atomically. Only one process at a time uses a home (home-lock.ts).
  * The folder has mode 0700, and its files have mode 0600.
  */
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { setImmediate as breathe } from 'node:timers/promises';
 import { z } from 'zod';
 import { AppError } from '../../base/app-error.ts';
 import { assert } from '../../base/assert.ts';
-import { fromHex, isHex, toHex } from '../../base/bytes.ts';
+import { fromHex, type Hex, isHex, toHex } from '../../base/bytes.ts';
 import { takeTurns } from '../../base/in-turn.ts';
 import { say } from '../../base/sentence.ts';
 import {
@@ -22,6 +23,7 @@ import {
   sealDocument,
 } from '../../crypto/sealed-document.ts';
 import { clearPartialFiles, flushFolder, ifWritable, partialSuffix, writeFileAtomically, writing } from '../system/atomic-file.ts';
+import { subkey } from '../system/keyed-file.ts';
 import { systemSealing } from './argon2id.ts';
 import { DocumentMemory } from './document-memory.ts';
 import { type HomeLock, lockFileName, lockHome } from './home-lock.ts';
@@ -218,6 +220,12 @@ export class HomeStore {
       return { key: this.#key.slice(), documents };
     });
   }
+
+  /** Returns the key of a folder of data. `name` is the folder's path inside the home. */
+  readonly folderKey = (name: string): Hex => {
+    assert(!this.#closed, 'the home must be open');
+    return toHex(subkey(this.#key, `folder:${name}`));
+  };
 
   /** Returns the argument for {@link HomeStore.openInChild}. */
   accessForChild(): HomeAccess {

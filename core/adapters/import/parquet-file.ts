@@ -1,6 +1,5 @@
 /** Reads rows from a Parquet file, one row group at a time. */
 import { type FileMetaData, parquetMetadataAsync, type RowGroup } from 'hyparquet';
-import { fromHex } from '../../base/bytes.ts';
 import { say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import type { RowSink } from '../../dataset/import/formats/records.ts';
@@ -48,8 +47,8 @@ export async function parquetRows(source: SourceFile, answers: ReadingAnswers): 
   };
 }
 
-async function withFile<Result>({ path, key }: SourceFile, work: (file: KeyedFile) => Promise<Result>): Promise<Result> {
-  const file = await KeyedFile.open(path, key && fromHex(key));
+async function withFile<Result>(place: SourceFile, work: (file: KeyedFile) => Promise<Result>): Promise<Result> {
+  const file = await KeyedFile.open(place);
   try {
     return await work(file);
   } finally {

@@ -1,16 +1,15 @@
 /** A temporary file for sorting rows. The file is encrypted with a key that exists only in memory, so a crash leaves no readable data. */
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Scratch } from '../../dataset/import/rows/scratch.ts';
-import { writing } from '../system/atomic-file.ts';
-import { KeyedFile } from '../system/keyed-file.ts';
+import { KeyedFile, randomKey } from '../system/keyed-file.ts';
 
 /** @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
 export async function withScratchFile(work: (scratch: Scratch) => Promise<void>, signal: AbortSignal | undefined): Promise<void> {
   const path = join(tmpdir(), `vouchsafe-sort-${randomUUID()}`);
-  const file = await writing(path, () => KeyedFile.create(path, randomBytes(32)));
+  const file = await KeyedFile.create(path, randomKey());
   try {
     // Delete the file at once. The open file stays usable, and the system frees its disk space even if the process is killed.
     await rm(path);

@@ -2,7 +2,6 @@
 
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
-import { fromHex } from '../../base/bytes.ts';
 import { type Said, type Sentence, say } from '../../base/sentence.ts';
 import type { ReadingAnswers } from '../../dataset/import/answers.ts';
 import { intervalRows, isIntervalFile } from '../../dataset/import/formats/interval-file.ts';
@@ -143,8 +142,8 @@ function withoutPadding(bytes: Uint8Array): Uint8Array {
   return bytes[last] === 0x0a ? bytes.subarray(0, last + 1) : bytes;
 }
 
-async function readEnds({ path, key }: KeyedPath): Promise<{ beginning: Uint8Array; end: Uint8Array; size: number }> {
-  const file = await KeyedFile.open(path, key && fromHex(key));
+async function readEnds(place: KeyedPath): Promise<{ beginning: Uint8Array; end: Uint8Array; size: number }> {
+  const file = await KeyedFile.open(place);
   try {
     const { size } = file;
     // Read the end of the file from an even offset, to keep the two bytes of each UTF-16 character together.

@@ -1,7 +1,7 @@
 /**
  * Encrypts and decrypts files in constant memory. Disk I/O runs in parallel with the cipher. core/crypto/file-stream.ts defines the format.
  * Invariants: encryption reads the source only once. It leaves no output if the source's size or hash differs from what the caller stated.
- * Decrypted output gets its final name only after the whole file is authenticated.
+ * Decrypted bytes are never written to a file here.
  */
 import { createHash, type Hash } from 'node:crypto';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -51,9 +51,8 @@ interface EncryptToFileOptions extends Supervision {
   readonly plaintextSha256?: Uint8Array;
 }
 
-interface DecryptToFileOptions extends Supervision {
+interface DecryptOptions extends Supervision {
   readonly inputPath: string;
-  readonly outputPath: string;
   readonly encapsulatedKey: Uint8Array;
   readonly label: FileLabel;
 }
@@ -129,12 +128,11 @@ export async function encryptToFile(options: EncryptToFileOptions): Promise<Encr
 }
 
 /**
- * Decrypts a file to `outputPath`. The output file appears only after the last chunk has been authenticated.
+ * Yields the decrypted bytes of a file. Each block is authenticated, but the file is complete only if the generator ends without an error.
  * @throws AppError `FILE_NOT_ENCRYPTED`, `FILE_NEWER_VERSION`, `FILE_HEADER_INVALID`, `FILE_TRUNCATED`,
- * `FILE_TRAILING_BYTES`, `FILE_CHANGED` (data.chunk), `FILE_NOT_READABLE`, `FILE_CANCELLED`, `DISK_FULL`,
- * `DISK_NOT_WRITABLE`. In every case no output remains.
+ * `FILE_TRAILING_BYTES`, `FILE_CHANGED` (data.chunk), `FILE_NOT_READABLE`, `FILE_CANCELLED`
  */
-export async function decryptToFile(options: DecryptToFileOptions): Promise<void> {
+async function* decryptedBlocks(options: DecryptOptions): AsyncGenerator<Uint8Array> {
   const { chunkBytes, plaintextBytes, context } = options.label;
   const sealedBytes = chunkBytes + aeadTagBytes;
   const chunks = chunkCount(plaintextBytes, chunkBytes);
@@ -148,38 +146,42 @@ export async function decryptToFile(options: DecryptToFileOptions): Promise<void
     if (size < ciphertextBytes) throw fileRefused('truncated', Math.floor((size - fileHeaderBytes) / sealedBytes));
     if (size > ciphertextBytes) throw fileRefused('trailing', chunks - 1);
     const opener = new FileOpener(nodeAead, options.encapsulatedKey, context, header);
-
-    await produce(options.outputPath, async (file) => {
-      const writer = new BlockWriter(file, chunkBytes, null);
-      const blocks = readBlocks(
-        input,
-        sealedBytes * Math.max(1, Math.floor(blockBytes / sealedBytes)),
-        fileHeaderBytes,
-        ciphertextBytes - fileHeaderBytes,
-      );
-      let done = 0;
-      try {
-        for await (const block of blocks) {
-          throwIfCancelled(options.signal);
-          for (let offset = 0; offset < block.length; offset += sealedBytes) {
-            const sealed = block.subarray(offset, offset + sealedBytes);
-            const chunk = opener.nextChunk;
-            const room = await writer.room(Math.max(0, sealed.length - aeadTagBytes));
-            const defect = opener.open(room, sealed, offset + sealed.length === block.length && chunk === chunks - 1);
-            if (defect !== null) throw fileRefused(defect, chunk);
-            done += room.length;
-          }
-          options.onProgress?.(done);
-        }
-        if (done !== plaintextBytes || opener.nextChunk !== chunks) throw fileRefused('truncated', opener.nextChunk);
-        await writer.end();
-      } finally {
-        await writer.settle();
-      }
+    const readBytes = sealedBytes * Math.max(1, Math.floor(blockBytes / sealedBytes));
+    let done = 0;
+    for await (const block of readBlocks(input, readBytes, fileHeaderBytes, ciphertextBytes - fileHeaderBytes)) {
       throwIfCancelled(options.signal);
-    });
+      const plain = new Uint8Array(block.length);
+      let filled = 0;
+      for (let offset = 0; offset < block.length; offset += sealedBytes) {
+        const sealed = block.subarray(offset, offset + sealedBytes);
+        const chunk = opener.nextChunk;
+        const room = plain.subarray(filled, filled + Math.max(0, sealed.length - aeadTagBytes));
+        const defect = opener.open(room, sealed, offset + sealed.length === block.length && chunk === chunks - 1);
+        if (defect !== null) throw fileRefused(defect, chunk);
+        filled += room.length;
+      }
+      done += filled;
+      options.onProgress?.(done);
+      yield plain.subarray(0, filled);
+    }
+    if (done !== plaintextBytes || opener.nextChunk !== chunks) throw fileRefused('truncated', opener.nextChunk);
+    throwIfCancelled(options.signal);
   } finally {
     await input.close();
+  }
+}
+
+/**
+ * Lets `read` take the decrypted bytes of a file, and then authenticates the rest, even if `read` fails.
+ * A changed file is therefore always reported as changed. @throws the errors of {@link decryptedBlocks}, or the error of `read`
+ */
+export async function readDecrypted<T>(options: DecryptOptions, read: (blocks: ByteSource) => Promise<T>): Promise<T> {
+  const blocks = decryptedBlocks(options);
+  try {
+    // This iterator has no `return`, so `read` cannot close the generator.
+    return await read({ [Symbol.asyncIterator]: () => ({ next: () => blocks.next() }) });
+  } finally {
+    for await (const _ of blocks);
   }
 }
 
@@ -291,7 +293,7 @@ async function* readBlocks(input: FileHandle, size: number, start: number, lengt
 /** Collects small pieces of output into large blocks. It writes one block to the file while the caller fills the next block. */
 class BlockWriter {
   readonly #file: AtomicFile;
-  readonly #hash: Hash | null;
+  readonly #hash: Hash;
   /** `#filling` is the block that the caller is filling. `#spare` is the block that is being written to the file. */
   #filling: Uint8Array;
   #spare: Uint8Array;
@@ -301,7 +303,7 @@ class BlockWriter {
   #flushing: Promise<void> = Promise.resolve();
 
   /** `hash` is updated with every byte written. */
-  constructor(file: AtomicFile, pieceBytesMax: number, hash: Hash | null) {
+  constructor(file: AtomicFile, pieceBytesMax: number, hash: Hash) {
     this.#file = file;
     this.#hash = hash;
     const size = Math.max(blockBytes, pieceBytesMax);
@@ -334,7 +336,7 @@ class BlockWriter {
     [this.#filling, this.#spare] = [this.#spare, this.#filling];
     this.#length = 0;
     this.#writing = quietly(this.#file.write(block));
-    this.#hash?.update(block); // hashing overlaps with the write
+    this.#hash.update(block); // hashing overlaps with the write
     this.#unflushed += block.length;
     if (this.#unflushed < flushBytes) return;
     await this.#flushing;

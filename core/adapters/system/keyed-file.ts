@@ -1,52 +1,158 @@
 /**
- * Encrypts files with AES-256 in counter mode, which allows random access. The bytes are not authenticated.
- * The key is not stored in the file. A file that a crash leaves behind is therefore unreadable, unless the caller saved the key.
+ * Encrypts files in chunks with AES-256-GCM, which allows random access and detects every change (docs/spec/formats-files.md).
+ * Each file has a random salt, so a key may be used again when a file is rewritten. The key is not stored in the file.
  */
-import { type Cipheriv, createCipheriv } from 'node:crypto';
+import { createDecipheriv, createHash, hkdfSync, randomBytes } from 'node:crypto';
 import { writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
-import { fromHex, type Hex } from '../../base/bytes.ts';
-import { writeFailure } from './atomic-file.ts';
+import { AppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, toHex, utf8 } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { type AeadKey, aeadKeyBytes, aeadTagBytes } from '../../crypto/aead.ts';
+import { writeFailure, writing } from './atomic-file.ts';
+import { nodeAead } from './node-aead.ts';
 
-const BLOCK_BYTES = 16;
+const MAGIC = utf8('VSK1');
+const HEADER_BYTES = MAGIC.length + 28;
+const CHUNK_BYTES = 1 << 16;
+const SEALED_CHUNK_BYTES = CHUNK_BYTES + aeadTagBytes;
 const PIECE_BYTES = 1 << 18;
 const FILE_MODE = 0o600;
+const nothing = new Uint8Array();
 
 /** A file's path and key. Without a key, the file is plaintext. */
 export interface KeyedPath {
   readonly path: string;
   readonly key: Hex | null;
+  /** Earlier releases encrypt with AES-256-CTR, without a header or tags. Such files are only read. */
+  readonly isCounterMode?: true;
+}
+
+export function randomKey(): Hex {
+  return toHex(randomBytes(aeadKeyBytes));
+}
+
+/** Derives the key for one `purpose`. The result reveals nothing about `key` or about the keys for other purposes. */
+export function subkey(key: Uint8Array, purpose: string, salt: Uint8Array = nothing): Uint8Array {
+  return new Uint8Array(hkdfSync('sha256', key, salt, `vouchsafe:1:stored:${purpose}`, aeadKeyBytes));
+}
+
+/** The cipher of one file. A chunk's nonce holds its number and says whether it is the last, so chunks cannot be moved or cut off. */
+class Chunks {
+  readonly header: Uint8Array;
+  readonly #key: AeadKey;
+
+  constructor(key: Hex, header: Uint8Array = Buffer.concat([MAGIC, randomBytes(HEADER_BYTES - MAGIC.length)])) {
+    this.header = header;
+    this.#key = nodeAead.key(subkey(fromHex(key), 'chunks', header));
+  }
+
+  /** Returns the part of `room` that holds the sealed chunk. */
+  seal(room: Uint8Array, index: number, isLast: boolean, plain: Uint8Array): Uint8Array {
+    const sealed = room.subarray(0, plain.length + aeadTagBytes);
+    this.#key.sealInto(sealed, nonceOf(index, isLast), nothing, plain);
+    return sealed;
+  }
+
+  open(plain: Uint8Array, index: number, isLast: boolean, sealed: Uint8Array): boolean {
+    return sealed.length === plain.length + aeadTagBytes && this.#key.openInto(plain, nonceOf(index, isLast), nothing, sealed);
+  }
+}
+
+function nonceOf(index: number, isLast: boolean): Uint8Array {
+  const nonce = Buffer.alloc(12);
+  nonce.writeUIntBE(index, 5, 6);
+  nonce[11] = Number(isLast);
+  return nonce;
+}
+
+/** Every chunk but the last is full. The last chunk is empty only in an empty file. */
+const lastChunk = (size: number, chunkBytes = CHUNK_BYTES): number => Math.max(0, Math.ceil(size / chunkBytes) - 1);
+const offsetOf = (index: number): number => HEADER_BYTES + index * SEALED_CHUNK_BYTES;
+const plainSize = (sealedSize: number): number =>
+  Math.max(0, sealedSize - HEADER_BYTES - aeadTagBytes * (lastChunk(sealedSize - HEADER_BYTES, SEALED_CHUNK_BYTES) + 1));
+
+/** Returns the content of a keyed file that holds `plain`. */
+export function sealBytes(key: Hex, plain: Uint8Array): Uint8Array {
+  const [chunks, last] = [new Chunks(key), lastChunk(plain.length)];
+  const sealed = new Uint8Array(HEADER_BYTES + plain.length + aeadTagBytes * (last + 1));
+  sealed.set(chunks.header);
+  for (let index = 0; index <= last; index++)
+    chunks.seal(sealed.subarray(offsetOf(index)), index, index === last, plain.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES));
+  return sealed;
+}
+
+/** Decrypts the whole content of a keyed file. Returns undefined if the content was changed or has another key. */
+export function openBytes(key: Hex, sealed: Uint8Array): Uint8Array | undefined {
+  const plain = new Uint8Array(plainSize(sealed.length));
+  const [chunks, last] = [new Chunks(key, sealed.subarray(0, HEADER_BYTES)), lastChunk(plain.length)];
+  for (let index = 0; index <= last; index++) {
+    const chunk = sealed.subarray(offsetOf(index), index === last ? undefined : offsetOf(index + 1));
+    if (!chunks.open(plain.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES), index, index === last, chunk)) return undefined;
+  }
+  return plain;
 }
 
 export class KeyedFile {
-  readonly #path: string;
+  readonly #place: KeyedPath;
   readonly #file: FileHandle;
-  readonly #key: Uint8Array | null;
-  readonly #writing: Cipheriv | null;
-  #size: number;
+  /** Null if the file is plaintext or in counter mode. */
+  #chunks: Chunks | null = null;
+  #size = 0;
+  /** The last chunk, decrypted. In a new file, it reaches the disk when more bytes follow or when the file is finished. */
+  #tail = nothing;
+  /** The chunk that was last read in part. Short reads often follow each other. */
+  #recent = { index: -1, plain: nothing };
+  #room = nothing;
 
-  private constructor(path: string, file: FileHandle, key: Uint8Array | null, size: number) {
-    this.#path = path;
+  private constructor(place: KeyedPath, file: FileHandle) {
+    this.#place = place;
     this.#file = file;
-    this.#key = key;
-    this.#size = size;
-    this.#writing = key && cipherAt(key, size);
   }
 
-  /** Creates a file. The key has 32 bytes and must never be reused for another file. Without a key, the file is plaintext. */
-  static async create(path: string, key: Uint8Array | null): Promise<KeyedFile> {
-    return new KeyedFile(path, await open(path, 'wx+', FILE_MODE), key, 0);
+  /** Creates a file. It can be read while it grows. Others can open it after {@link finish}. @throws AppError `DISK_*` */
+  static async create(path: string, key: Hex): Promise<KeyedFile> {
+    const file = new KeyedFile({ path, key }, await writing(path, () => open(path, 'wx+', FILE_MODE)));
+    file.#chunks = new Chunks(key);
+    file.#tail = new Uint8Array(CHUNK_BYTES);
+    file.#room = new Uint8Array(SEALED_CHUNK_BYTES);
+    return file;
   }
 
-  /** Opens a file for reading. */
-  static async open(path: string, key: Uint8Array | null): Promise<KeyedFile> {
-    const file = await open(path, 'r');
-    return new KeyedFile(path, file, key, (await file.stat()).size);
+  /** Creates a file, lets `fill` append to it, and finishes it. */
+  static async write<Result>(path: string, key: Hex, fill: (file: KeyedFile) => Promise<Result>): Promise<Result> {
+    const file = await KeyedFile.create(path, key);
+    try {
+      const result = await fill(file);
+      await file.finish();
+      return result;
+    } finally {
+      await file.close();
+    }
+  }
+
+  /** Opens a file for reading. @throws AppError `STORED_DATA_DAMAGED` if the key or the file's length is wrong */
+  static async open(place: KeyedPath): Promise<KeyedFile> {
+    const file = new KeyedFile(place, await open(place.path, 'r'));
+    try {
+      const { size } = await file.#file.stat();
+      file.#size = size;
+      if (place.key === null || place.isCounterMode) return file;
+      file.#chunks = new Chunks(place.key, await file.#stored(0, HEADER_BYTES));
+      file.#size = plainSize(size);
+      const last = lastChunk(file.#size);
+      file.#tail = new Uint8Array(file.#size - last * CHUNK_BYTES);
+      if (!file.#chunks.open(file.#tail, last, true, await file.#stored(offsetOf(last), 2 * SEALED_CHUNK_BYTES))) throw damaged(place.path);
+      return file;
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
   }
 
   /** Yields all bytes of a file in pieces. */
-  static async *pieces({ path, key }: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
-    const file = await KeyedFile.open(path, key === null ? null : fromHex(key));
+  static async *pieces(place: KeyedPath, size = PIECE_BYTES): AsyncGenerator<Uint8Array> {
+    const file = await KeyedFile.open(place);
     try {
       yield* file.pieces(0, file.size, size);
     } finally {
@@ -54,28 +160,58 @@ export class KeyedFile {
     }
   }
 
+  /** The number of decrypted bytes. */
   get size(): number {
     return this.#size;
   }
 
-  /** Adds bytes at the end, and returns when they are written. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+  /** Adds bytes at the end. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
   append(bytes: Uint8Array): void {
-    const sealed = this.#writing?.update(bytes) ?? bytes;
-    try {
-      for (let written = 0; written < sealed.length; ) written += writeSync(this.#file.fd, sealed, written);
-    } catch (cause) {
-      throw writeFailure(this.#path, cause);
+    for (let done = 0; done < bytes.length; ) {
+      const filled = this.#size % CHUNK_BYTES;
+      if (filled === 0 && this.#size > 0) this.#writeTail(false);
+      const part = bytes.subarray(done, done + CHUNK_BYTES - filled);
+      this.#tail.set(part, filled);
+      this.#size += part.length;
+      done += part.length;
     }
-    this.#size += bytes.length;
   }
 
-  /** Reads `length` bytes from `position`, or fewer if the file ends first. */
+  /** Ends a new file, and waits until everything is on the disk. @throws AppError `DISK_FULL`, `DISK_NOT_WRITABLE` */
+  async finish(): Promise<void> {
+    this.#writeTail(true);
+    await writing(this.#place.path, () => this.#file.sync());
+  }
+
+  /** Reads `length` bytes from `position`, or fewer if the file ends first. @throws AppError `STORED_DATA_DAMAGED` */
   async read(position: number, length: number): Promise<Uint8Array> {
-    const bytes = new Uint8Array(Math.max(0, Math.min(length, this.#size - position)));
-    let filled = 0;
-    for (let read = -1; filled < bytes.length && read !== 0; filled += read)
-      read = (await this.#file.read(bytes, filled, bytes.length - filled, position + filled)).bytesRead;
-    return this.#opened(bytes.subarray(0, filled), position);
+    const end = Math.min(position + length, this.#size);
+    if (end <= position) return new Uint8Array();
+    if (this.#chunks === null) {
+      const [{ key }, bytes] = [this.#place, await this.#stored(position, end - position)];
+      return key === null ? bytes : counterMode(key, position, bytes);
+    }
+    const bytes = new Uint8Array(end - position);
+    const take = (index: number, plain: Uint8Array) => {
+      const begin = index * CHUNK_BYTES;
+      bytes.set(plain.subarray(Math.max(0, position - begin), end - begin), Math.max(0, begin - position));
+    };
+    let [first, last] = [Math.floor(position / CHUNK_BYTES), lastChunk(end)];
+    if (last === lastChunk(this.#size)) take(last--, this.#tail);
+    if (first === this.#recent.index) take(first++, this.#recent.plain);
+    if (first > last) return bytes;
+    const sealed = await this.#stored(offsetOf(first), offsetOf(last + 1) - offsetOf(first));
+    for (let index = first; index <= last; index++) {
+      const begin = index * CHUNK_BYTES - position;
+      const isWhole = begin >= 0 && begin + CHUNK_BYTES <= bytes.length;
+      const plain = isWhole ? bytes.subarray(begin, begin + CHUNK_BYTES) : new Uint8Array(CHUNK_BYTES);
+      const at = (index - first) * SEALED_CHUNK_BYTES;
+      if (!this.#chunks.open(plain, index, false, sealed.subarray(at, at + SEALED_CHUNK_BYTES))) throw damaged(this.#place.path);
+      if (isWhole) continue;
+      take(index, plain);
+      this.#recent = { index, plain };
+    }
+    return bytes;
   }
 
   /** Yields the bytes from `begin` to `end` in pieces. */
@@ -83,25 +219,54 @@ export class KeyedFile {
     for (let position = begin; position < end; position += size) yield await this.read(position, Math.min(size, end - position));
   }
 
-  /** Waits until everything is on the disk. */
-  async flush(): Promise<void> {
-    await this.#file.sync();
-  }
-
   async close(): Promise<void> {
     await this.#file.close();
   }
 
-  #opened(bytes: Uint8Array, position: number): Uint8Array {
-    return this.#key === null ? bytes : cipherAt(this.#key, position).update(bytes);
+  #writeTail(isLast: boolean): void {
+    const [chunks, index] = [this.#chunks as Chunks, lastChunk(this.#size)];
+    const sealed = chunks.seal(this.#room, index, isLast, this.#tail.subarray(0, this.#size - index * CHUNK_BYTES));
+    try {
+      for (const bytes of index === 0 ? [chunks.header, sealed] : [sealed])
+        for (let written = 0; written < bytes.length; ) written += writeSync(this.#file.fd, bytes, written);
+    } catch (cause) {
+      throw writeFailure(this.#place.path, cause);
+    }
+  }
+
+  /** Reads bytes as they are on the disk. */
+  async #stored(position: number, length: number): Promise<Uint8Array> {
+    const bytes = new Uint8Array(length);
+    let filled = 0;
+    for (let read = -1; filled < length && read !== 0; filled += read)
+      read = (await this.#file.read(bytes, filled, length - filled, position + filled)).bytesRead;
+    return bytes.subarray(0, filled);
   }
 }
 
-/** Creates a cipher that starts at a byte offset. In counter mode it both encrypts and decrypts. */
-function cipherAt(key: Uint8Array, position: number): Cipheriv {
-  const counter = Buffer.alloc(BLOCK_BYTES);
-  counter.writeBigUInt64BE(BigInt(Math.floor(position / BLOCK_BYTES)), BLOCK_BYTES / 2);
-  const cipher = createCipheriv('aes-256-ctr', key, counter);
-  cipher.update(new Uint8Array(position % BLOCK_BYTES));
-  return cipher;
+/** Returns the SHA-256 of a file's decrypted bytes. */
+export async function sha256OfKeyed(place: KeyedPath): Promise<Hex> {
+  const hash = createHash('sha256');
+  for await (const piece of KeyedFile.pieces(place)) hash.update(piece);
+  return toHex(hash.digest());
+}
+
+function counterMode(key: Hex, position: number, bytes: Uint8Array): Uint8Array {
+  const counter = Buffer.alloc(16);
+  counter.writeBigUInt64BE(BigInt(Math.floor(position / counter.length)), 8);
+  const cipher = createDecipheriv('aes-256-ctr', fromHex(key), counter);
+  cipher.update(new Uint8Array(position % counter.length));
+  return cipher.update(bytes);
+}
+
+export function damaged(path: string): AppError {
+  return new AppError(
+    'STORED_DATA_DAMAGED',
+    {
+      what: say`The encrypted file ${path} has changed on this disk, or belongs to another home.`,
+      consequence: 'Its content was not used.',
+      remedy: 'Restore the home from a backup, and check the disk.',
+    },
+    { data: { path } },
+  );
 }

@@ -1,6 +1,5 @@
 /** Prepares a command's input files, including pipes and standard input. */
 
-import { randomBytes } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,8 +7,7 @@ import { basename, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { InputFile } from '../../adapters/import/input-file.ts';
-import { KeyedFile } from '../../adapters/system/keyed-file.ts';
-import { toHex } from '../../base/bytes.ts';
+import { KeyedFile, randomKey } from '../../adapters/system/keyed-file.ts';
 import { cancelled } from '../../dataset/import/refusals.ts';
 import { stopSignals } from '../stop-signals.ts';
 
@@ -57,17 +55,14 @@ async function throughPipe(path: string, place: string, signal: AbortSignal): Pr
     const found = await stat(path).catch(() => null); // a missing file is reported when it is read
     if (found === null || found.isDirectory() || (found.isFile() && !OWN_DESCRIPTOR.test(path))) return path;
   }
-  const key = randomBytes(32);
-  const file = await KeyedFile.create(place, key);
-  try {
+  const key = randomKey();
+  await KeyedFile.write(place, key, async (file) => {
     const source: Readable = path === STANDARD_INPUT ? process.stdin : createReadStream(path);
     // A read from an idle pipe cannot be aborted. So read through an intermediate stream, which the signal can abort.
     const pieces = new PassThrough({ signal });
     source.pipe(pieces);
     source.on('error', (error: Error) => pieces.destroy(error));
     for await (const piece of pieces) file.append(piece);
-  } finally {
-    await file.close();
-  }
-  return { path: place, key: toHex(key), name: path === STANDARD_INPUT ? 'standard input' : basename(path) };
+  });
+  return { path: place, key, name: path === STANDARD_INPUT ? 'standard input' : basename(path) };
 }

@@ -3,12 +3,14 @@
  * Invariant: both processes parse the arguments. In the vault, parsing strips extra fields, such as secret keys.
  * In the data process, parsing rejects malformed paths and ids before any file is touched.
  */
+
 import { z } from 'zod';
+import { folderName } from '../../adapters/datasets/home-folders.ts';
 import { offerIdText, path } from '../../operations/shapes.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
 import type { FirstWorkshop } from '../../version-1/door.ts';
-import { bytes, label } from './work-shapes.ts';
+import { bytes, folderKeys, label } from './work-shapes.ts';
 
 const id = hexOfLength(32);
 const address = hexOfLength(20);
@@ -23,26 +25,27 @@ type GivenTo<Name extends FileWorkName> =
 
 interface FileWork<Given extends readonly unknown[]> {
   readonly takes: { readonly [Place in keyof Given]: z.ZodType<Given[Place]> };
+  /** Returns the name of the folder whose key the method needs. */
+  readonly opens: (...given: Given) => string;
   /**
-   * Returns the offer id of the received data that the method writes to.
+   * Returns the id of the dataset or received data that the method writes to.
    * If several calls write to the same data, they run one at a time, in order.
    */
   readonly writes?: (...given: Given) => string;
 }
 
 export const fileWork: { readonly [Name in FileWorkName]: FileWork<GivenTo<Name>> } = {
-  description: { takes: [place] },
+  description: { takes: [place], opens: folderName.at },
   unpack: {
-    takes: [
-      z.object({ offerId: offerIdText, datasetId: id }),
-      bytes(32, 32),
-      label,
-      z.object({ datasetRoot: z.bigint(), owner: address, datasetId: id }),
-    ],
-    writes: ({ offerId }) => offerId,
+    takes: [place, bytes(32, 32), label, z.object({ datasetRoot: z.bigint(), owner: address, datasetId: id })],
+    opens: folderName.at,
+    writes: (target) => (target.kind === 'own' ? target.datasetId : target.offerId),
   },
-  saveReceived: { takes: [offerIdText, path] },
-  recompute: { takes: [z.object({ offerId: offerIdText, datasetId: id, owner: address })] },
+  saveReceived: { takes: [offerIdText, path], opens: folderName.received },
+  recompute: {
+    takes: [z.object({ offerId: offerIdText, datasetId: id, owner: address })],
+    opens: ({ offerId }) => folderName.received(offerId),
+  },
 };
 
 export const artifact = z.strictObject({ path, sha256: id, bytes: z.int().min(0) });
@@ -54,9 +57,15 @@ export const workShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(fileWork) as [FileWorkName, ...FileWorkName[]]),
   given: z.array(z.unknown()),
+  keys: folderKeys,
 });
 
 /** Validates a method's arguments. */
 export function givenTo(name: FileWorkName, given: readonly unknown[]): unknown[] {
   return z.tuple(fileWork[name].takes as unknown as [z.ZodType]).parse(given);
+}
+
+/** Returns the names of the folders that a call opens. `given` must be valid. */
+export function foldersOf(name: FileWorkName, given: readonly unknown[]): string[] {
+  return [Reflect.apply(fileWork[name].opens, undefined, given)];
 }

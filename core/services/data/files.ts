@@ -16,6 +16,7 @@ import type { CallContext, Handlers, Link } from '../hosting/link.ts';
 import { fileWork, givenTo, settleShape, workShape } from './file-work.ts';
 import { ProgressPace } from './pace.ts';
 import { givenToTable, tableWork, tableWorkShape } from './table-work.ts';
+import { givenKeys } from './work-shapes.ts';
 
 /** Runs proof jobs in the prover process. If that process exits, only the jobs that it was running fail. */
 export function linkRunner(prover: () => Promise<Link>): JobRunner {
@@ -45,7 +46,6 @@ interface Piece {
 
 export class FileWorker {
   readonly #ports: FilePorts;
-  readonly #tables = new Map<string, TableDatasets>();
   readonly #turns = new Map<string, Promise<unknown>>();
   readonly #stopping = new AbortController();
 
@@ -64,14 +64,13 @@ export class FileWorker {
       return {};
     },
     'files.work': async (value: unknown, context: CallContext) => {
-      const { home, name, given } = workShape.parse(value);
-      const files = await openFirstFiles(home, this.#ports.hash);
+      const { home, name, given, keys } = workShape.parse(value);
+      const files = await openFirstFiles(home, this.#ports.hash, givenKeys(keys));
       return this.#work(home, files, { name, checked: givenTo(name, given), writes: fileWork[name].writes }, context);
     },
     'tables.work': (value: unknown, context: CallContext) => {
-      const { home, name, given } = tableWorkShape.parse(value);
-      const tables = this.#tables.get(home) ?? new TableDatasets(home, async () => this.#ports.hash);
-      this.#tables.set(home, tables);
+      const { home, name, given, keys } = tableWorkShape.parse(value);
+      const tables = new TableDatasets(home, async () => this.#ports.hash, givenKeys(keys));
       return this.#work(home, tables, { name, checked: givenToTable(name, given), writes: tableWork[name].writes }, context);
     },
   } satisfies Handlers;

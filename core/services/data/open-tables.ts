@@ -1,7 +1,5 @@
 /** Keeps the most recently used tables open between calls. */
-import { datasetPaths } from '../../adapters/datasets/home-folders.ts';
-import type { Hex } from '../../base/bytes.ts';
-import type { TablePlace } from '../../operations/tables.ts';
+import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
 import { DataTable } from './table.ts';
 
 const TABLES_MAX = 6;
@@ -9,9 +7,9 @@ const TABLES_MAX = 6;
 export class OpenTables {
   readonly #tables = new Map<string, Promise<DataTable>>();
 
-  async open(home: string, place: TablePlace): Promise<DataTable> {
-    const path = place.kind === 'own' ? datasetPaths.own(home, place.datasetId as Hex) : datasetPaths.received(home, place.offerId);
-    const table = this.#tables.get(path) ?? DataTable.open(path);
+  async open(folder: KeyedFolder): Promise<DataTable> {
+    const { path } = folder;
+    const table = this.#tables.get(path) ?? DataTable.open(folder);
     this.#tables.delete(path);
     this.#tables.set(path, table);
     try {

@@ -1,8 +1,10 @@
 /**
  * Continues the proofs of datasets' readings while the app is locked (docs/desktop-app.md).
- * A proof needs only the readings and the dataset's seed. It does not need the profile's keys, which are unavailable in a locked app.
+ * A proof needs only the dataset's seed and the key of its folder. It does not need the profile's keys, which are unavailable in a locked app.
  */
+
 import { z } from 'zod';
+import { folderName } from '../../adapters/datasets/home-folders.ts';
 import { proveAhead } from '../../adapters/datasets/readings-ahead.ts';
 import { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { createProver } from '../../adapters/proving/prover.ts';
@@ -12,10 +14,11 @@ import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { Handlers, Link } from '../hosting/link.ts';
 import { artifact } from './file-work.ts';
 import { linkRunner } from './files.ts';
+import { givenKeys } from './work-shapes.ts';
 
 const requestShape = z.strictObject({
   home: path,
-  datasets: z.array(z.strictObject({ datasetId: hexOfLength(32), seed: hexOfLength(32) })).max(100_000),
+  datasets: z.array(z.strictObject({ datasetId: hexOfLength(32), seed: hexOfLength(32), key: hexOfLength(32) })).max(100_000),
   files: z.strictObject({ witnessCalculator: artifact, provingKey: artifact }),
 });
 
@@ -36,8 +39,9 @@ export class ReadingsLeft {
   readonly peerHandlers = {
     'readings.prove': (value: unknown) => {
       const { home, datasets, files } = requestShape.parse(value);
+      const keys = givenKeys(Object.fromEntries(datasets.map(({ datasetId, key }) => [folderName.own(datasetId), key])));
       const tools = {
-        tables: new TableDatasets(home, async () => this.#hash),
+        tables: new TableDatasets(home, async () => this.#hash, keys),
         prover: createProver(async () => files, linkRunner(this.#prover)),
         key: files.provingKey.sha256,
       };

@@ -1,8 +1,9 @@
 /** Reads a table's cells from its file, in blocks of rows, and caches recent blocks. */
 
+import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
 import type { OpenCells } from '../../adapters/datasets/open-cells.ts';
-import { TableFile } from '../../adapters/datasets/table-file.ts';
-import { readTableDocument, tablePaths } from '../../adapters/datasets/table-folder.ts';
+import type { TableFile } from '../../adapters/datasets/table-file.ts';
+import { openCells, readTableDocument } from '../../adapters/datasets/table-folder.ts';
 import { BLOCK_ROWS } from '../../dataset/table/constants.ts';
 import { cellText } from '../../dataset/table/csv.ts';
 import { type Column, EMPTY } from '../../dataset/table/table.ts';
@@ -24,8 +25,8 @@ export class TableCells implements OpenCells {
     this.columns = table.columns.map(tableColumnView);
   }
 
-  static async open(folder: string): Promise<TableCells> {
-    return new TableCells(await TableFile.open(tablePaths.cells(folder), await readTableDocument(folder)));
+  static async open(folder: KeyedFolder): Promise<TableCells> {
+    return new TableCells(await openCells(folder, await readTableDocument(folder)));
   }
 
   get totalRows(): number {

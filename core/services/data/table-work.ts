@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { folderName } from '../../adapters/datasets/home-folders.ts';
 import type { TableDatasets } from '../../adapters/datasets/table-datasets.ts';
 import { readingAnswers } from '../../dataset/import/answers.ts';
 import { exportFormats } from '../../dataset/table/exported.ts';
@@ -12,8 +13,11 @@ import { parseRequirement, type Requirement } from '../../proofs/conditions/word
 import { type ProvedStatement, provedStatementSchema } from '../../proofs/proof.ts';
 import { hexOfLength } from '../../sharing/enrolment.ts';
 import type { TransferOptions } from '../../sharing/service-ports.ts';
-import { bytes, label } from './work-shapes.ts';
+import { bytes, folderKeys, label } from './work-shapes.ts';
 
+/** 32 bytes that name no folder to read. */
+const hash = hexOfLength(32);
+/** An argument with this schema, with `facts` or with `offerIdText` names a folder. The data process gets that folder's key. */
 const id = hexOfLength(32);
 const facts = z.object({ datasetId: id, seed: id });
 const position = z.int().min(0).max(100_000);
@@ -53,8 +57,8 @@ interface TableWork<Given extends readonly unknown[]> {
 
 export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Name>> } = {
   importTable: { takes: [inputs, id, choices], writes: (_, datasetId) => datasetId },
-  finishImport: { takes: [id], writes: (datasetId) => datasetId },
-  remove: { takes: [id], writes: (datasetId) => datasetId },
+  finishImport: { takes: [hash], writes: (datasetId) => datasetId },
+  remove: { takes: [hash], writes: (datasetId) => datasetId },
   misreadUnits: { takes: [id] },
   confirmUnits: { takes: [id] },
   header: { takes: [inputs, readingAnswers] },
@@ -63,16 +67,16 @@ export const tableWork: { readonly [Name in TableWorkName]: TableWork<GivenTo<Na
   extent: { takes: [id] },
   hasTextOfSameNumber: { takes: [id, requirement, z.array(position).max(8)] },
   receivedExtent: { takes: [offerIdText] },
-  recompute: { takes: [offerIdText, id] },
+  recompute: { takes: [offerIdText, hash] },
   commit: { takes: [facts], writes: ({ datasetId }) => datasetId },
   commitment: { takes: [facts], writes: ({ datasetId }) => datasetId },
   facts: { takes: [facts] },
   cells: { takes: [id, position] },
   encrypt: { takes: [facts, bytes(32, 32), label], writes: ({ datasetId }) => datasetId },
-  receive: { takes: [offerIdText, id, bytes(32, 32), label, expected], writes: (offerId) => offerId },
+  receive: { takes: [offerIdText, hash, bytes(32, 32), label, expected], writes: (offerId) => offerId },
   bringBack: { takes: [id, bytes(32, 32), label, z.bigint()], writes: (datasetId) => datasetId },
-  provedReadings: { takes: [id, id, position, segment] },
-  keepReadings: { takes: [id, id, position, segment, proved] },
+  provedReadings: { takes: [hash, hash, position, segment] },
+  keepReadings: { takes: [hash, hash, position, segment, proved] },
   save: { takes: [offerIdText, path] },
   export: {
     takes: [
@@ -93,9 +97,19 @@ export const tableWorkShape = z.strictObject({
   home: path,
   name: z.enum(Object.keys(tableWork) as [TableWorkName, ...TableWorkName[]]),
   given: z.array(z.unknown()),
+  keys: folderKeys,
 });
 
 /** Validates a method's arguments. */
 export function givenToTable(name: TableWorkName, given: readonly unknown[]): unknown[] {
   return z.tuple(tableWork[name].takes as unknown as [z.ZodType]).parse(given);
+}
+
+/** Returns the names of the folders that a call opens. `given` must be valid. */
+export function tableFoldersOf(name: TableWorkName, given: readonly unknown[]): string[] {
+  return (tableWork[name].takes as readonly z.ZodType[]).flatMap((shape, place) => {
+    if (shape === offerIdText) return [folderName.received(given[place] as string)];
+    if (shape === facts) return [folderName.own((given[place] as z.infer<typeof facts>).datasetId)];
+    return shape === id ? [folderName.own(given[place] as string)] : [];
+  });
 }

@@ -1,4 +1,5 @@
 /** Serves the rows and chart series of datasets. Memory use depends on the request, not on the dataset's size. */
+import type { KeyedFolder } from '../../adapters/datasets/keyed-folder.ts';
 import type { OpenCells } from '../../adapters/datasets/open-cells.ts';
 import { holdsTable } from '../../adapters/datasets/table-folder.ts';
 import { AppError } from '../../base/app-error.ts';
@@ -34,8 +35,8 @@ export class DataTable {
   }
 
   /** Opens the dataset in a folder. */
-  static async open(path: string): Promise<DataTable> {
-    return new DataTable(holdsTable(path) ? await TableCells.open(path) : await openFirstCells(path));
+  static async open(folder: KeyedFolder): Promise<DataTable> {
+    return new DataTable(holdsTable(folder.path) ? await TableCells.open(folder) : await openFirstCells(folder));
   }
 
   /** Returns a page of rows. */

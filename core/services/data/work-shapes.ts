@@ -1,6 +1,21 @@
-/** Schemas that both file-work.ts and table-work.ts use. */
+/** Schemas that several kinds of work in the data process use. */
+
 import { z } from 'zod';
+import type { FolderKeys } from '../../adapters/datasets/home-folders.ts';
+import { assert } from '../../base/assert.ts';
+import { hexOfLength } from '../../sharing/enrolment.ts';
 
 export const bytes = (least: number, most: number) =>
   z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length >= least && value.length <= most, 'must be bytes');
 export const label = z.object({ context: bytes(1, 4096), plaintextBytes: z.int().min(0), chunkBytes: z.int().positive() });
+
+/** The keys of the folders that one call may read or write, by the folder's name. */
+export const folderKeys = z.record(z.string().max(100), hexOfLength(32));
+
+export function givenKeys(keys: z.infer<typeof folderKeys>): FolderKeys {
+  return (name) => {
+    const key = keys[name];
+    assert(key !== undefined, 'the call must bring the key of each folder that it opens');
+    return key;
+  };
+}

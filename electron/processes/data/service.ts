@@ -1,8 +1,9 @@
 /**
  * The data process parses untrusted files. It imports, encrypts, decrypts and checks data, prepares proofs, and serves rows and charts.
- * The process never gets a profile's keys. Instead, each call includes only the file key or dataset seed that is needed for that call.
+ * The process never gets a profile's keys. Instead, each call includes only the keys and the seed of the dataset that it works on.
  */
 
+import { z } from 'zod';
 import { inspectTable } from '../../../core/adapters/import/inspect.ts';
 import { loadPoseidon } from '../../../core/adapters/proving/poseidon.ts';
 import type { ProgressView } from '../../../core/operations/shapes.ts';
@@ -14,20 +15,24 @@ import { ProgressPace } from '../../../core/services/data/pace.ts';
 import { ReadingsLeft } from '../../../core/services/data/readings-left.ts';
 import { sampleTrials } from '../../../core/services/data/samples.ts';
 import type { CallContext, Handlers } from '../../../core/services/hosting/link.ts';
+import { hexOfLength } from '../../../core/sharing/enrolment.ts';
 import { contract } from '../../ipc-contract.ts';
 import { SAMPLES_MAX } from '../../views.ts';
 import type { StartedService, Surroundings } from '../service-process.ts';
 
+const folder = z.strictObject({ path, key: hexOfLength(32) });
+
 /**
- * The schemas of the requests that come from a window through the main process.
- * The main process has replaced each file token (a random id) with the file's path, and has added fields such as `home`.
+ * The schemas of the requests that come from a window.
+ * The main process has replaced each file token (a random id) with the file's path.
+ * The `table.*` requests come through the vault, which has added the folder and its key.
  */
 const windowShapes = {
   'file.inspect': contract['file.inspect'].request.omit({ file: true, more: true }).extend({ path, morePaths }),
   'file.try': contract['file.try'].request.omit({ file: true }).extend({ path }),
-  'table.rows': contract['table.rows'].request.extend({ home: path }),
-  'table.statistics': contract['table.statistics'].request.extend({ home: path }),
-  'table.series': contract['table.series'].request.extend({ home: path }),
+  'table.rows': contract['table.rows'].request.extend({ folder }),
+  'table.statistics': contract['table.statistics'].request.extend({ folder }),
+  'table.series': contract['table.series'].request.extend({ folder }),
 } as const;
 
 export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'peer' | 'log'>): Promise<StartedService> {
@@ -53,23 +58,33 @@ export async function startData(_: unknown, { peer, log }: Pick<Surroundings, 'p
       const { path, words } = windowShapes['file.try'].parse(value);
       return trySample(path, words);
     },
+  } satisfies Handlers;
+  const tableHandlers = {
     'table.rows': async (value: unknown, context: CallContext) => {
-      const { home, place, offset, count } = windowShapes['table.rows'].parse(value);
-      return (await tables.open(home, place)).rows(offset, count, { signal: context.signal, onProgress: stepOf('index', context).tell });
+      const { folder, offset, count } = windowShapes['table.rows'].parse(value);
+      return (await tables.open(folder)).rows(offset, count, { signal: context.signal, onProgress: stepOf('index', context).tell });
     },
     'table.statistics': async (value: unknown, { signal }: CallContext) => {
-      const { home, place, source } = windowShapes['table.statistics'].parse(value);
-      return (await tables.open(home, place)).statistics(source, signal);
+      const { folder, source } = windowShapes['table.statistics'].parse(value);
+      return (await tables.open(folder)).statistics(source, signal);
     },
     'table.series': async (value: unknown, { signal }: CallContext) => {
-      const { home, place, ...request } = windowShapes['table.series'].parse(value);
-      return (await tables.open(home, place)).series(request, signal);
+      const { folder, place: _, ...request } = windowShapes['table.series'].parse(value);
+      return (await tables.open(folder)).series(request, signal);
     },
   } satisfies Handlers;
 
   return {
     handlers: { ...handlers, ...readings.handlers },
-    peerHandlers: { ...files.handlers, ...readings.peerHandlers },
+    peerHandlers: {
+      ...tableHandlers,
+      ...files.handlers,
+      'readings.prove': async (value) => {
+        // This process outlives the lock, so it must not keep the keys and cells of the tables that the user has looked at.
+        await tables.close('');
+        return readings.peerHandlers['readings.prove'](value);
+      },
+    },
     async stop() {
       await readings.stop();
       await files.stop();

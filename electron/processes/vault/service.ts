@@ -11,6 +11,7 @@ import { AppError } from '../../../core/base/app-error.ts';
 import { english, say } from '../../../core/base/sentence.ts';
 import { path } from '../../../core/operations/shapes.ts';
 import { type OperationName, operations } from '../../../core/operations/table.ts';
+import { tablePlace } from '../../../core/operations/tables.ts';
 import type { CallContext, Link } from '../../../core/services/hosting/link.ts';
 import type { Agenda } from '../../../core/services/member/agenda/agenda.ts';
 import { roleNames } from '../../../core/services/member/answers/identity.ts';
@@ -18,6 +19,7 @@ import { warnOfAuthority } from '../../../core/services/member/answers/network.t
 import { datasets } from '../../../core/services/member/datasets/datasets.ts';
 import type { Participant } from '../../../core/services/member/home/participant.ts';
 import { createParticipant, openParticipant, withLatestNetwork } from '../../../core/services/member/home/participant-home.ts';
+import { sealingTask } from '../../../core/services/member/home/sealing-task.ts';
 import type { Member, MemberHost } from '../../../core/services/member/member.ts';
 import { enrolFirst } from '../../../core/services/member/membership/upkeep.ts';
 import { type MemberProgram, openProgram } from '../../../core/services/member/program.ts';
@@ -52,6 +54,7 @@ export async function startVault(config: unknown, surroundings: Surroundings): P
     workplace: remoteWorkplace((kind) => connected(surroundings, kind)),
     onFaultyAuthority: warnOfAuthority(warnings, host),
     onUnreadable: logError,
+    onSealing: sealingTask(home, host),
   };
   const opened = create === undefined ? await openParticipant(place) : (await createParticipant({ ...place, ...create })).participant;
   const participant = await withLatestNetwork(opened, place, logError);
@@ -67,6 +70,11 @@ async function serve(program: MemberProgram, surroundings: Surroundings): Promis
   const { member, call } = program;
   const { participant, agenda } = member;
   await program.begin();
+  /** Passes a window's question about a table to the data process, with the key of that table alone. */
+  const withFolder = (name: string) => async (value: unknown, context: CallContext) => {
+    const request = z.looseObject({ place: tablePlace }).parse(value);
+    return (await connected(surroundings, 'data')).call(name, { ...request, folder: participant.folders.filesAt(request.place) }, context);
+  };
   const names = Object.keys(operations) as OperationName[];
   return {
     handlers: {
@@ -77,6 +85,9 @@ async function serve(program: MemberProgram, surroundings: Surroundings): Promis
             call(name, request, { signal, onProgress: (progress) => onProgress(progressShown(progress)) }),
         ]),
       ),
+      'table.rows': withFolder('table.rows'),
+      'table.statistics': withFolder('table.statistics'),
+      'table.series': withFolder('table.series'),
       refresh: () => {
         member.changed('offers', 'requirements', 'identity', 'activity');
         return {};
@@ -109,7 +120,7 @@ async function leaveReadings(participant: Participant, agenda: Agenda, data: () 
   const open = (await datasets(participant)).filter((work) => work.version === 2 && work.state === 'ready' && asked.has(work.datasetId));
   const files = open.length === 0 ? undefined : await participant.filesForReadings();
   if (files === undefined) return { left: false };
-  const facts = open.map(({ datasetId, seed }) => ({ datasetId, seed }));
+  const facts = open.map(({ datasetId, seed }) => ({ datasetId, seed, key: participant.folders.ownFiles(datasetId).key }));
   await (await data()).call('readings.prove', { home: participant.home, datasets: facts, files });
   return { left: true };
 }

@@ -1,11 +1,11 @@
-/** The vault's client for the data process and the prover. The client sends only the keys of individual files, never the profile's keys. */
+/** The vault's client for the data process and the prover. The client sends only the keys that a call needs, never the profile's keys. */
 
-import { datasetPaths } from '../../../core/adapters/datasets/home-folders.ts';
+import { type FolderKeys, HomeFolders } from '../../../core/adapters/datasets/home-folders.ts';
 import type { TableWorkshop } from '../../../core/adapters/datasets/table-datasets.ts';
 import { createProver } from '../../../core/adapters/proving/prover.ts';
-import { fileWork, givenTo } from '../../../core/services/data/file-work.ts';
+import { fileWork, foldersOf, givenTo } from '../../../core/services/data/file-work.ts';
 import { linkRunner } from '../../../core/services/data/files.ts';
-import { givenToTable, tableWork } from '../../../core/services/data/table-work.ts';
+import { givenToTable, tableFoldersOf, tableWork } from '../../../core/services/data/table-work.ts';
 import type { Link } from '../../../core/services/hosting/link.ts';
 import type { Workplace } from '../../../core/services/member/home/participant.ts';
 import type { TransferOptions } from '../../../core/sharing/service-ports.ts';
@@ -14,18 +14,33 @@ type FirstFiles = Awaited<ReturnType<Workplace['openFirstFiles']>>;
 
 /** Runs a vault's heavy work in other processes. `peer` returns the current connection to the named process. */
 export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>): Workplace {
+  const data = () => peer('data');
   return {
     prover: (filesOf) =>
       createProver(
         filesOf,
         linkRunner(() => peer('prover')),
       ),
-    async openTables(home, datasetIds) {
-      await (await peer('data')).call('files.settle', { home, datasetIds: [...datasetIds] });
-      return remoteTables(home, () => peer('data'));
+    async openTables(home, datasetIds, keys) {
+      await (await data()).call('files.settle', { home, datasetIds: [...datasetIds] });
+      const methods = remoteMethods(
+        { channel: 'tables.work', work: tableWork, givenTo: givenToTable, foldersOf: tableFoldersOf },
+        home,
+        keys,
+        data,
+      );
+      return Object.assign(new HomeFolders(home, keys), methods) as unknown as TableWorkshop;
     },
-    openFirstFiles: async (home) => remoteMethods('files.work', home, fileWork, givenTo, () => peer('data')) as unknown as FirstFiles,
+    openFirstFiles: async (home, keys) =>
+      remoteMethods({ channel: 'files.work', work: fileWork, givenTo, foldersOf }, home, keys, data) as unknown as FirstFiles,
   };
+}
+
+interface RemoteWork {
+  readonly channel: 'files.work' | 'tables.work';
+  readonly work: Readonly<Record<string, { readonly takes: readonly unknown[] }>>;
+  givenTo(name: never, given: readonly unknown[]): unknown[];
+  foldersOf(name: never, given: readonly unknown[]): string[];
 }
 
 /**
@@ -33,10 +48,9 @@ export function remoteWorkplace(peer: (kind: 'data' | 'prover') => Promise<Link>
  * The stub accepts one argument for each schema in the method's field `takes`, followed by an options object.
  */
 function remoteMethods(
-  channel: 'files.work' | 'tables.work',
+  { channel, work, givenTo, foldersOf }: RemoteWork,
   home: string,
-  work: Readonly<Record<string, { readonly takes: readonly unknown[] }>>,
-  givenTo: (name: never, given: readonly unknown[]) => unknown[],
+  keyOf: FolderKeys,
   data: () => Promise<Link>,
 ): Record<string, (...args: unknown[]) => Promise<unknown>> {
   return Object.fromEntries(
@@ -44,21 +58,12 @@ function remoteMethods(
       name,
       async (...args: unknown[]) => {
         const { signal, onProgress } = (args[takes.length] ?? {}) as TransferOptions;
-        const request = { home, name, given: givenTo(name as never, args.slice(0, takes.length)) };
-        return (await data()).call(channel, request, { signal, onProgress: heardBy(onProgress) });
+        const given = givenTo(name as never, args.slice(0, takes.length));
+        const keys = Object.fromEntries(foldersOf(name as never, given).map((folder) => [folder, keyOf(folder)]));
+        return (await data()).call(channel, { home, name, given, keys }, { signal, onProgress: heardBy(onProgress) });
       },
     ]),
   );
-}
-
-/** Returns the client for a home's version 2 datasets. */
-function remoteTables(home: string, data: () => Promise<Link>): TableWorkshop {
-  return {
-    ...(remoteMethods('tables.work', home, tableWork, givenToTable, data) as unknown as TableWorkshop),
-    ownFolder: (datasetId) => datasetPaths.own(home, datasetId),
-    receivedFolder: (offerId) => datasetPaths.received(home, offerId),
-    ciphertextPath: (datasetId) => datasetPaths.ciphertext(home, datasetId),
-  };
 }
 
 /** Forwards the data process's progress to the caller. */

@@ -14,6 +14,7 @@ import type { ReadyDataset } from '../../../core/sharing/dataset-record.ts';
 import { startData } from '../../../electron/processes/data/service.ts';
 import type { StartedService } from '../../../electron/processes/service-process.ts';
 import { remoteWorkplace } from '../../../electron/processes/vault/workplace.ts';
+import { testKeys } from '../../kit/folder-keys.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-file-work-'));
 const datasetId = `0x00${'1'.repeat(62)}` as const;
@@ -33,7 +34,7 @@ beforeAll(async () => {
     on: (event, listener) => port1.on(event, listener),
   });
   new Link(port2 as unknown as Port, data.peerHandlers);
-  tables = await remoteWorkplace(async () => here).openTables(folder, []);
+  tables = await remoteWorkplace(async () => here).openTables(folder, [], testKeys);
 });
 afterAll(async () => {
   await data.stop();
@@ -57,6 +58,9 @@ test('imports a file as a dataset, computes its commitment, and removes the data
   expect(datasetRoot).toBeGreaterThan(0n);
   expect(progress.length).toBeGreaterThan(0);
   expect(JSON.stringify(sent)).not.toContain('0xfeed');
+  const keys = sent.flatMap((message) => JSON.stringify(message).match(/"keys":\{[^}]+\}/g) ?? []);
+  const name = `datasets/${datasetId.slice(2)}`;
+  expect(new Set(keys)).toEqual(new Set([`"keys":{"${name}":"${testKeys(name)}"}`]));
 
   await tables.remove(datasetId);
   expect(readdirSync(join(folder, 'datasets'))).toEqual([]);
@@ -66,10 +70,10 @@ test('a malformed request is refused before any disk access', async () => {
   await expect(tables.remove('0x../../etc' as typeof datasetId)).rejects.toThrow();
   const context = { signal: new AbortController().signal, onProgress: () => undefined };
   for (const [channel, request] of [
-    ['tables.work', { home: folder, name: 'remove', given: ['0x../../etc'] }],
-    ['tables.work', { home: folder, name: 'constructor', given: [] }],
-    ['tables.work', { home: folder, name: 'finishImport', given: [datasetId, 'more'] }],
-    ['files.work', { home: folder, name: 'description', given: [{ kind: 'own', datasetId: '0x../../etc' }] }],
+    ['tables.work', { home: folder, keys: {}, name: 'remove', given: ['0x../../etc'] }],
+    ['tables.work', { home: folder, keys: {}, name: 'constructor', given: [] }],
+    ['tables.work', { home: folder, keys: {}, name: 'finishImport', given: [datasetId, 'more'] }],
+    ['files.work', { home: folder, keys: {}, name: 'description', given: [{ kind: 'own', datasetId: '0x../../etc' }] }],
   ] as const) {
     const worker = data.peerHandlers?.[channel] as (value: unknown, context: object) => Promise<unknown>;
     await expect(async () => worker(request, context)).rejects.toMatchObject({ name: 'ZodError' });

@@ -5,7 +5,6 @@ import { Readable } from 'node:stream';
 import { crc32 } from 'node:zlib';
 import { SAXParser } from 'sax';
 import { type Entry, fromRandomAccessReaderPromise, RandomAccessReader, type ZipFile } from 'yauzl';
-import { fromHex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
 import { notATable } from '../../../dataset/import/refusals.ts';
 import { KeyedFile, type KeyedPath } from '../../system/keyed-file.ts';
@@ -33,8 +32,8 @@ export interface Relationship {
   readonly part: string;
 }
 
-export async function withArchive<Result>({ path, key }: KeyedPath, work: (archive: Archive) => Promise<Result>): Promise<Result> {
-  const file = await KeyedFile.open(path, key && fromHex(key));
+export async function withArchive<Result>(place: KeyedPath, work: (archive: Archive) => Promise<Result>): Promise<Result> {
+  const file = await KeyedFile.open(place);
   try {
     // We decode the names ourselves, because yauzl refuses a name with a leading slash.
     const options = { autoClose: false, decodeStrings: false };

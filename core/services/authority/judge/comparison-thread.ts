@@ -2,14 +2,18 @@
  * This worker thread decrypts two datasets and compares them for the judge.
  * The thread has a memory limit, because it parses untrusted data.
  */
+
 import { parentPort, workerData } from 'node:worker_threads';
+import { temporaryFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import { openTable } from '../../../adapters/datasets/received-table.ts';
 import { withTable } from '../../../adapters/datasets/table-folder.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { compareTables } from '../../../dataset/table/compare.ts';
 import type { JudgedFile } from './judge-thread.ts';
 
-const { files } = workerData as { files: readonly [JudgedFile, JudgedFile] };
+const given = (workerData as { files: readonly [JudgedFile, JudgedFile] }).files;
+const keyed = (file: JudgedFile) => ({ ...file, folder: temporaryFolder(file.folder) });
+const files = [keyed(given[0]), keyed(given[1])] as const;
 const hash = await loadPoseidon();
 const originals: (string | null)[] = [];
 for (const { ciphertext, folder, key, expected } of files) {

@@ -27,7 +27,7 @@ const name = (datasetId: Hex) => ({ kind: 'dataset', id: datasetId }) as const;
 
 export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'dataset.' | 'preset.'> {
   const { participant } = member;
-  const stored = storedAnswers(participant.home, participant.documents, () => datasets(participant));
+  const stored = storedAnswers(participant.folders, participant.documents, () => datasets(participant));
   return {
     ...stored,
     'dataset.list': (request) => datasetList(member, request),

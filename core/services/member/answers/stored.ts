@@ -2,7 +2,7 @@
  * Answers the operations that need only the files of a home. This module loads nothing for the chain or for proofs.
  * A command can therefore call these answers without opening the whole program, which takes ten times as long.
  */
-import { datasetPaths } from '../../../adapters/datasets/home-folders.ts';
+import type { HomeFolders } from '../../../adapters/datasets/home-folders.ts';
 import { misreadUnitsIn } from '../../../adapters/datasets/unit-check.ts';
 import type { StoredDataset } from '../../../operations/datasets.ts';
 import type { RequestOf } from '../../../operations/table.ts';
@@ -10,12 +10,12 @@ import type { DatasetWork } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { importPresets, removePreset } from '../datasets/import-presets.ts';
 
-export function storedAnswers(home: string, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {
+export function storedAnswers(folders: HomeFolders, documents: Documents, datasets: () => Promise<readonly DatasetWork[]>) {
   return {
     async 'dataset.stored'(): Promise<StoredDataset[]> {
       const all: StoredDataset[] = [];
       for (const { datasetId, state, name } of await datasets())
-        all.push({ datasetId, state, name, misreadUnits: await misreadUnitsIn(datasetPaths.own(home, datasetId)) });
+        all.push({ datasetId, state, name, misreadUnits: await misreadUnitsIn(folders.ownFiles(datasetId)) });
       return all;
     },
     'preset.list': async () => [...(await importPresets(documents))],

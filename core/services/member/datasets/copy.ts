@@ -2,7 +2,6 @@
  * Adds missing units of measurement to a dataset by making a copy, which is a new dataset with its own id and seed.
  * The units cannot be changed in place, because they are hashed into the dataset's commitment.
  */
-import { datasetPaths } from '../../../adapters/datasets/home-folders.ts';
 import { copyTable } from '../../../adapters/datasets/table-copy.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { toHex } from '../../../base/bytes.ts';
@@ -26,7 +25,7 @@ export async function copyWithUnits(
   known: readonly KnownColumn[],
   requirement: Requirement,
 ): Promise<DatasetWork> {
-  const { documents, random, clock, home } = participant;
+  const { documents, random, clock, folders } = participant;
   const columns = withAskedUnits(requirement, known);
   if (columns === null)
     throw new AppError('OFFER_NOT_MET', {
@@ -50,7 +49,7 @@ export async function copyWithUnits(
     keywords,
     createdAtMs: clock.nowMs(),
   };
-  await copyTable(datasetPaths.own(home, source.datasetId), datasetPaths.imported(home, datasetId), columns);
+  await copyTable(folders.ownFiles(source.datasetId), folders.importedFiles(datasetId), columns);
   // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(participant, source.datasetId);
   if (terms !== null) await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });

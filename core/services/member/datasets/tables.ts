@@ -1,7 +1,8 @@
 /** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
 
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { z } from 'zod';
+import { storedFile } from '../../../adapters/datasets/keyed-folder.ts';
 import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
 import type { ImportChoices, ImportReport } from '../../../adapters/datasets/table-datasets.ts';
 import type { InputFile, Inputs } from '../../../adapters/import/input-file.ts';
@@ -102,7 +103,7 @@ export async function tableOfDataset(participant: Participant, datasetId: Hex, w
   if (file === undefined) return work;
   const units = new Map(file.columns.map((column) => [column.name, column.type === 'number' ? column.unit : ''] as const));
   const { name, pseudonymIndex } = work;
-  const source = join((await participant.tables).ownFolder(datasetId), 'original');
+  const source = { ...(await storedFile((await participant.tables).ownFiles(datasetId), 'original')), name: 'original' };
   const made = await importTable(participant, source, { name, pseudonymIndex, units, fileName: file.fileName }, watch);
   await documents.save(document, renewedSchema, { version: 1, datasetId: made.datasetId });
   return made;

@@ -125,8 +125,8 @@ async function containedIn({ path, names }: FolderFile, datasets: readonly FileD
 async function repeatedBy(participant: Participant, made: FileDataset, earlier: FileDataset | undefined): Promise<FileDataset | undefined> {
   if (earlier === undefined) return undefined;
   const tables = await participant.tables;
-  const isRepeated = await withTable(tables.ownFolder(made.datasetId), (table) =>
-    withTable(tables.ownFolder(earlier.datasetId), (other) => repeatsRows(table, other)),
+  const isRepeated = await withTable(tables.ownFiles(made.datasetId), (table) =>
+    withTable(tables.ownFiles(earlier.datasetId), (other) => repeatsRows(table, other)),
   );
   return isRepeated ? earlier : undefined;
 }

@@ -15,7 +15,8 @@ import { ChainIndex } from '../../../adapters/chain/index/chain-index.ts';
 import { indexedChainReader } from '../../../adapters/chain/index/indexed-chain-reader.ts';
 import { indexedMarkets } from '../../../adapters/chain/index/indexed-trade.ts';
 import { checkNetworkOnChain } from '../../../adapters/chain/network-check.ts';
-import { datasetPaths, settleFolders } from '../../../adapters/datasets/home-folders.ts';
+import { type SealingWatch, sealFolders } from '../../../adapters/datasets/folder-sealing.ts';
+import { datasetPaths, type FolderKeys, HomeFolders, settleFolders } from '../../../adapters/datasets/home-folders.ts';
 import { TableDatasets, type TableWorkshop } from '../../../adapters/datasets/table-datasets.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import type { OnFaultyAuthority } from '../../../adapters/http/clients/key-collector.ts';
@@ -45,7 +46,6 @@ import type { Prover } from '../../../proofs/proof.ts';
 import type { CeremonyWatch } from '../../../sharing/ceremony.ts';
 import type { FinalTransaction, TransactionSender } from '../../../sharing/chain.ts';
 import type { ChainReader } from '../../../sharing/chain-reader.ts';
-import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { type Network, type NetworkProxy, readNetworkFile } from '../../../sharing/network-file.ts';
 import { Outbox } from '../../../sharing/outbox.ts';
@@ -62,9 +62,9 @@ import { Membership } from '../membership/membership.ts';
 import { awaitedSteps } from './awaited-steps.ts';
 import { feeLimitOf } from './fee-limit.ts';
 import { MemberAuthorities } from './member-authorities.ts';
-import { type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
+import { datasetIdsIn, type Identity, pinNetworkFiles, readHome, recordsIn } from './person-home.ts';
 
-export interface ParticipantConfig {
+export interface ParticipantConfig extends SealingWatch {
   readonly home: string;
   readonly lock: DocumentLock;
   /** Overrides the JSON-RPC URLs in the network file. */
@@ -84,9 +84,9 @@ export interface ParticipantConfig {
 export interface Workplace {
   prover(filesOf: FilesOfCircuit): Prover;
   /** Opens the dataset folders of a home and cleans up after a crash. `datasetIds` lists the datasets whose document is in the home. */
-  openTables(home: string, datasetIds: readonly Hex[]): Promise<TableWorkshop>;
+  openTables(home: string, datasetIds: readonly Hex[], keys: FolderKeys): Promise<TableWorkshop>;
   /** Opens a home's version 1 datasets. Call {@link openTables} first. */
-  openFirstFiles(home: string): Promise<FirstWorkshop>;
+  openFirstFiles(home: string, keys: FolderKeys): Promise<FirstWorkshop>;
 }
 
 /** The contents of an opened home. */
@@ -122,6 +122,8 @@ export class Participant {
   readonly pkg: MemberAuthorities;
   readonly membership: Membership;
   readonly transfer: TransferOptions;
+  /** The folders of the home's data, with their keys. Wait for {@link tables} before reading them. */
+  readonly folders: HomeFolders;
   readonly clock = systemClock;
   readonly random = systemRandom;
   readonly #store: HomeStore;
@@ -134,6 +136,7 @@ export class Participant {
   readonly #workplace: Workplace;
   readonly #filesOf: FilesOfCircuit;
   readonly #onUnreadable: (error: AppError) => void;
+  readonly #onSealing: SealingWatch['onSealing'];
   readonly #proxyClients: readonly ProxyClient[];
   #version1: Promise<Version1 | undefined> | undefined;
   #tables: Promise<TableWorkshop> | undefined;
@@ -153,7 +156,9 @@ export class Participant {
     this.documents = parts.documents;
     this.transfer = config.transfer ?? {};
     this.#onUnreadable = config.onUnreadable ?? (() => undefined);
+    this.#onSealing = config.onSealing;
     this.#store = parts.store;
+    this.folders = new HomeFolders(parts.store.folder, parts.store.folderKey);
     this.#seed = parts.seed;
     const { confirmations } = network.chain;
     const provider = providerOf(network, config.rpcUrl);
@@ -176,11 +181,11 @@ export class Participant {
     const artifacts = new ArtifactStore(config.artifactFolder ?? defaultArtifactFolder(), network, keySources(network));
     this.#workplace = config.workplace ?? {
       prover: (filesOf) => createProver(filesOf),
-      openTables: async (home, datasetIds) => {
+      openTables: async (home, datasetIds, keys) => {
         await settleFolders(home, datasetIds);
-        return new TableDatasets(home, loadPoseidon);
+        return new TableDatasets(home, loadPoseidon, keys);
       },
-      openFirstFiles: async (home) => openFirstFiles(home, await loadPoseidon()),
+      openFirstFiles: async (home, keys) => openFirstFiles(home, await loadPoseidon(), keys),
     };
     this.#filesOf = (circuit, options) => artifacts.filesOf(circuit, { ...this.transfer, ...options });
     this.prover = this.#workplace.prover(this.#filesOf);
@@ -266,7 +271,7 @@ export class Participant {
 
   /** The home's trades and datasets of version 1. Undefined if the network never had that version. */
   get version1(): Promise<Version1 | undefined> {
-    this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.#workplace.openFirstFiles(this.home)));
+    this.#version1 ??= openVersion1(this, () => this.tables.then(() => this.#workplace.openFirstFiles(this.home, this.#store.folderKey)));
     return this.#version1;
   }
 
@@ -400,8 +405,9 @@ export class Participant {
   }
 
   async #openTables(): Promise<TableWorkshop> {
-    const prefix = datasetDocument('0x');
-    const datasetIds = (await this.documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
-    return this.#workplace.openTables(this.home, datasetIds);
+    const { folderKey } = this.#store;
+    const tables = await this.#workplace.openTables(this.home, await datasetIdsIn(this.documents), folderKey);
+    await sealFolders(this.home, folderKey, { onSealing: this.#onSealing, onUnreadable: this.#onUnreadable });
+    return tables;
   }
 }

@@ -2,13 +2,16 @@
  * Reads a person's home without loading the modules for the chain, the services and the proofs.
  * Where possible, use this module instead of participant-home.ts, which takes ten times as long to load.
  */
+
 import { join } from 'node:path';
 import { z } from 'zod';
 import { homeDocuments } from '../../../adapters/home/home-documents.ts';
 import type { HomeStore } from '../../../adapters/home/home-store.ts';
 import { textFile } from '../../../adapters/system/text-file.ts';
 import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
 import { say } from '../../../base/sentence.ts';
+import { datasetDocument } from '../../../sharing/dataset-record.ts';
 import type { Documents } from '../../../sharing/documents.ts';
 import { hexOfLength } from '../../../sharing/enrolment.ts';
 import { type Network, networkFileHash, readNetworkFile } from '../../../sharing/network-file.ts';
@@ -97,4 +100,10 @@ export async function recordsIn<Record>(
   }
   if (found.length === names.length) bySchema.set(schema, found);
   return found;
+}
+
+/** Lists the datasets whose document is in the home. */
+export async function datasetIdsIn(documents: Documents): Promise<Hex[]> {
+  const prefix = datasetDocument('0x');
+  return (await documents.list(prefix)).map((name): Hex => `0x${name.slice(prefix.length)}`);
 }

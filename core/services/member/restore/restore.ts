@@ -5,12 +5,8 @@
  * So an interrupted restore is safe to repeat.
  */
 
-import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { type ChainHistory, createChainHistory, type RecordedDataset } from '../../../adapters/chain/chain-history.ts';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
-import { renameDurably, writing } from '../../../adapters/system/atomic-file.ts';
 import { AppError } from '../../../base/app-error.ts';
 import { type Hex, toHex } from '../../../base/bytes.ts';
 import { DecodeError } from '../../../base/codec.ts';
@@ -310,37 +306,21 @@ class Restoration {
     });
   }
 
-  /**
-   * Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data.
-   * Then moves the dataset into the folder of the user's own datasets.
-   */
+  /** Downloads, unpacks and checks one of the user's own datasets, in the same way as bought data. */
   async #fetchDataset(keys: PseudonymKeys, record: ChainDataRecord, key: Uint8Array, context: Uint8Array): Promise<void> {
     const { datasetId, owner, datasetRoot, ciphertextHash, ciphertextSize } = record;
     const tables = await this.#participant.tables;
     const { signal } = this.#options;
     const transfer = signal ? { signal } : {};
-    // Received data is stored under an offer id, but this download has no offer. So use the dataset id in its place.
-    // Both kinds of id are long hashes, so a collision is practically impossible.
-    const offerId = BigInt(datasetId).toString();
-    if (!existsSync(tables.receivedFolder(offerId))) {
-      const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
-      await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
-    }
+    const file = { ...transfer, sha256: ciphertextHash, bytes: Number(ciphertextSize), destination: tables.ciphertextPath(datasetId) };
+    await this.#fromProxies(keys, (proxy) => proxy.downloadCiphertext(file));
     const label = fileLabelOf(decodeSourceContext(context));
-    const verdict = existsSync(tables.ciphertextPath(datasetId))
-      ? await tables.bringBack(datasetId, key, label, datasetRoot, transfer)
-      : undefined;
-    if (verdict?.ok === true) return;
+    const verdict = await tables.bringBack(datasetId, key, label, datasetRoot, transfer);
+    if (verdict.ok) return;
     const first = await (await this.#participant.version1)?.restore.files();
-    if (first === undefined)
-      throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict?.reason ?? '')}.`);
+    if (first === undefined) throw notRestorable(say`The data at the storage nodes is not what was recorded: ${verbatim(verdict.reason)}.`);
     // The data is not a version 2 table, so unpack it as version 1.
-    await first.unpack({ offerId, datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
-    const place = join(this.#participant.home, 'datasets', datasetId.slice(2));
-    await writing(place, async () => {
-      await mkdir(dirname(place), { recursive: true, mode: 0o700 });
-      await renameDurably(tables.receivedFolder(offerId), place);
-    });
+    await first.unpack({ kind: 'own', datasetId }, key, label, { datasetRoot, owner, datasetId }, transfer);
   }
 
   /** Returns the result of the first proxy that succeeds. If all fail, the error lists their reasons. */

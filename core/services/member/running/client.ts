@@ -17,6 +17,7 @@ export interface RunningHome {
   prepare(): Promise<void>;
   readonly call: Call;
   readonly documents: Documents;
+  readonly folderKey: HomeStore['folderKey'];
   restore(): Promise<Restored>;
   close(): Promise<void>;
 }
@@ -54,6 +55,7 @@ export async function reachRunning(home: string, lock: DocumentLock, onWarning: 
       write: (name, value) => ask('write', { name, value }),
       remove: (name) => ask('remove', name),
     }),
+    folderKey: store.folderKey,
     restore: () => ask('restore'),
     async close() {
       channel.close();

@@ -1,6 +1,7 @@
 /** Tests the CSV import of version 1 with malformed files. Also tests what remains on disk after a failed import. */
+
 import { createHash } from 'node:crypto';
-import { appendFile, chmod, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -8,6 +9,7 @@ import { importCsv } from '../../../../core/version-1/csv-import.ts';
 import { csvRecords, csvText } from '../../../../core/version-1/csv-records.ts';
 import { DatasetFolder } from '../../../../core/version-1/dataset-folder.ts';
 import type { PromisedColumn, Schema } from '../../../../core/version-1/schema.ts';
+import { keyed } from '../../../kit/folder-keys.ts';
 
 const calendar = { format: 'calendar', zoneOffsetMinutes: 0 } as const;
 const commas = { delimiter: ',', header: true, decimalMark: '.', time: calendar } as const;
@@ -128,7 +130,7 @@ describe('the import refuses', () => {
   ];
   test.each(cases)('%s', async (_, content, schema, code, line, message) => {
     const file = await save(content);
-    const importing = importCsv(file, schema, commas, join(home, 'out'));
+    const importing = importCsv(file, schema, commas, keyed(join(home, 'out')));
     await expect(importing).rejects.toMatchObject({
       code,
       message: expect.stringMatching(message),
@@ -139,7 +141,7 @@ describe('the import refuses', () => {
 
   test('a missing file or a folder', async () => {
     for (const file of [join(home, 'none.csv'), home])
-      await expect(importCsv(file, { columns: [value(0)] }, commas, join(home, 'out'))).rejects.toMatchObject({
+      await expect(importCsv(file, { columns: [value(0)] }, commas, keyed(join(home, 'out')))).rejects.toMatchObject({
         code: 'DATASET_SOURCE_UNREADABLE',
       });
   });
@@ -147,7 +149,7 @@ describe('the import refuses', () => {
   test('too many categories', async () => {
     const file = await save(`state\n${Array.from({ length: 65_537 }, (_, row) => `s${row}`).join('\n')}\n`);
     const schema: Schema = { columns: [{ source: 0, name: 'state', unit: '', type: 'category', scale: 0, width: 64 }] };
-    await expect(importCsv(file, schema, commas, join(home, 'out'))).rejects.toMatchObject({
+    await expect(importCsv(file, schema, commas, keyed(join(home, 'out')))).rejects.toMatchObject({
       code: 'DATASET_CELL_REFUSED',
       data: { line: 65_538, problem: 'too-many-categories' },
     });
@@ -160,13 +162,13 @@ describe('the dataset folder', () => {
 
   test('keeps a copy of the imported file and the hash of that file', async () => {
     const file = await save(content);
-    const document = await importCsv(file, schema, commas, join(home, 'out'));
+    const document = await importCsv(file, schema, commas, keyed(join(home, 'out')));
     expect(document).toMatchObject({
       rows: 2,
       file: { name: 'data.csv', size: 6, sha256: `0x${createHash('sha256').update(content).digest('hex')}` },
     });
     await writeFile(file, 'changed');
-    const folder = await DatasetFolder.open(join(home, 'out'));
+    const folder = await DatasetFolder.open(keyed(join(home, 'out')));
     expect(folder.document).toEqual(document);
     expect(Buffer.concat(await collect(folder.sourceBytes())).toString()).toBe(content);
     await folder.close();
@@ -176,15 +178,15 @@ describe('the dataset folder', () => {
     const file = await save(content);
     await mkdir(join(home, 'out.partial'));
     await writeFile(join(home, 'out.partial', 'column-0'), 'half');
-    await importCsv(file, schema, commas, join(home, 'out'));
-    await expect(importCsv(file, schema, commas, join(home, 'out'))).rejects.toMatchObject({ code: 'DATASET_FOLDER_EXISTS' });
+    await importCsv(file, schema, commas, keyed(join(home, 'out')));
+    await expect(importCsv(file, schema, commas, keyed(join(home, 'out')))).rejects.toMatchObject({ code: 'DATASET_FOLDER_EXISTS' });
     expect((await readdir(home)).sort()).toEqual(['data.csv', 'out']);
   });
 
   test('does not exist after a cancelled import', async () => {
     const file = await save(`a\n${'1\n'.repeat(400_000)}`);
     const controller = new AbortController();
-    const importing = importCsv(file, schema, commas, join(home, 'out'), {
+    const importing = importCsv(file, schema, commas, keyed(join(home, 'out')), {
       signal: controller.signal,
       onProgress: () => controller.abort(),
     });
@@ -195,21 +197,18 @@ describe('the dataset folder', () => {
   test('reports an error if it is damaged or has a newer version', async () => {
     const file = await save(content);
     const out = join(home, 'out');
-    await importCsv(file, schema, commas, out);
-    const opened = await DatasetFolder.open(out);
-    await chmod(join(out, 'original'), 0o600);
+    await importCsv(file, schema, commas, keyed(out));
+    const opened = await DatasetFolder.open(keyed(out));
     await writeFile(join(out, 'original'), 'a\n1\n3\n');
     await expect(collect(opened.sourceBytes())).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
     await opened.close();
-    await chmod(join(out, 'column-0'), 0o600);
     await appendFile(join(out, 'column-0'), 'x');
-    await expect(DatasetFolder.open(out)).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
-    await chmod(join(out, 'dataset.json'), 0o600);
+    await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
     const document = JSON.parse(await readFile(join(out, 'dataset.json'), 'utf8'));
-    await writeFile(join(out, 'dataset.json'), JSON.stringify({ ...document, version: 2 }));
-    await expect(DatasetFolder.open(out)).rejects.toMatchObject({ code: 'DATASET_FOLDER_NEWER' });
+    await writeFile(join(out, 'dataset.json'), JSON.stringify({ ...document, version: 4 }));
+    await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_NEWER' });
     await writeFile(join(out, 'dataset.json'), '{');
-    await expect(DatasetFolder.open(out)).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
-    await expect(DatasetFolder.open(home)).rejects.toMatchObject({ code: 'DATASET_STORAGE_FAILED' });
+    await expect(DatasetFolder.open(keyed(out))).rejects.toMatchObject({ code: 'DATASET_FOLDER_DAMAGED' });
+    await expect(DatasetFolder.open(keyed(home))).rejects.toMatchObject({ code: 'DATASET_STORAGE_FAILED' });
   });
 });

@@ -2,6 +2,7 @@
  * A payload is the decrypted content of a dataset's file. The receiver must read a payload correctly, in chunks of any size. The receiver
  * must refuse a malicious payload and leave no files behind.
  */
+
 import { createHash } from 'node:crypto';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,6 +23,7 @@ import {
   payloadLength,
   payloadManifest,
 } from '../../../../core/version-1/payload.ts';
+import { keyed } from '../../../kit/folder-keys.ts';
 
 const seed = `0x${'07'.repeat(32)}` as const;
 const owner = `0x${'b2'.repeat(20)}` as const;
@@ -44,8 +46,8 @@ beforeAll(async () => {
   ] as const;
   const time = { format: 'epoch-seconds', zoneOffsetMinutes: 0 } as const;
   const reading = { delimiter: ';', header: true, decimalMark: '.', time } as const;
-  const document = await importCsv(join(built, 'data.csv'), { columns }, reading, join(built, 'sent'));
-  const folder = await DatasetFolder.open(join(built, 'sent'));
+  const document = await importCsv(join(built, 'data.csv'), { columns }, reading, keyed(join(built, 'sent')));
+  const folder = await DatasetFolder.open(keyed(join(built, 'sent')));
   const keywords = ['Machine', 'level'];
   const facts = { schema: document.schema, totalRows: document.rows, keywords, fileHash: document.file.sha256, owner, datasetId };
   const { datasetRoot } = await commitDataset(facts, fromHex(seed), folder, await loadPoseidon());
@@ -71,7 +73,7 @@ async function* cut(bytes: Uint8Array, size: number): AsyncGenerator<Uint8Array>
 }
 
 async function receive(bytes: Uint8Array, change: Partial<ExpectedDataset> = {}, chunk = 4096) {
-  return receivePayload(cut(bytes, chunk), { ...expected, ...change }, join(home, 'received'), await loadPoseidon());
+  return receivePayload(cut(bytes, chunk), { ...expected, ...change }, keyed(join(home, 'received')), await loadPoseidon());
 }
 
 /** Returns the payload with only its manifest changed. */
@@ -101,10 +103,10 @@ const messageOf = (verdict: ReceivedPayload) => (verdict.ok ? '' : english(verdi
 describe('a payload', () => {
   test.each([1000, 7, 1_000_000])('survives a round trip in chunks of %i bytes', async (chunk) => {
     expect(payload.length).toBe(expected.length);
-    const sent = await DatasetFolder.open(join(built, 'sent'));
+    const sent = await DatasetFolder.open(keyed(join(built, 'sent')));
     const verdict = await receive(payload, {}, chunk);
     expect(verdict).toMatchObject({ ok: true, datasetRoot: expected.datasetRoot, fileHash: sent.document.file.sha256 });
-    const received = await DatasetFolder.open(join(home, 'received'));
+    const received = await DatasetFolder.open(keyed(join(home, 'received')));
     expect(received.document).toEqual({
       ...sent.document,
       rounding: null,
@@ -119,7 +121,7 @@ describe('a payload', () => {
   });
 
   test('is not written if the length of a dataset file differs from the manifest', async () => {
-    const folder = await DatasetFolder.open(join(built, 'sent'));
+    const folder = await DatasetFolder.open(keyed(join(built, 'sent')));
     const manifest = payloadManifest({ ...folder.document, rows: 1499 }, seed, []);
     const writing = async () => {
       let length = 0;
@@ -138,7 +140,7 @@ describe('a payload whose original file differs from the committed cells', () =>
     file: string | Uint8Array,
     change: (manifest: PayloadManifest) => PayloadManifest = (manifest) => manifest,
   ) {
-    const folder = await DatasetFolder.open(join(built, 'sent'));
+    const folder = await DatasetFolder.open(keyed(join(built, 'sent')));
     const source = Buffer.from(file);
     const sha256 = toHex(createHash('sha256').update(source).digest());
     const manifest = change(
@@ -292,7 +294,7 @@ describe('an invalid payload is refused and leaves no files', () => {
       yield payload.subarray(0, 20_000);
       throw new Error('the chunk was changed');
     };
-    await expect(receivePayload(failing(), expected, join(home, 'received'), await loadPoseidon())).rejects.toThrow(
+    await expect(receivePayload(failing(), expected, keyed(join(home, 'received')), await loadPoseidon())).rejects.toThrow(
       'the chunk was changed',
     );
     expect(await readdir(home)).toEqual([]);

@@ -24,7 +24,6 @@ function routing(
     requireUnlocked,
     serviceFor: async (kind) => `the-${kind}`,
     operatorOf: async (network) => `operator-${network}`,
-    activeHome: () => '/homes/ada',
     fileOf: () => file,
     askWhereToSave: async (suggestion) => `/saved/${suggestion}`,
     askForFolder: async () => '/measured',
@@ -105,12 +104,12 @@ test('the main process turns a file token into a path for the service, and retur
   expect(tasks.views()).toMatchObject([{ kind: 'file.inspect', subject: 'pump.csv', state: 'done' }]);
 });
 
-test('a table page is read from the home of the active profile', async () => {
+test('a table page is read through the vault, which holds the key', async () => {
   const table = { totalRows: 0, columns: [], offset: 0, rows: [] };
   const { perform, asked } = routing({}, () => table);
   const request = { place: { kind: 'own', datasetId: id }, offset: 0, count: 10 };
   expect(await perform('table.rows', request)).toMatchObject({ ok: true });
-  expect(asked).toEqual([{ service: 'the-data', method: 'table.rows', value: { ...request, home: '/homes/ada' } }]);
+  expect(asked).toEqual([{ service: 'the-vault', method: 'table.rows', value: request }]);
 });
 
 test('the save dialog opens before the main process asks the vault (the process with the keys) to save the file', async () => {

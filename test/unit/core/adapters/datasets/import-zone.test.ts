@@ -1,10 +1,12 @@
 /** An import must store the same times that the user saw when inspecting the file. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
+import { testKeys } from '../../../../kit/folder-keys.ts';
 
 test.each([
   ['the time zone from a title line of the file', 'Time zone: Asia/Tokyo\n', {}, '2026-01-29'],
@@ -15,7 +17,7 @@ test.each([
   onTestFinished(() => rmSync(home, { recursive: true }));
   const file = join(home, 'readings.csv');
   writeFileSync(file, `${title}time,value\n2026-01-30 00:10,1.5\n2026-01-30 00:20,2.5\n`);
-  const tables = new TableDatasets(home, loadPoseidon);
+  const tables = new TableDatasets(home, loadPoseidon, testKeys);
   const datasetId = `0x${'01'.repeat(32)}` as const;
   await tables.importTable(file, datasetId, { units: new Map(), answers }, {});
   await tables.finishImport(datasetId);

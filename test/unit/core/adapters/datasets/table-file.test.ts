@@ -1,7 +1,9 @@
 /** Tests writing and reading table files, and refusing malformed ones. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import fc from 'fast-check';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { appendBlock, TableFile } from '../../../../../core/adapters/datasets/table-file.ts';
@@ -10,6 +12,7 @@ import { ByteSource } from '../../../../../core/base/byte-source.ts';
 import { SPREAD_MAX } from '../../../../../core/dataset/table/constants.ts';
 import { blocksOf } from '../../../../../core/dataset/table/exported.ts';
 import { EMPTY, MalformedTable, type Table } from '../../../../../core/dataset/table/table.ts';
+import { keyed } from '../../../../kit/folder-keys.ts';
 import { type FilledColumn, tableOf } from '../../../../kit/small-table.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-table-'));
@@ -24,11 +27,15 @@ const head = { unit: '', decimals: 0, rounded: false };
 const number = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'number', title: 'a', cells });
 const text = (cells: FilledColumn['cells']): FilledColumn => ({ ...head, kind: 'text', title: 'b', cells });
 
-/** Writes a table in the same way as an import does, but without encryption. */
-async function writeTable(place: string, table: Table): Promise<void> {
-  const file = await KeyedFile.create(place, null);
-  for await (const block of blocksOf(table)) appendBlock(file, block);
-  await file.close();
+const { key } = keyed(folder);
+
+/** Writes a table in the same way as an import does, and returns its frames. */
+async function writeTable(place: string, table: Table): Promise<Buffer> {
+  rmSync(place, { force: true });
+  await KeyedFile.write(place, key, async (file) => {
+    for await (const block of blocksOf(table)) appendBlock(file, block);
+  });
+  return buffer(KeyedFile.pieces({ path: place, key }));
 }
 
 /** Returns all cells of a table, column by column. */
@@ -53,7 +60,7 @@ test('a table with random cells is unchanged after it is written and read again'
       const table = tableOf([number(numbers), text(cells.map(([, value]) => value))]);
       const place = join(folder, `table-${files++}`);
       await writeTable(place, table);
-      const read = await TableFile.open(place, table);
+      const read = await TableFile.open({ path: place, key }, table);
       try {
         expect(await cellsOf(read)).toEqual(await cellsOf(table));
       } finally {
@@ -67,14 +74,15 @@ test('a table with random cells is unchanged after it is written and read again'
 
 test('a table of several blocks is read from a stream whose chunks end in the middle of blocks', async () => {
   const table = tableOf([number(Array.from({ length: 40_000 }, (_, row) => (row % 9 === 4 ? null : BigInt(row * row))))]);
-  await writeTable(path, table);
-  const bytes = readFileSync(path);
+  const bytes = await writeTable(path, table);
   const pieces = async function* () {
     for (let at = 0; at < bytes.length; at += 1013) yield bytes.subarray(at, at + 1013);
   };
-  await TableFile.receive(`${path}-received`, table, new ByteSource(pieces(), () => new MalformedTable('early end')));
-  expect(readFileSync(`${path}-received`).equals(bytes)).toBe(true);
-  const read = await TableFile.open(`${path}-received`, table);
+  const source = new ByteSource(pieces(), () => new MalformedTable('early end'));
+  const received = { path: `${path}-received`, key };
+  await KeyedFile.write(received.path, key, (file) => TableFile.receive(file, table, source));
+  expect((await buffer(KeyedFile.pieces(received))).equals(bytes)).toBe(true);
+  const read = await TableFile.open(received, table);
   expect(await cellsOf(read)).toEqual(await cellsOf(table));
   await read.close();
 });
@@ -88,9 +96,8 @@ describe('refused files', () => {
     'if a frame is corrupt': (bytes) => Buffer.from(bytes).fill(0, 6, 9),
   };
   test.each(Object.entries(damage))('a file is refused %s', async (_, damaged) => {
-    await writeTable(path, table);
-    writeFileSync(path, damaged(readFileSync(path)));
-    const reading = TableFile.open(path, table).then(async (read) => {
+    writeFileSync(path, damaged(await writeTable(path, table)));
+    const reading = TableFile.open({ path, key: null }, table).then(async (read) => {
       try {
         return await cellsOf(read);
       } finally {

@@ -1,4 +1,5 @@
 /** Tests the folder that an import writes, after a complete import and after an interrupted one. */
+
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { afterAll, expect, test } from 'vitest';
 import { payloadOf, withTable, writeTableFolder } from '../../../../../core/adapters/datasets/table-folder.ts';
 import { readTable } from '../../../../../core/dataset/import/reading.ts';
 import { fillTable, type TableRoom } from '../../../../../core/dataset/import/rows/filled-table.ts';
+import { keyed } from '../../../../kit/folder-keys.ts';
 import { textSource } from '../../../../kit/text-source.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'vouchsafe-folder-'));
@@ -29,14 +31,14 @@ test('an unfinished import has no plaintext on disk', async () => {
     seen = readFileSync(join(place, 'original'), 'latin1') + readFileSync(join(place, 'table'), 'latin1');
     throw new Error('cancelled');
   };
-  await expect(writeTableFolder(place, fill, original(look), undefined)).rejects.toThrow('cancelled');
-  expect(seen.length).toBeGreaterThan(text.length);
+  await expect(writeTableFolder(keyed(place), fill, original(look), undefined)).rejects.toThrow('cancelled');
+  expect(seen).not.toBe('');
   expect(seen).not.toMatch(/confidential|\x28\xb5\x2f\xfd/);
   expect(readdirSync(folder)).toEqual([]);
 });
 
 test('the table and the original file can be read from a complete folder', async () => {
-  const place = join(folder, 'whole');
+  const place = keyed(join(folder, 'whole'));
   const seed = `0x${'11'.repeat(32)}` as const;
   await writeTableFolder(
     place,

@@ -1,4 +1,5 @@
 /** Finds the units that an older importer recorded wrongly. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { describeFolder } from '../../../../../core/adapters/datasets/table-fold
 import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
 import { english } from '../../../../../core/base/sentence.ts';
 import { misreadUnits, misreadWords } from '../../../../../core/dataset/units/misread.ts';
+import { testKeys } from '../../../../kit/folder-keys.ts';
 
 const home = mkdtempSync(join(tmpdir(), 'unit-check-'));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -49,7 +51,7 @@ test('names a time zone with several meanings', () => {
 });
 
 test('compares with the rows of the original file, until the owner confirms the units', async () => {
-  const tables = new TableDatasets(home, loadPoseidon);
+  const tables = new TableDatasets(home, loadPoseidon, testKeys);
   const [id, file] = [`0x${'11'.repeat(32)}`, join(home, 'pump.csv')] as const;
   writeFileSync(file, 'time,P,Power (W)\n,psi,W\n2026-07-01T12:00:00Z,2.5,1.00 kW\n2026-07-01T12:10:00Z,2.6,2.00 kW\n');
   await tables.importTable(file, id, { units: new Map() }, {});
@@ -59,7 +61,7 @@ test('compares with the rows of the original file, until the owner confirms the 
 
   // An older importer left these units, and no result of a check.
   const columns = document.columns.map((column, place) => ({ ...column, unit: ['s', 'bar', 'W'][place] as string }));
-  await describeFolder(tables.ownFolder(id), { ...document, columns });
+  await describeFolder(tables.ownFiles(id), { ...document, columns });
   rmSync(join(tables.ownFolder(id), 'misread-units.json'));
   expect(await tables.misreadUnits(id)).toEqual([
     { title: 'P', recorded: 'bar', inFile: 'psi' },

@@ -6,10 +6,11 @@ import { once } from 'node:events';
 import { appendFile, mkdtemp, open, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { AtomicFile, clearPartialFiles, writing } from '../../../../../core/adapters/system/atomic-file.ts';
-import { decryptToFile, encryptToFile, fileSource } from '../../../../../core/adapters/system/encrypted-file.ts';
+import { encryptToFile, fileSource, readDecrypted } from '../../../../../core/adapters/system/encrypted-file.ts';
 import { utf8 } from '../../../../../core/base/bytes.ts';
 import { shownMode } from '../../../../kit/file-mode.ts';
 
@@ -40,8 +41,7 @@ describe('files encrypted to disk', () => {
     await encryptToFile({ source: fileSource(path), outputPath, encapsulatedKey: key, label, plaintextSha256, onProgress });
     expect(progress).toEqual([1 << 20, 2 << 20, bytes]);
     expect((await stat(outputPath)).mode & 0o777).toBe(shownMode(0o600));
-    await decryptToFile({ inputPath: outputPath, outputPath: join(folder, 'back'), encapsulatedKey: key, label });
-    expect(Buffer.compare(await readFile(join(folder, 'back')), content)).toBe(0);
+    expect(Buffer.compare(await readDecrypted({ inputPath: outputPath, encapsulatedKey: key, label }, buffer), content)).toBe(0);
   });
 
   test('if the content or size of the source has changed, the source is refused and no output file remains', async () => {
@@ -95,9 +95,9 @@ describe('files encrypted to disk', () => {
     });
     expect(await readdir(folder)).toEqual(['source']);
     await encryptToFile({ source: fileSource(path), outputPath, encapsulatedKey: key, label });
-    await expect(
-      decryptToFile({ inputPath: outputPath, outputPath: join(folder, 'back'), encapsulatedKey: key, label, ...cancelled() }),
-    ).rejects.toMatchObject({ code: 'FILE_CANCELLED' });
+    await expect(readDecrypted({ inputPath: outputPath, encapsulatedKey: key, label, ...cancelled() }, buffer)).rejects.toMatchObject({
+      code: 'FILE_CANCELLED',
+    });
     expect((await readdir(folder)).sort()).toEqual(['out', 'source']);
   });
 

@@ -1,4 +1,5 @@
 /** Tests which files of a watched folder are imported, and when. The tests use real files, real imports and a simulated clock. */
+
 import { randomBytes } from 'node:crypto';
 import { appendFile, mkdir, mkdtemp, rename, rm, stat, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -21,6 +22,7 @@ import { importTable } from '../../../../../core/services/member/datasets/tables
 import { WatchedFolder, type WatchPorts } from '../../../../../core/services/member/datasets/watched-folder.ts';
 import type { Participant } from '../../../../../core/services/member/home/participant.ts';
 import { recordsIn } from '../../../../../core/services/member/home/person-home.ts';
+import { testKeys } from '../../../../kit/folder-keys.ts';
 import { MemoryDocuments } from '../../../../kit/services-scene.ts';
 import { workbookOf } from '../../../../kit/zip.ts';
 
@@ -45,7 +47,7 @@ beforeEach(async () => {
     clock: { nowMs: () => nowMs++ },
     outbox: { has: async () => false },
     random: { bytes: randomBytes },
-    tables: Promise.resolve(new TableDatasets(home, loadPoseidon)),
+    tables: Promise.resolve(new TableDatasets(home, loadPoseidon, testKeys)),
     keysOf: () => ({ account: { address: `0x${'11'.repeat(20)}` } }),
     records: async (prefix: string, shape: z.ZodType) =>
       Promise.all((await documents.list(prefix)).map((name) => documents.load(name, shape))),

@@ -1,0 +1,110 @@
+/**
+ * Encrypts the dataset folders that earlier releases have written into a home.
+ * Each file is replaced atomically, after its encrypted copy was read back. The description comes last, because it holds the old keys.
+ * A crash or a full disk therefore leaves every folder readable, and the next call continues with the next file.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, readdirSync, statSync } from 'node:fs';
+import { chmod } from 'node:fs/promises';
+import { join } from 'node:path';
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { toHex } from '../../base/bytes.ts';
+import { say } from '../../base/sentence.ts';
+import { clearPartialFiles, replacing, writeFailure } from '../system/atomic-file.ts';
+import { damaged, KeyedFile, sha256OfKeyed } from '../system/keyed-file.ts';
+import type { FolderKeys } from './home-folders.ts';
+import { fileIn, type KeyedFolder, plainDescription, storedFile, writeDescription } from './keyed-folder.ts';
+
+/** The files of earlier releases that tell about readings. Proofs are public, and stay as they are. */
+const sealedNames = /^(?:table|original|column-\d+|commitment\.json|misread-units\.json)$/;
+
+export interface SealingWatch {
+  /** Gets the numbers of bytes. The last call has `done` equal to `total`. It is not called if there is nothing to do. */
+  readonly onSealing?: ((done: number, total: number) => void) | undefined;
+  /** Gets one error if some folders stay as they are. */
+  readonly onUnreadable?: ((error: AppError) => void) | undefined;
+}
+
+/** The caller must hold the home's lock, and nothing may read the folders during this call. */
+export async function sealFolders(home: string, keys: FolderKeys, { onSealing, onUnreadable }: SealingWatch): Promise<void> {
+  let failure: AppError | undefined;
+  /** One folder that fails must not keep the home from opening, or the other folders from being encrypted. */
+  const fail = (path: string, cause: unknown) => {
+    const error = isAppError(cause) ? cause : writeFailure(path, cause);
+    if (!isAppError(error)) throw error;
+    failure ??= error;
+  };
+  const waiting: { readonly folder: KeyedFolder; readonly files: readonly string[]; readonly bytes: number }[] = [];
+  for (const name of folderNames(home)) {
+    const path = join(home, name);
+    try {
+      if (plainDescription(path) === undefined) continue;
+      const files = readdirSync(path).filter((file) => sealedNames.test(file));
+      const bytes = files.reduce((sum, file) => sum + statSync(join(path, file)).size, 1);
+      waiting.push({ folder: { path, key: keys(name) }, files, bytes });
+    } catch (cause) {
+      fail(path, cause);
+    }
+  }
+  const total = waiting.reduce((sum, { bytes }) => sum + bytes, 0);
+  let done = 0;
+  for (const { folder, files, bytes } of waiting) {
+    const end = done + bytes;
+    const onBytes = (count: number) => {
+      done += count;
+      onSealing?.(done, total);
+    };
+    await sealFolder(folder, files, onBytes).catch((cause: unknown) => fail(folder.path, cause));
+    onBytes(end - done);
+  }
+  if (failure !== undefined) onUnreadable?.(notSealed(failure));
+}
+
+/** Only temporary folders have a dot in their name. */
+function folderNames(home: string): string[] {
+  const kinds = ['datasets', 'received'].filter((kind) => existsSync(join(home, kind)));
+  return kinds.flatMap((kind) => readdirSync(join(home, kind)).flatMap((name) => (name.includes('.') ? [] : [`${kind}/${name}`])));
+}
+
+async function sealFolder(folder: KeyedFolder, files: readonly string[], onBytes: (count: number) => void): Promise<void> {
+  await clearPartialFiles(folder.path);
+  for (const name of files) await sealFile(folder, name, onBytes);
+  const description = plainDescription(folder.path);
+  if (description === undefined) return;
+  await makeReplaceable(join(folder.path, description.name));
+  await writeDescription(folder, description.name, description.text);
+}
+
+async function sealFile(folder: KeyedFolder, name: string, onBytes: (count: number) => void): Promise<void> {
+  const [stored, { path, key }] = [await storedFile(folder, name), fileIn(folder, name)];
+  if (stored.key === key) return;
+  await makeReplaceable(path);
+  await replacing(path, async (partial) => {
+    const hash = createHash('sha256');
+    await KeyedFile.write(partial, key, async (file) => {
+      for await (const piece of KeyedFile.pieces(stored)) {
+        hash.update(piece);
+        file.append(piece);
+        onBytes(piece.length);
+      }
+    });
+    if ((await sha256OfKeyed({ path: partial, key })) !== toHex(hash.digest())) throw damaged(partial);
+  });
+}
+
+/** The files of version 1 are read-only, and Windows does not replace such a file. */
+async function makeReplaceable(path: string): Promise<void> {
+  if (process.platform === 'win32') await chmod(path, 0o600);
+}
+
+function notSealed(cause: AppError): AppError {
+  return new AppError(
+    'STORED_DATA_NOT_ENCRYPTED',
+    {
+      what: say`Some data in this home is not encrypted yet. ${cause.sentences.what}`,
+      consequence: 'All data is complete and can be used.',
+      remedy: 'Free space on the disk, and check that the home may be written to. Encryption continues when the home is opened again.',
+    },
+    { cause },
+  );
+}

@@ -1,0 +1,108 @@
+/**
+ * A folder whose files are encrypted under one key, each file with a key derived for its name (docs/spec/formats-files.md).
+ * Folders of earlier releases are readable before and during their conversion (folder-sealing.ts), so a full disk blocks nothing.
+ * Invariant: a folder's description is encrypted last. If it is encrypted, only authenticated files are read.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isAppError } from '../../base/app-error.ts';
+import { fromHex, type Hex, isHex, toHex, utf8 } from '../../base/bytes.ts';
+import { writeFileAtomically } from '../system/atomic-file.ts';
+import { damaged, KeyedFile, type KeyedPath, openBytes, randomKey, sealBytes, subkey } from '../system/keyed-file.ts';
+
+export interface KeyedFolder {
+  readonly path: string;
+  readonly key: Hex;
+}
+
+/** The names of a folder's description, for tables and for datasets of version 1. */
+const descriptionNames = ['table.json', 'dataset.json'] as const;
+type DescriptionName = (typeof descriptionNames)[number];
+
+/** The member that holds the encrypted description. Earlier releases quote its name when they refuse the file. */
+const SEALED = 'Update Vouchsafe to open this encrypted data';
+const SEALED_VERSION = 3;
+const keyShape = z.custom<Hex>((value) => isHex(value) && value.length === 66).optional();
+/** A description of an earlier release. It holds the keys of the files that are not plaintext. */
+const plainShape = z.object({ version: z.literal([1, 2]), key: keyShape, original: z.object({ key: keyShape }).nullish() });
+
+/** Returns a folder whose key exists only in memory. A crash leaves nothing readable in it. */
+export function temporaryFolder(path: string): KeyedFolder {
+  return { path, key: randomKey() };
+}
+
+/** Returns the place and the key for writing a file. */
+export function fileIn({ path, key }: KeyedFolder, name: string): { readonly path: string; readonly key: Hex } {
+  return { path: join(path, name), key: toHex(subkey(fromHex(key), `file:${name}`)) };
+}
+
+/** Returns the place and the key for reading a file. */
+export async function storedFile(folder: KeyedFolder, name: string): Promise<KeyedPath> {
+  const [file, plain] = [fileIn(folder, name), plainDescription(folder.path)];
+  if (plain === undefined || (await opens(file))) return file;
+  const key = name === 'table' ? plain.key : name === 'original' ? plain.original?.key : undefined;
+  return key === undefined ? { path: file.path, key: null } : { path: file.path, key, isCounterMode: true };
+}
+
+async function opens(file: KeyedPath): Promise<boolean> {
+  try {
+    await (await KeyedFile.open(file)).close();
+    return true;
+  } catch (error) {
+    if (isAppError(error, 'STORED_DATA_DAMAGED')) return false;
+    throw error;
+  }
+}
+
+/** Returns the description of a folder that still needs its conversion, and undefined for any other folder. */
+export function plainDescription(path: string) {
+  const name = descriptionNames.find((each) => existsSync(join(path, each)));
+  if (name === undefined) return undefined;
+  const text = readFileSync(join(path, name), 'utf8');
+  const plain = text.includes(`\n  "${SEALED}"`) ? undefined : plainShape.safeParse(jsonOf(text)).data;
+  return plain && { ...plain, name, text };
+}
+
+/** Writes a folder's description. The file is JSON with a version, so an earlier release refuses it and changes nothing. */
+export async function writeDescription(folder: KeyedFolder, name: DescriptionName, text: string): Promise<void> {
+  const { path, key } = fileIn(folder, name);
+  const sealed = Buffer.from(sealBytes(key, utf8(text))).toString('base64');
+  await writeFileAtomically(path, utf8(`${JSON.stringify({ version: SEALED_VERSION, [SEALED]: sealed }, null, 2)}\n`));
+}
+
+/** Parses the text of a description's file. Returns undefined if it is not JSON. @throws AppError `STORED_DATA_DAMAGED` */
+export function openDescription(folder: KeyedFolder, name: DescriptionName, text: string): unknown {
+  const json = jsonOf(text);
+  const sealed = z.object({ version: z.literal(SEALED_VERSION), [SEALED]: z.string() }).safeParse(json).data?.[SEALED];
+  if (sealed === undefined) return json;
+  const { path, key } = fileIn(folder, name);
+  const plain = openBytes(key, Buffer.from(sealed, 'base64'));
+  if (plain === undefined) throw damaged(path);
+  return jsonOf(Buffer.from(plain).toString());
+}
+
+/** Stores a note: a result that can be computed again, such as a commitment. Backups leave notes out. */
+export function writeNote(folder: KeyedFolder, name: string, text: string): Promise<void> {
+  const { path, key } = fileIn(folder, name);
+  return writeFileAtomically(path, sealBytes(key, utf8(text)));
+}
+
+/** Returns undefined if the note is missing or damaged. Reads synchronously, which is several times cheaper for a small file. */
+export function readNote(folder: KeyedFolder, name: string): string | undefined {
+  if (!existsSync(join(folder.path, name))) return undefined;
+  const { path, key } = fileIn(folder, name);
+  const stored = readFileSync(path);
+  const plain = openBytes(key, stored) ?? (plainDescription(folder.path) && stored);
+  return plain && Buffer.from(plain).toString();
+}
+
+/** Returns undefined if the text is missing or is not JSON. */
+export function jsonOf(text: string | undefined, reviver?: (name: string, value: unknown) => unknown): unknown {
+  try {
+    return text === undefined ? undefined : JSON.parse(text, reviver);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}
