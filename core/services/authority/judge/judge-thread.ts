@@ -4,6 +4,7 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
+import { temporaryFolder } from '../../../adapters/datasets/keyed-folder.ts';
 import { type ExpectedTable, openTable, type TableKey } from '../../../adapters/datasets/received-table.ts';
 import { previewOfReceived } from '../../../adapters/datasets/table-preview.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
@@ -24,7 +25,8 @@ export interface JudgedSale extends JudgedFile {
   readonly preview: PreviewClaim | null;
 }
 
-async function judge({ ciphertext, folder, key, expected, preview }: JudgedSale): Promise<Judgement> {
+async function judge({ ciphertext, folder: path, key, expected, preview }: JudgedSale): Promise<Judgement> {
+  const folder = temporaryFolder(path);
   const verdict = await openTable(ciphertext, folder, key, expected, await loadPoseidon(), {});
   if (!verdict.ok) return verdict;
   if (preview === null || previewHash(await previewOfReceived(folder, preview.level)) === preview.hash) return { ok: true };
