@@ -13,7 +13,9 @@ const code = fc.oneof(
 test('any frame gives the exact integers, or is refused if one is out of range', () => {
   fc.assert(
     fc.property(fc.array(code, { minLength: 1, maxLength: 5 }), (codes) => {
-      const planes = Uint8Array.from([0n, 8n, 16n, 24n, 32n, 40n, 48n, 56n].flatMap((bits) => codes.map((c) => Number((c >> bits) & 255n))));
+      const planes = Uint8Array.from(
+        [0n, 8n, 16n, 24n, 32n, 40n, 48n, 56n].flatMap((bits) => codes.map((c) => Number((c >> bits) & 255n))),
+      );
       let last = 0n;
       const cells = codes.map((each) => {
         last += each % 2n === 1n ? each / 2n : -each / 2n;

@@ -1,11 +1,10 @@
 /**
  * Compares a payload (the decrypted content of a dataset's file) with the dataset's record on the chain (docs/trade.md, "The judge").
- * A buyer runs this check before confirming a sale, and an owner runs it before making an offer.
- * The judge runs the same check, so buyer, owner and judge reach the same result.
+ * A buyer runs this check before confirming a sale. The judge runs the same check, so both reach the same result.
  */
 
 import { mkdir, rm } from 'node:fs/promises';
-import { isAppError } from '../../base/app-error.ts';
+import { type AppError, isAppError } from '../../base/app-error.ts';
 import { ByteSource } from '../../base/byte-source.ts';
 import { fromHex, type Hex } from '../../base/bytes.ts';
 import { english } from '../../base/sentence.ts';
@@ -57,6 +56,10 @@ const undecryptable: readonly string[] = [
   'FILE_CHANGED',
 ];
 
+export function isUndecryptable(error: unknown): error is AppError {
+  return isAppError(error) && undecryptable.includes(error.code);
+}
+
 /**
  * Unpacks a payload into a new encrypted folder, and compares the payload with the dataset's record on the chain.
  * If the file cannot be decrypted, the result reports a failure of step 2.
@@ -92,7 +95,7 @@ export async function openTable(
       await table.close();
     }
   } catch (error) {
-    if (isAppError(error) && undecryptable.includes(error.code)) return { ok: false, step: 2, reason: english(error.sentences.what) };
+    if (isUndecryptable(error)) return { ok: false, step: 2, reason: english(error.sentences.what) };
     if (error instanceof UnknownPayloadVersion) return { ok: false, step: 2, reason: error.message };
     if (error instanceof MalformedTable) return { ok: false, step: 3, reason: error.message };
     throw error;

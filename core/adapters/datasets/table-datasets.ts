@@ -37,6 +37,7 @@ import { releaseGarbage } from '../system/small-heap.ts';
 import { copyToNewFile, saveOriginal } from './copy-to-new-file.ts';
 import { type FolderKeys, finishImport, HomeFolders, removeDatasetFiles } from './home-folders.ts';
 import { jsonOf, type KeyedFolder, readNote, storedFile, writeNote } from './keyed-folder.ts';
+import { holdsNotedPayload, notePayload } from './own-check.ts';
 import { type ExpectedTable, openTable, type PayloadVerdict } from './received-table.ts';
 import {
   committedOriginal,
@@ -225,6 +226,7 @@ export class TableDatasets extends HomeFolders {
         watch,
       ),
     );
+    await notePayload(folder, seed, commitment.root);
     await writeNote(folder, commitmentName, JSON.stringify(commitment, withIntegers));
     return commitment;
   }
@@ -250,7 +252,7 @@ export class TableDatasets extends HomeFolders {
   }
 
   /**
-   * Encrypts the payload, then checks the encrypted file as a buyer would.
+   * Encrypts the payload, then checks that the encrypted file would pass the buyer's check.
    * Without this check, a faulty disk could damage the file unnoticed, and the owner would lose the deposit.
    * @throws AppError `DATASET_NOT_SOUND`
    */
@@ -268,14 +270,16 @@ export class TableDatasets extends HomeFolders {
       onProgress: (done) => onProgress?.(done, bytes),
     });
     const { root: datasetRoot } = await this.commitment(facts);
-    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
-    const folder = checked(this.ownFiles(facts.datasetId));
-    const verdict = await openTable(outputPath, folder, { key, label }, expected, await this.#hash(), options);
-    await rm(folder.path, { recursive: true, force: true });
+    const own = this.ownFiles(facts.datasetId);
+    const encrypted = { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
     // Collect the garbage now. The next step is proving, which allocates little memory in this process.
     // V8 would therefore not start a collection by itself for a long time.
     if (bytes > LARGE_PAYLOAD_BYTES) releaseGarbage();
-    if (verdict.ok) return { sha256: toHex(report.ciphertextSha256), bytes: report.ciphertextBytes };
+    if (await holdsNotedPayload(outputPath, { key, label }, own, datasetRoot, signal)) return encrypted;
+    const expected = { datasetId: facts.datasetId, datasetRoot, asked: null };
+    const verdict = await openTable(outputPath, checked(own), { key, label }, expected, await this.#hash(), options);
+    await rm(checked(own).path, { recursive: true, force: true });
+    if (verdict.ok) return encrypted;
     throw new AppError('DATASET_NOT_SOUND', {
       what: say`The encrypted file does not match the dataset: ${verbatim(verdict.reason)}.`,
       consequence: 'It was not sent to anybody.',

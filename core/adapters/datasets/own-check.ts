@@ -1,0 +1,69 @@
+/**
+ * Lets an owner check its encrypted file without computing the commitment a second time.
+ * A note links the root to the SHA-256 of the bytes that gave this root. A file with the same bytes passes the buyer's check.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { ByteSource } from '../../base/byte-source.ts';
+import { type Hex, toHex } from '../../base/bytes.ts';
+import { type Manifest, readManifest, UnknownPayloadVersion } from '../../dataset/table/payload.ts';
+import { MalformedTable } from '../../dataset/table/table.ts';
+import { readDecrypted } from '../system/encrypted-file.ts';
+import { type KeyedFolder, readNote, writeNote } from './keyed-folder.ts';
+import { isUndecryptable, type TableKey } from './received-table.ts';
+import { payloadOf, readTableDocument } from './table-folder.ts';
+
+const noteName = 'payload-hashes';
+const truncated = () => new MalformedTable('the payload is truncated');
+
+/** Notes the bytes from which `root` was just computed. The commitment covers the original file by its stored hash. */
+export async function notePayload(folder: KeyedFolder, seed: Hex, root: bigint): Promise<void> {
+  const payload = await payloadOf(folder, seed);
+  const bytes = new ByteSource(payload.source(), truncated);
+  const { sha256 } = await hashTable(bytes, payload.bytes).finally(() => bytes.close());
+  await writeNote(folder, noteName, [root, sha256, (await readTableDocument(folder)).original?.sha256].join());
+}
+
+/** Whether a file decrypts to the payload that was noted for `root`. If not, only the full check (`openTable`) can tell what it holds. */
+export async function holdsNotedPayload(
+  ciphertext: string,
+  { key, label }: TableKey,
+  folder: KeyedFolder,
+  root: bigint,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  try {
+    return await readDecrypted({ inputPath: ciphertext, encapsulatedKey: key, label, ...(signal ? { signal } : {}) }, async (payload) => {
+      const bytes = new ByteSource(payload, truncated);
+      const { sha256, original } = await hashTable(bytes, label.plaintextBytes);
+      const ofOriginal = original && (await hashNext(bytes, original.size, createHash('sha256')));
+      return [root, sha256, ofOriginal].join() === readNote(folder, noteName);
+    });
+  } catch (error) {
+    if (error instanceof MalformedTable || error instanceof UnknownPayloadVersion || isUndecryptable(error)) return false;
+    throw error;
+  }
+}
+
+/** Hashes a payload of `length` bytes up to its original file. @throws MalformedTable if a buyer would refuse the manifest */
+async function hashTable(bytes: ByteSource, length: number): Promise<Pick<Manifest, 'original'> & { readonly sha256: Hex }> {
+  const hash = createHash('sha256');
+  let left = length;
+  const { original } = await readManifest({
+    async exactly(count) {
+      const part = await bytes.exactly(count);
+      hash.update(part);
+      left -= count;
+      return part;
+    },
+  });
+  return { original, sha256: await hashNext(bytes, left - (original?.size ?? 0), hash) };
+}
+
+async function hashNext(bytes: ByteSource, length: number, hash: Hash): Promise<Hex> {
+  for (let left = length; left > 0; ) {
+    const piece = await bytes.atMost(left);
+    hash.update(piece);
+    left -= piece.length;
+  }
+  return toHex(hash.digest());
+}

@@ -1,0 +1,46 @@
+/** An owner checks its encrypted file against the bytes that it has hashed, and hashes again only if they differ. */
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test, vi } from 'vitest';
+import { fileIn } from '../../../../../core/adapters/datasets/keyed-folder.ts';
+import { TableDatasets } from '../../../../../core/adapters/datasets/table-datasets.ts';
+import { loadPoseidon } from '../../../../../core/adapters/proving/poseidon.ts';
+import { KeyedFile, randomKey, sealBytes } from '../../../../../core/adapters/system/keyed-file.ts';
+import { fromHex } from '../../../../../core/base/bytes.ts';
+import { testKeys } from '../../../../kit/folder-keys.ts';
+
+const home = mkdtempSync(join(tmpdir(), 'vouchsafe-own-check-'));
+mkdirSync(join(home, 'ciphertexts'));
+afterAll(() => rmSync(home, { recursive: true }));
+const hash = vi.fn(loadPoseidon);
+const tables = new TableDatasets(home, hash, testKeys);
+
+async function committed(value: number) {
+  const [facts, file] = [{ datasetId: `0x00${randomKey().slice(4)}`, seed: randomKey() } as const, join(home, 'pump.csv')];
+  writeFileSync(file, `time,P (bar)\n2026-07-01T12:00:00Z,2.5\n2026-07-01T12:10:00Z,${value}\n`);
+  await tables.importTable(file, facts.datasetId, { units: new Map() }, {});
+  await tables.finishImport(facts.datasetId);
+  const label = { chunkBytes: 65_536, plaintextBytes: (await tables.commit(facts, {})).payloadBytes, context: new Uint8Array(32) };
+  hash.mockClear();
+  return { folder: tables.ownFiles(facts.datasetId), encrypt: () => tables.encrypt(facts, fromHex(randomKey()), label, {}) };
+}
+
+test('hashes a table only once', async () => {
+  await (await committed(2.6)).encrypt();
+  expect(hash).not.toHaveBeenCalled();
+});
+
+test('checks a commitment without a note in full, as earlier releases leave it', async () => {
+  const { folder, encrypt } = await committed(2.6);
+  rmSync(join(folder.path, 'payload-hashes'));
+  await encrypt();
+  expect(hash).toHaveBeenCalled();
+});
+
+test.each(['table', 'original'])('refuses a dataset whose %s has changed since it was hashed', async (name) => {
+  const [{ folder, encrypt }, other] = [await committed(2.6), await committed(2.7)];
+  const { path, key } = fileIn(folder, name);
+  writeFileSync(path, sealBytes(key, Buffer.concat(await Array.fromAsync(KeyedFile.pieces(fileIn(other.folder, name))))));
+  await expect(encrypt()).rejects.toMatchObject({ code: 'DATASET_NOT_SOUND' });
+});
