@@ -11,6 +11,13 @@ export function ceilDivide(a: bigint, b: bigint): bigint {
   return -floorDivide(-a, b);
 }
 
+/** Rounds a / b to the nearest integer, and a half to the even one. b must be positive. */
+export function roundDivide(a: bigint, b: bigint): bigint {
+  const floor = floorDivide(a, b);
+  const twice = 2n * (a - floor * b);
+  return twice > b || (twice === b && floor % 2n !== 0n) ? floor + 1n : floor;
+}
+
 export function greatestCommonDivisor(a: bigint, b: bigint): bigint {
   let [left, right] = [a < 0n ? -a : a, b < 0n ? -b : b];
   while (right !== 0n) [left, right] = [right, left % right];

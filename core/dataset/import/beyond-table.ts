@@ -1,0 +1,53 @@
+/** Finds what an imported file holds beyond its table. A buyer who gets the original file gets all of that. */
+import { z } from 'zod';
+import { type Sentence, say } from '../../base/sentence.ts';
+import { titleList } from '../table/cut-plan.ts';
+import type { ReadingAnswers } from './answers.ts';
+import type { Reading } from './recipe.ts';
+
+export const beyondShape = z.strictObject({
+  sheets: z.array(z.string()).readonly(),
+  /** The columns and sensors that were not imported. */
+  columns: z.array(z.string()).readonly(),
+  /** The number of title lines, remarks, totals and other lines that are not rows of the table. */
+  lines: z.int().min(0),
+  /** Whether only a range of cells, or one of several tables, was read. */
+  isExcerpt: z.boolean(),
+});
+export type BeyondTable = z.infer<typeof beyondShape>;
+
+/** `kept` has the places of the imported columns or sensors. It is undefined if all were imported. */
+export function beyondTable({ recipe }: Reading, answers: ReadingAnswers, kept: ReadonlySet<number> | undefined): BeyondTable {
+  const { source, plan, series } = recipe;
+  const times = plan.time?.parts.map(({ column }) => column) ?? [];
+  const sensors = series.size > 0 ? plan.series : null;
+  const used = [...times, ...(sensors === null ? [] : [...sensors.keys, sensors.value, sensors.unit])];
+  const isLeft = (_: unknown, place: number) => kept?.has(place) === false;
+  const columns = (sensors === null ? recipe.columns.filter(isLeft) : recipe.columns).filter(({ position }) => !used.includes(position));
+  const isOneTable = (source.tables?.length ?? 0) > 1 && typeof answers.table !== 'string';
+  return {
+    sheets: source.otherSheets ?? [],
+    columns: [...[...series.values()].filter(isLeft), ...columns].map(({ name }) => name),
+    lines: plan.layout.titles.length + plan.layout.skipped + recipe.skippedLines,
+    isExcerpt: isOneTable || answers.range !== undefined || typeof answers.sideBySide === 'number',
+  };
+}
+
+/** Returns one sentence for each kind of content. */
+export function beyondSentences({ sheets, columns, lines, isExcerpt }: BeyondTable): Sentence[] {
+  return [
+    ...(sheets.length > 0 ? [say`Other sheets: ${titleList(sheets)}.`] : []),
+    ...(columns.length > 0 ? [say`Other columns: ${titleList(columns)}.`] : []),
+    ...(lines > 0 ? [say`Title lines, remarks and totals: ${lines}.`] : []),
+    ...(isExcerpt ? [say`All cells outside the range or table that was read.`] : []),
+  ];
+}
+
+/** These answers change values, but neither the titles nor the times of a table. */
+const aboutValues = new Set<string>(['units', 'kinds', 'outliers', 'readings', 'missing', 'decimalMark', 'cellValues', 'defaultsToUtc']);
+
+/** Returns equal texts for answers that give equal titles and times. */
+export function readingKey(answers: ReadingAnswers): string {
+  const decisive = Object.entries(answers).filter(([name]) => !aboutValues.has(name));
+  return JSON.stringify(decisive.sort(([left], [right]) => (left < right ? -1 : 1)));
+}

@@ -1,0 +1,196 @@
+/** Checks the choice for a part against its table, and finds the rows and columns of the part. It reads only a few blocks. */
+import { AppError, isAppError } from '../../base/app-error.ts';
+import { type Said, say } from '../../base/sentence.ts';
+import { visibleLine } from '../../base/visible-text.ts';
+import { BLOCK_ROWS } from './constants.ts';
+import type { CutChoice } from './cut-choice.ts';
+import { floorDivide, powerOfTen } from './integers.ts';
+import { firstWhere } from './intervals.ts';
+import { blockCount } from './payload.ts';
+import { type Column, checkColumns, EMPTY, MalformedTable, type Table } from './table.ts';
+
+/** A table whose blocks can be read in any order. */
+export interface BlockTable extends Pick<Table, 'columns' | 'rows'> {
+  integerBlock(position: number, block: number): Promise<BigInt64Array>;
+  textBlock(position: number, block: number): Promise<readonly string[]>;
+}
+
+/** The first and the last of some times, in Unix milliseconds. */
+export interface Period {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
+/** Two choices give the same part exactly if they have the same `columns`, rows and `every`. */
+export interface CutPlan {
+  /** The columns of the part, in the order of the table. `source` is the position there. Cutting may still set `rounded`. */
+  readonly columns: readonly { readonly source: number; readonly column: Column }[];
+  /** The rows of the table from `firstRow` to before `endRow` go into the part. */
+  readonly firstRow: number;
+  readonly endRow: number;
+  readonly every: NonNullable<CutChoice['every']> | null;
+  /** The times of these rows. Null if the table has no times. */
+  readonly period: Period | null;
+  /** What the part lacks although the choice did not exclude it. */
+  readonly losses: readonly Said[];
+}
+
+/** @throws AppError `PART_INVALID`, `PART_EMPTY` */
+export async function planCut(table: BlockTable, choice: CutChoice): Promise<CutPlan> {
+  const described = describedColumns(table.columns, choice);
+  const { losses, ...rows } = await rowsOf(table, choice);
+  const columns: CutPlan['columns'][number][] = [];
+  const empty: string[] = [];
+  for (const each of described) {
+    if (each.column.kind !== 'number' || (await hasValue(table, each.source, rows))) columns.push(each);
+    else empty.push(table.columns[each.source]?.title ?? '');
+  }
+  if (empty.length > 0 && (choice.columns !== undefined || columns.every(({ column }) => column.kind === 'time')))
+    throw emptyPart(say`These columns have no value in the period: ${titleList(empty)}.`, say`Choose another period, or other columns.`);
+  if (empty.length > 0) losses.push(say`These columns have no value in the period and are left out: ${titleList(empty)}.`);
+  return { columns, ...rows, every: choice.every ?? null, losses };
+}
+
+/** Returns whether the error says that a choice gives no part. */
+export function isNoPart(error: unknown): boolean {
+  return isAppError(error, 'PART_EMPTY') || isAppError(error, 'PART_INVALID');
+}
+
+/** Returns whether the part would equal the table. */
+export function keepsAll({ columns, firstRow, endRow, every }: CutPlan, table: Pick<Table, 'columns' | 'rows'>): boolean {
+  const isKept = ({ title, decimals }: Column, at: number) => columns[at]?.column.title === title && columns[at].column.decimals === decimals;
+  return every === null && endRow - firstRow === table.rows && table.columns.every(isKept);
+}
+
+const TITLES_LISTED = 10;
+
+/** Quotes the first titles for a sentence. */
+export function titleList(titles: readonly string[]): string {
+  const quoted = titles.slice(0, TITLES_LISTED).map((title) => `"${title}"`);
+  return [...quoted, ...(titles.length > TITLES_LISTED ? [`… (+${titles.length - TITLES_LISTED})`] : [])].join(', ');
+}
+
+/** Converts a stored time to Unix milliseconds, rounded down. */
+export function millisecondsOf(time: bigint, decimals: number): number {
+  return decimals <= 3 ? Number(time) * 10 ** (3 - decimals) : Number(floorDivide(time, powerOfTen(decimals - 3)));
+}
+
+export function invalidPart(what: Said, remedy: Said): AppError {
+  return new AppError('PART_INVALID', { what, consequence: say`No part was made.`, remedy });
+}
+
+function emptyPart(what: Said, remedy: Said): AppError {
+  return new AppError('PART_EMPTY', { what, consequence: say`No part was made.`, remedy });
+}
+
+function describedColumns(all: readonly Column[], choice: CutChoice): CutPlan['columns'] {
+  const { columns: chosen, every, round = [], rename = [] } = choice;
+  const changed = [...round, ...rename].map(({ column }) => column);
+  const unknown = [...(chosen ?? []), ...changed].find((position) => all[position] === undefined);
+  if (unknown !== undefined) throw invalidPart(say`The dataset has no column ${unknown + 1}.`, say`Choose among the columns of the dataset.`);
+  const isKept = (position: number) => all[position]?.kind === 'time' || chosen?.includes(position) !== false;
+  const absent = all.find((_, position) => changed.includes(position) && !isKept(position));
+  if (absent !== undefined)
+    throw invalidPart(say`The column "${absent.title}" is not in the part.`, say`Add the column, or neither round nor rename it.`);
+  const columns = all.flatMap((before, source) => {
+    if (!isKept(source)) return [];
+    const title = rename.findLast(({ column }) => column === source)?.title;
+    const places = round.findLast(({ column }) => column === source)?.places;
+    const column = { ...before, ...precisionOf(before, places, every) };
+    return { source, column: title === undefined ? column : renamed(column, title) };
+  });
+  if (columns.length === 0) throw emptyPart(say`No column is chosen.`, say`Choose at least one column.`);
+  for (const { source, column } of columns)
+    if (column.title !== all[source]?.title && columns.some((other) => other.source !== source && other.column.title === column.title))
+      throw invalidPart(say`Two columns would have the name "${column.title}".`, say`Choose another name.`);
+  return columns;
+}
+
+function precisionOf({ kind, title, decimals }: Column, places: number | undefined, every: CutChoice['every']): Partial<Column> {
+  if (places !== undefined && kind !== 'number')
+    throw invalidPart(say`The column "${title}" does not hold numbers.`, say`Round only columns of numbers.`);
+  if (kind === 'time' && every !== undefined)
+    return { decimals: firstWhere(0, 3, (needed) => every.ms % 10 ** (3 - needed) === 0), rounded: false };
+  // Only a mean can have more decimal places than its readings.
+  return places === undefined || (places > decimals && every?.take !== 'mean') ? {} : { decimals: places };
+}
+
+function renamed(before: Column, typed: string): Column {
+  const column = { ...before, title: typed.normalize('NFC').trim() };
+  const refusal = () =>
+    invalidPart(
+      say`The new name of the column "${before.title}" is empty, too long, or has invisible characters.`,
+      say`Choose another name.`,
+    );
+  if (column.title === '' || visibleLine(column.title) !== column.title) throw refusal();
+  try {
+    checkColumns([column]);
+  } catch (error) {
+    throw error instanceof MalformedTable ? refusal() : error;
+  }
+  return column;
+}
+
+type Rows = Pick<CutPlan, 'firstRow' | 'endRow' | 'period'>;
+
+async function rowsOf(table: BlockTable, { fromMs, toMs, latestMs, every }: CutChoice): Promise<Rows & { readonly losses: Said[] }> {
+  const needsTimes = (fromMs ?? toMs ?? latestMs ?? every) !== undefined;
+  const position = table.columns.findIndex(({ kind }) => kind === 'time');
+  const decimals = table.columns[position]?.decimals;
+  if (decimals === undefined) {
+    if (!needsTimes) return { firstRow: 0, endRow: table.rows, period: null, losses: [] };
+    throw invalidPart(
+      say`The dataset has no time column, so it has neither periods nor intervals.`,
+      say`Choose only columns, or import the file again with its time column.`,
+    );
+  }
+  if (fromMs !== undefined && toMs !== undefined && toMs <= fromMs)
+    throw invalidPart(
+      say`The period begins at ${new Date(fromMs)}, but ends at ${new Date(toMs)}.`,
+      say`Choose an end after the start. The end itself is not included.`,
+    );
+  const scale = powerOfTen(decimals);
+  const since = (ms: number) => firstRowWhere(table, position, (time) => 1000n * time >= BigInt(ms) * scale);
+  const after = (ms: number) => firstRowWhere(table, position, (time) => 1000n * time > BigInt(ms) * scale);
+  const timeOf = async (row: number) =>
+    millisecondsOf((await table.integerBlock(position, Math.floor(row / BLOCK_ROWS)))[row % BLOCK_ROWS] as bigint, decimals);
+  const timed = await firstRowWhere(table, position, () => false);
+  const firstRow = fromMs === undefined ? 0 : await since(fromMs);
+  const end = Math.min(toMs === undefined ? timed : await since(toMs), latestMs === undefined ? timed : await after(latestMs));
+  if (end <= firstRow)
+    throw emptyPart(
+      say`The dataset has no row in this period.`,
+      say`Its rows reach from ${new Date(await timeOf(0))} to ${new Date(await timeOf(timed - 1))}. Choose a period with rows.`,
+    );
+  return {
+    firstRow,
+    endRow: needsTimes ? end : table.rows,
+    period: { firstMs: await timeOf(firstRow), lastMs: await timeOf(end - 1) },
+    losses: needsTimes && timed < table.rows ? [say`Number of rows without a time that are left out: ${table.rows - timed}.`] : [],
+  };
+}
+
+/** Finds the first row that has no time, or whose time passes the test. Rows are sorted by time, and rows without a time come last. */
+async function firstRowWhere(table: BlockTable, position: number, test: (time: bigint) => boolean): Promise<number> {
+  const passes = (time: bigint | undefined) => time === EMPTY || test(time as bigint);
+  let [low, high] = [0, blockCount(table.rows) - 1];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (passes((await table.integerBlock(position, middle)).at(-1))) high = middle;
+    else low = middle + 1;
+  }
+  const times = await table.integerBlock(position, low);
+  return low * BLOCK_ROWS + firstWhere(0, times.length, (row) => passes(times[row]));
+}
+
+/** Lists the blocks that hold the planned rows, each with the range of these rows in the block. */
+export function* blocksWithin({ firstRow, endRow }: Omit<Rows, 'period'>): Generator<{ block: number; begin: number; end: number }> {
+  for (let block = Math.floor(firstRow / BLOCK_ROWS); block * BLOCK_ROWS < endRow; block++)
+    yield { block, begin: Math.max(0, firstRow - block * BLOCK_ROWS), end: Math.min(BLOCK_ROWS, endRow - block * BLOCK_ROWS) };
+}
+
+async function hasValue(table: BlockTable, position: number, rows: Rows): Promise<boolean> {
+  for (const { block, begin, end } of blocksWithin(rows))
+    if ((await table.integerBlock(position, block)).subarray(begin, end).some((value) => value !== EMPTY)) return true;
+  return false;
+}

@@ -1,0 +1,26 @@
+/** Finds the period to which a requirement limits the rows. */
+import type { CutChoice } from '../../dataset/table/cut-choice.ts';
+import { millisecondsOf } from '../../dataset/table/cut-plan.ts';
+import { placeOfFact } from '../../dataset/table/facts.ts';
+import { timeOfBound } from './encoding.ts';
+import type { KnownColumn } from './trial.ts';
+import type { Requirement } from './words.ts';
+
+export type AskedPeriod = Pick<CutChoice, 'fromMs' | 'latestMs'>;
+
+/** Only a lower bound on `earliest` and an upper bound on `latest` exclude rows. The opposite bounds ask for more rows. */
+export function askedPeriod({ slots }: Requirement): AskedPeriod {
+  const claims = slots.flatMap((slot) => (slot.kind === 'time' ? slot.claims : []));
+  const starts = claims.flatMap((claim) => (claim.fact === 'earliest' && 'atLeast' in claim ? timeOfBound(claim.atLeast) : []));
+  const ends = claims.flatMap((claim) => (claim.fact === 'latest' && 'atMost' in claim ? timeOfBound(claim.atMost) : []));
+  return { ...(starts.length > 0 && { fromMs: Math.max(...starts) }), ...(ends.length > 0 && { latestMs: Math.min(...ends) }) };
+}
+
+/** Returns whether a table may have rows both within the period and outside it. */
+export function crossesPeriod(columns: readonly KnownColumn[], { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod): boolean {
+  const time = columns.find(({ kind }) => kind === 'time');
+  if (time === undefined || (fromMs === -Infinity && latestMs === Infinity)) return false;
+  const fact = (name: string) => time.facts[placeOfFact('time', name) as number] as bigint;
+  const [firstMs, lastMs] = [millisecondsOf(fact('earliest'), time.decimals), millisecondsOf(fact('latest'), time.decimals)];
+  return firstMs <= latestMs && lastMs >= fromMs && (firstMs < fromMs || lastMs >= latestMs || fact('empty') > 0n);
+}
