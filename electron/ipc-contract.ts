@@ -226,6 +226,8 @@ export const contract = {
     'dataset.summary',
     'dataset.get',
     'dataset.copyWithUnits',
+    'dataset.cut',
+    'dataset.contents',
     'preset.list',
     'preset.remove',
     'watch.get',
@@ -248,6 +250,7 @@ export const contract = {
     'requirement.reclaim',
     'requirement.offers',
     'offer.dryRun',
+    'offer.contents',
     'offer.make',
     'offer.continue',
     'offer.list',
@@ -297,7 +300,7 @@ export const contract = {
   'dataset.import': {
     ...withoutPath(
       'dataset.import',
-      operations['dataset.import'].request.pick({ columns: true, answers: true, pseudonymIndex: true }).extend({
+      operations['dataset.import'].request.pick({ columns: true, answers: true, original: true, pseudonymIndex: true }).extend({
         file: token,
         more: moreFiles,
         name: datasetName,

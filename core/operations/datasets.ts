@@ -62,6 +62,12 @@ export const datasetView = z.strictObject({
   fileName: line(255),
   fileBytes: z.int(),
   fileSha256: id32,
+  /** Whether the dataset holds the imported file. A buyer of the whole dataset then gets that file too. */
+  hasOriginal: z.boolean(),
+  /** The zone of the times. Null for UTC. */
+  zone: line(100).nullable(),
+  /** Null unless the dataset is a part. `depth` counts the sources above it. It is 0, and the name is null, if the source was deleted. */
+  part: z.strictObject({ sourceId: id32, sourceName: line(200).nullable(), depth: z.int(), forOffer: z.boolean() }).nullable(),
   rows: z.int(),
   columns: z.array(columnView),
   /** One sentence for each column whose recorded unit disagrees with the imported file. */
@@ -94,6 +100,8 @@ export function goesOnByItself({ publishing, obstacle }: Pick<DatasetView, 'publ
 /** A dataset as its home stores it. `misreadUnits` lists the columns whose recorded unit disagrees with the imported file. */
 const storedDataset = datasetView.pick({ datasetId: true, state: true, name: true }).extend({
   misreadUnits: z.array(z.strictObject({ title: z.string(), recorded: z.string(), inFile: z.string() })).readonly(),
+  /** Set for a part. */
+  part: z.strictObject({ sourceId: id32, depth: z.int() }).exactOptional(),
 });
 export type StoredDataset = z.infer<typeof storedDataset>;
 
@@ -114,25 +122,29 @@ const importRequest = z.strictObject({
   requestId: id32.optional(),
   /** Saves the settings for later files. `accepted` lists the doubts that the owner has seen. The default is the doubts of this import. */
   savePreset: z.strictObject({ name: z.string().min(1).max(200), accepted: z.array(z.string()).exactOptional() }).optional(),
+  /** Whether the dataset keeps the file, which its buyers then get too. The default is true. */
+  original: z.boolean().optional(),
   pseudonymIndex: z.int().min(0),
 });
 export type ImportRequest = z.infer<typeof importRequest>;
 /** How the files were read, and which columns they gave. */
-const importReport = z.strictObject({
+export const importReport = z.strictObject({
   decisions: z.array(said).readonly(),
   questions: z
     .array(z.strictObject({ about: said, choices: z.array(said).readonly(), suggested: said, answers: z.array(readingAnswers).readonly() }))
     .readonly(),
   losses: z.array(said).readonly(),
+  /** What buyers get with the original file, beyond the table. */
+  beyond: z.array(said).readonly(),
   columns: z.array(
     z.strictObject({ title: z.string(), kind: columnView.shape.type, unit: z.string(), decimals: z.int(), rounded: z.boolean() }),
   ),
 });
 
 export const datasetOperations = {
-  /** Newest first. The search covers a dataset's name, the name of its file and the titles of its columns. */
-  'dataset.list': query(searchRequest, pageView(datasetView)),
-  /** All datasets, in the order of their ids. This query needs neither the network nor the agenda. */
+  /** Newest first, with each part after its source. The search covers a dataset's name, the name of its file and the titles of its columns. */
+  'dataset.list': query(searchRequest.extend({ partsOf: id32.optional() }), pageView(datasetView)),
+  /** All datasets, in the order of their ids, with each part after its source. This query needs neither the network nor the agenda. */
   'dataset.stored': query(nothing, z.array(storedDataset)),
   /** `stopped` lists the datasets that cannot be recorded until the user acts. */
   'dataset.summary': query(

@@ -1,5 +1,6 @@
 /** An owner's operations on offers, and the view of a trade that both sides share. */
 
+import { offeredData } from './parts.ts';
 import { z } from 'zod';
 import { visibleText } from '../base/visible-text.ts';
 import { extentShape } from '../dataset/table/extent.ts';
@@ -128,14 +129,13 @@ export const offerOperations = {
    * If `columns` is null, the program matches the columns by their titles.
    */
   'offer.dryRun': query(
-    z.strictObject({ requestId: id32, datasetId: id32, columns: z.array(place.nullable()).nullable() }),
+    offeredData.extend({ columns: z.array(place.nullable()).nullable() }),
     dryRunView.extend({ words: requirementWordsView }),
   ),
+  /** With `part`, makes and records the part if needed. `acceptOverlap` confirms that no exclusive trade has the same readings. */
   'offer.make': task(
-    z.strictObject({
-      requestId: id32,
-      datasetId: id32,
-      columns: z.array(place).nullable(),
+    offeredData.extend({
+      acceptOverlap: z.boolean().exactOptional(),
       acceptUnits: z.boolean().exactOptional(),
     }),
     offerView,

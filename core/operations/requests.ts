@@ -75,6 +75,8 @@ export const matchView = z.strictObject({
   ]),
   columns: z.array(z.int().nullable()),
   ready: z.boolean(),
+  /** Set if the verdict is about the part that the request asks for, and the whole dataset cannot be offered. */
+  onlyAsPart: z.literal(true).exactOptional(),
 });
 export type MatchView = z.infer<typeof matchView>;
 /**

@@ -3,6 +3,7 @@
  * Amounts are in wei, written as decimal strings. Times are in Unix seconds, unless the field's name ends in `Ms`.
  * Offer ids and Poseidon hashes are decimal strings. Other ids and hashes are lower-case hexadecimal.
  */
+import { partOperations } from './parts.ts';
 import type { z } from 'zod';
 import { catalogueOperations } from './catalogue.ts';
 import { datasetOperations } from './datasets.ts';
@@ -17,6 +18,7 @@ import { version1Operations } from './version-1.ts';
 
 export const operations = {
   ...datasetOperations,
+  ...partOperations,
   ...requestOperations,
   ...offerOperations,
   ...purchaseOperations,

@@ -1,4 +1,5 @@
 /** Hashes a file and some of its beginnings in one pass. The hash of a beginning shows whether a file is an earlier file that has grown. */
+import type { Original } from '../datasets/table-folder.ts';
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { type Hex, toHex } from '../../base/bytes.ts';
@@ -28,4 +29,16 @@ export async function hashesOfFile(path: string, lengths: readonly number[], sig
     throw unreadable(path, error);
   }
   return { sha256: toHex(hash.digest()), beginnings };
+}
+
+/** Describes a file that is not stored, as a stored original is described. */
+export async function describeFile({ name, pieces }: Original, signal?: AbortSignal): Promise<{ name: string; size: number; sha256: Hex }> {
+  const hash = createHash('sha256');
+  let size = 0;
+  for await (const piece of pieces()) {
+    signal?.throwIfAborted();
+    hash.update(piece);
+    size += piece.length;
+  }
+  return { name, size, sha256: toHex(hash.digest()) };
 }

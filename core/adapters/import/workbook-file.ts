@@ -47,6 +47,7 @@ export function workbookRows(file: SourceFile, answers: ReadingAnswers): Promise
       delimiter: ',',
       decimals,
       sheets,
+      otherSheets: namesOf(book.sheets.filter((other) => other !== sheet)),
       decisions: notes.decisions,
       questions: notes.questions,
       first: first.map(({ cells, line }) => ({ cells: padded(cells), line })),

@@ -131,6 +131,8 @@ export interface RowSource {
   readonly questions?: readonly Question[];
   /** Set only for workbooks. */
   readonly sheets?: readonly string[];
+  /** The sheets that are not read, including hidden ones. */
+  readonly otherSheets?: readonly string[];
   /** Set only if the file has several tables. */
   readonly tables?: readonly TableLines[];
   /** Set if the rows come from `unfoldedRows`. */

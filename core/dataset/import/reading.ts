@@ -254,6 +254,7 @@ function readingOf(source: RowSource, plan: Plan, pass: Pass, answers: ReadingAn
       columns: kept,
       series: new Map(series.map(({ key, recipe }) => [key, recipe])),
       zone: zoneOf(plan, offset),
+      skippedLines: pass.notes.between + pass.notes.footers.length,
       times,
     },
   };

@@ -61,6 +61,8 @@ export interface Recipe {
   readonly times: TimeSummary;
   /** The zone of the times. Null if it is UTC or unknown. */
   readonly zone: string | null;
+  /** The number of lines between and below the rows that are not data. */
+  readonly skippedLines: number;
 }
 
 export interface ColumnRecipe extends Pick<ColumnReading, 'name' | 'unit' | 'kind'> {

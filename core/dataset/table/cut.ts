@@ -71,6 +71,16 @@ export async function describeCut(table: BlockTable, plan: CutPlan): Promise<Cut
   };
 }
 
+/** Returns the cells of at least the first `rows` rows of a part, unless it has fewer. It reads only as far as they need. */
+export async function firstCells(table: BlockTable, plan: CutPlan, rows: number): Promise<readonly Cells[]> {
+  // The last of the rows may stand for an unfinished interval, so one more is needed.
+  for (let read = rows + 1; ; read *= 16) {
+    const endRow = Math.min(plan.endRow, plan.firstRow + read);
+    for await (const block of cutBlocks(table, { ...plan, endRow }))
+      if (endRow === plan.endRow || (block[0]?.length ?? 0) > rows) return block;
+  }
+}
+
 /** Returns the part as a table that is not stored. Each reading of a column cuts that column again. */
 export async function cutView(table: BlockTable, plan: CutPlan): Promise<Table> {
   const column = async function* <Block extends Cells>(position: number): AsyncGenerator<Block> {

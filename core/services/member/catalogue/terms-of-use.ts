@@ -2,6 +2,7 @@
  * Handles terms of use. An owner attaches them to a dataset, and a buyer reads and accepts them.
  * Invariant: the buyer pays only after agreeing to the offer's terms, and after the buyer's home has stored the text of those terms.
  */
+import { lineageDocument, lineageSchema } from '../../../sharing/lineage.ts';
 import { z } from 'zod';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
@@ -52,8 +53,13 @@ export async function requireTable(participant: Participant, datasetId: Hex): Pr
   });
 }
 
-export async function termsOfDataset({ documents }: Participant, datasetId: Hex): Promise<Hex | null> {
-  return (await documents.load(attachedDocument(datasetId), termsChoiceSchema))?.terms ?? null;
+/** A part has the current terms of its source, until its own are set or removed. */
+export async function termsOfDataset(participant: Participant, datasetId: Hex): Promise<Hex | null> {
+  const { documents } = participant;
+  const own = await documents.load(attachedDocument(datasetId), termsChoiceSchema);
+  if (own !== undefined) return own.terms;
+  const part = (await documents.load(lineageDocument(datasetId), lineageSchema))?.part;
+  return part ? termsOfDataset(participant, part.sourceId) : null;
 }
 
 /** Gives a dataset the terms of the first predecessor whose terms were set or removed. */

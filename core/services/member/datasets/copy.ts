@@ -2,16 +2,16 @@
  * Adds missing units of measurement to a dataset by making a copy, which is a new dataset with its own id and seed.
  * The units cannot be changed in place, because they are hashed into the dataset's commitment.
  */
+import { lineageOf } from './lineage.ts';
+import { addDataset, newDataset } from './tables.ts';
 import { datasetPaths } from '../../../adapters/datasets/home-folders.ts';
 import { copyTable } from '../../../adapters/datasets/table-copy.ts';
 import { AppError } from '../../../base/app-error.ts';
-import { toHex } from '../../../base/bytes.ts';
 import { unitForPeople } from '../../../dataset/units/for-people.ts';
 import { withAskedUnits } from '../../../proofs/conditions/missing-units.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
-import { datasetIdOf } from '../../../proofs/identifiers.ts';
-import { DATASET_NAME_LENGTH_MAX, type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { DATASET_NAME_LENGTH_MAX, type DatasetWork } from '../../../sharing/dataset-record.ts';
 import { attachedDocument, termsChoiceSchema, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 
@@ -26,7 +26,7 @@ export async function copyWithUnits(
   known: readonly KnownColumn[],
   requirement: Requirement,
 ): Promise<DatasetWork> {
-  const { documents, random, clock, home } = participant;
+  const { documents, home } = participant;
   const columns = withAskedUnits(requirement, known);
   if (columns === null)
     throw new AppError('OFFER_NOT_MET', {
@@ -35,26 +35,13 @@ export async function copyWithUnits(
       remedy: 'Import the file again and enter the units yourself.',
     });
   const added = new Set(columns.filter(({ unit }, position) => unit !== known[position]?.unit).map(({ unit }) => unitForPeople(unit)));
-  const { owner, pseudonymIndex, keywords } = source;
-  const salt = toHex(random.bytes(32));
-  const datasetId = datasetIdOf(owner, salt);
-  const work: DatasetWork = {
-    version: 2,
-    state: 'imported',
-    datasetId,
-    salt,
-    name: `${source.name} (${[...added].join(', ')})`.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
-    pseudonymIndex,
-    owner,
-    seed: toHex(random.bytes(32)),
-    keywords,
-    createdAtMs: clock.nowMs(),
-  };
+  const name = `${source.name} (${[...added].join(', ')})`.slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed();
+  const work = { ...newDataset(participant, source.pseudonymIndex, name), keywords: source.keywords };
+  const { datasetId } = work;
   await copyTable(datasetPaths.own(home, source.datasetId), datasetPaths.imported(home, datasetId), columns);
   // Save the terms of use before the copy's own document. Otherwise a crash could leave a copy that is sold without the terms.
   const terms = await termsOfDataset(participant, source.datasetId);
   if (terms !== null) await documents.save(attachedDocument(datasetId), termsChoiceSchema, { version: 1, terms });
-  await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
-  await (await participant.tables).finishImport(datasetId);
+  await addDataset(participant, work, { ...(await lineageOf(participant, source.datasetId)), datasetId, part: null });
   return work;
 }

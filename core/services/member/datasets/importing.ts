@@ -1,5 +1,6 @@
 /** Imports the files that an owner has chosen, in the app or with a command, and keeps the settings as a preset if asked. */
 
+import { beyondSentences } from '../../../dataset/import/beyond-table.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { acceptedBy, topicsOf } from '../../../dataset/import/doubts.ts';
 import { sureSpelling } from '../../../dataset/units/spelling.ts';
@@ -18,10 +19,10 @@ export async function importDataset(
   request: ImportRequest,
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly report: ResponseOf<'dataset.import'>['report'] }> {
-  const { path, morePaths = [], name, columns, answers = {}, pseudonymIndex } = request;
+  const { path, morePaths = [], name, columns, answers = {}, original = true, pseudonymIndex } = request;
   const files = [path, ...morePaths];
   const units = await expectedUnits(participant, request);
-  const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, ...chosenColumns(columns) };
+  const choice = { ...(name === undefined ? {} : { name }), pseudonymIndex, answers, units, original, ...chosenColumns(columns) };
   const { work, report } = await importWithReport(participant, files, choice, watch);
   const tables = await participant.tables;
   if (request.savePreset !== undefined) {
@@ -38,7 +39,8 @@ export async function importDataset(
   }
   const { decisions, questions, losses } = report;
   const made = (await tables.document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
-  return { work, report: { decisions, questions, losses, columns: made } };
+  const beyond = original ? beyondSentences(report.source.beyond) : [];
+  return { work, report: { decisions, questions, losses, beyond, columns: made } };
 }
 
 async function expectedUnits(participant: Participant, { units = {}, requestId }: ImportRequest): Promise<ReadonlyMap<string, string>> {

@@ -1,5 +1,7 @@
 /** Imports a table, records it on the chain, and proves its readings. Every action is safe to repeat. */
 
+import type { Lineage } from '../../../sharing/lineage.ts';
+import { lineageOfTable, saveLineage } from './lineage.ts';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { proveSegments } from '../../../adapters/datasets/readings-ahead.ts';
@@ -48,27 +50,33 @@ export async function importWithReport(
   choice: TableChoice,
   watch: Watch,
 ): Promise<{ readonly work: DatasetWork; readonly report: ImportReport }> {
-  const { documents, random, clock } = participant;
   const [first] = [files].flat() as [string | InputFile];
   const {
     name = (typeof first === 'string' ? basename(first) : first.name).slice(0, DATASET_NAME_LENGTH_MAX).toWellFormed(),
     pseudonymIndex,
     ...choices
   } = choice;
+  const work = newDataset(participant, pseudonymIndex, name);
+  const { datasetId } = work;
+  const { report, ...table } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
+  await addDataset(participant, work, { ...lineageOfTable(datasetId, table), ...report.source });
+  return { work, report };
+}
+
+/** Draws the id and the seed of a new dataset. Stores nothing. @throws AppError `DATASET_NAME_TOO_LONG` */
+export function newDataset({ keysOf, random, clock }: Participant, pseudonymIndex: number, name: string): DatasetWork {
   if (name.length > DATASET_NAME_LENGTH_MAX)
     throw new AppError('DATASET_NAME_TOO_LONG', {
       what: say`The name of the dataset has ${name.length} characters.`,
       consequence: 'Nothing was imported.',
       remedy: say`Choose a name of at most ${DATASET_NAME_LENGTH_MAX} characters.`,
     });
-  const owner = participant.keysOf(pseudonymIndex).account.address;
+  const owner = keysOf(pseudonymIndex).account.address;
   const salt = toHex(random.bytes(32));
-  const datasetId = datasetIdOf(owner, salt);
-  const { report } = await (await participant.tables).importTable(files, datasetId, choices, transferOf(participant, watch));
-  const work: DatasetWork = {
+  return {
     version: 2,
     state: 'imported',
-    datasetId,
+    datasetId: datasetIdOf(owner, salt),
     salt,
     name,
     pseudonymIndex,
@@ -77,9 +85,13 @@ export async function importWithReport(
     keywords: [],
     createdAtMs: clock.nowMs(),
   };
-  await documents.save(datasetDocument(datasetId), datasetWorkSchema, work);
-  await (await participant.tables).finishImport(datasetId);
-  return { work, report };
+}
+
+/** Adds a dataset whose table is in its temporary folder. After a crash, the dataset exists exactly if its document was saved. */
+export async function addDataset(participant: Participant, work: DatasetWork, lineage: Lineage): Promise<void> {
+  await saveLineage(participant, lineage);
+  await participant.documents.save(datasetDocument(work.datasetId), datasetWorkSchema, work);
+  await (await participant.tables).finishImport(work.datasetId);
 }
 
 /** Returns the name of the document that links a version 1 dataset to its version 2 copy. */

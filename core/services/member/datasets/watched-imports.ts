@@ -2,6 +2,8 @@
  * Turns the files of a watched folder into datasets. A record is permanent, so a file is recorded only if nothing needs a decision.
  * A file waits for the owner if no preset fits, if the preset leaves a doubt, or if the file repeats rows of an earlier dataset.
  */
+import { lineageOf } from './lineage.ts';
+import { overlapFinder } from './overlaps.ts';
 import { basename, parse } from 'node:path';
 import { withTable } from '../../../adapters/datasets/table-folder.ts';
 import { hashesOfFile } from '../../../adapters/import/file-hashes.ts';
@@ -17,7 +19,7 @@ import { inheritTerms } from '../catalogue/terms-of-use.ts';
 import type { Participant } from '../home/participant.ts';
 import { removeDataset } from './datasets.ts';
 import { importPresets } from './import-presets.ts';
-import { type FileDataset, fileDatasets, noteSharedRows, sharedRowsFinder } from './shared-rows.ts';
+import { type FileDataset, fileDatasets, noteSharedRows } from './shared-rows.ts';
 import { importTable } from './tables.ts';
 
 /** The codes of the errors that make a file wait for the owner. */
@@ -84,7 +86,7 @@ export async function adoptWatched(participant: Participant, file: FolderFile, d
   await inheritTerms(participant, datasetId, predecessorsOf(made, file, others));
   const earlier = (await containedIn(file, others)).contained[0] ?? (await repeatedBy(participant, made, sameNamed(file, others)));
   if (earlier === undefined) return undefined;
-  const related = (await sharedRowsFinder(participant))(earlier.datasetId);
+  const related = (await overlapFinder(participant))(await lineageOf(participant, earlier.datasetId)).yes;
   const shared = [earlier];
   for (const other of others)
     if (other !== earlier && related.includes(other.datasetId) && (await repeatedBy(participant, made, other))) shared.push(other);
@@ -133,13 +135,12 @@ async function repeatedBy(participant: Participant, made: FileDataset, earlier: 
 
 /** Lists the datasets of the same file name, then the folder's datasets with a column in common, then all with the same columns. */
 function predecessorsOf(made: FileDataset, { path, names }: FolderFile, others: readonly FileDataset[]): Hex[] {
-  const titlesOf = ({ columns }: FileDataset) => columns.flatMap(({ kind, title }) => (kind === 'time' ? [] : [title]));
-  const titles = titlesOf(made);
-  const related = others.filter((other) => titlesOf(other).some((title) => titles.includes(title)));
+  const { titles } = made;
+  const related = others.filter((other) => other.titles.some((title) => titles.includes(title)));
   return [
     ...related.filter(({ file }) => file.name === basename(path)),
     ...related.filter(({ file }) => names.has(file.name)),
-    ...related.filter((other) => titlesOf(other).join('\n') === titles.join('\n')),
+    ...related.filter((other) => other.titles.join('\n') === titles.join('\n')),
   ].map(({ datasetId }) => datasetId);
 }
 

@@ -1,0 +1,73 @@
+/** Cuts a stored table: writes the part to a new folder, or describes it without writing anything. */
+import { timeWithOffset, cellText } from '../../dataset/table/csv.ts';
+import { type CutTable, cutBlocks, cutInto, cutView, describeCut, firstCells } from '../../dataset/table/cut.ts';
+import type { CutChoice } from '../../dataset/table/cut-choice.ts';
+import { type CutPlan, planCut } from '../../dataset/table/cut-plan.ts';
+import { zoneOf } from '../../dataset/table/exported.ts';
+import { type Column, EMPTY } from '../../dataset/table/table.ts';
+import { sampleColumns } from '../../proofs/conditions/sample-trial.ts';
+import type { KnownColumn } from '../../proofs/conditions/trial.ts';
+import type { TransferOptions } from '../../sharing/service-ports.ts';
+import { KeyedFile } from '../system/keyed-file.ts';
+import { tablePaths, withTable, writeTableFolder } from './table-folder.ts';
+import { keepMisreadUnits, misreadUnitsIn } from './unit-check.ts';
+
+const FIRST_ROWS = 5;
+
+export interface CutContents extends CutTable {
+  readonly plan: CutPlan;
+  /** The cells of the first rows, as text. */
+  readonly firstRows: readonly (readonly string[])[];
+}
+
+/** @throws AppError `PART_INVALID`, `PART_EMPTY` */
+export function cutContentsOf(source: string, choice: CutChoice): Promise<CutContents> {
+  return withTable(source, async (table) => {
+    const plan = await planCut(table, choice);
+    const { columns, rows } = await describeCut(table, plan);
+    const zone = zoneOf(columns);
+    const textOf = (column: Column, cell: bigint | string) => {
+      if (typeof cell === 'string') return cell;
+      return column.kind === 'time' && cell !== EMPTY ? timeWithOffset(column, cell, zone) : cellText(column, cell);
+    };
+    const block = await firstCells(table, plan, FIRST_ROWS);
+    const firstRows = Array.from({ length: Math.min(rows, FIRST_ROWS) }, (_, row) =>
+      columns.map((column, position) => textOf(column, block[position]?.[row] ?? '')),
+    );
+    return { plan, columns, rows, firstRows };
+  });
+}
+
+/** Returns the columns of the part with their facts. `source` is a column's position in the table. Errors: see {@link cutContentsOf}. */
+export function cutFactsOf(source: string, choice: CutChoice): Promise<(KnownColumn & { readonly source: number })[]> {
+  return withTable(source, async (table) => {
+    const plan = await planCut(table, choice);
+    const known = await sampleColumns(await cutView(table, plan));
+    return plan.columns.map(({ source }, position) => ({ ...(known[position] as KnownColumn), source }));
+  });
+}
+
+/** Writes the part to the new folder `target`, or deletes that folder after an error. Errors: see {@link cutContentsOf}. */
+export function writeCut(
+  source: string,
+  target: string,
+  choice: CutChoice,
+  withOriginal: boolean,
+  { signal, onProgress }: TransferOptions,
+): Promise<void> {
+  return withTable(source, async (table, { original }) => {
+    const plan = await planCut(table, choice);
+    const blocks = cutBlocks(table, plan, (done, total) => {
+      signal?.throwIfAborted();
+      onProgress?.(done, total);
+    });
+    const file = { path: tablePaths.original(source), key: original?.key ?? null };
+    const kept = withOriginal && original !== null ? { name: original.name, pieces: () => KeyedFile.pieces(file) } : null;
+    const misread = await misreadUnitsIn(source);
+    await writeTableFolder(target, ({ put }) => cutInto(blocks, put), kept, signal);
+    const inherited = plan.columns.flatMap(({ source: position, column: { title } }) =>
+      misread.filter((unit) => unit.title === table.columns[position]?.title).map((unit) => ({ ...unit, title })),
+    );
+    await keepMisreadUnits(target, inherited);
+  });
+}

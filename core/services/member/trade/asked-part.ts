@@ -1,0 +1,42 @@
+/** Works out the part of a dataset that a request asks for: the columns that answer it, the time column, and the rows of its period. */
+import type { Hex } from '../../../base/bytes.ts';
+import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
+import type { Column } from '../../../dataset/table/table.ts';
+import type { PartChoice } from '../../../operations/parts.ts';
+import { askedPeriod } from '../../../proofs/conditions/asked-period.ts';
+import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import type { Requirement } from '../../../proofs/conditions/words.ts';
+import type { Participant } from '../home/participant.ts';
+
+/** Returns the cut for an offer. `asked` has the positions of the columns that answer the request. */
+export function askedCut(requirement: Requirement, columns: readonly Column[], asked: readonly number[], part: PartChoice): CutChoice {
+  const { original: _, ...own } = part;
+  // A table without times fails a request for a period, and the dry run says so.
+  const period = columns.some(({ kind }) => kind === 'time') ? askedPeriod(requirement) : {};
+  return {
+    ...own,
+    columns: [...asked, ...(own.columns ?? [])],
+    ...(period.fromMs !== undefined && { fromMs: Math.max(period.fromMs, own.fromMs ?? -Infinity) }),
+    ...(period.latestMs !== undefined && { latestMs: Math.min(period.latestMs, own.latestMs ?? Infinity) }),
+  };
+}
+
+/**
+ * Returns all columns of a dataset. Those at `positions` are described as the part would hold them, and only they have facts.
+ * @throws AppError `PART_INVALID`, `PART_EMPTY`
+ */
+export async function askedFacts(
+  participant: Participant,
+  datasetId: Hex,
+  requirement: Requirement,
+  positions: readonly (number | null)[],
+  part: PartChoice,
+): Promise<KnownColumn[]> {
+  const tables = await participant.tables;
+  const { columns } = await tables.document(datasetId);
+  const asked = positions.filter((position): position is number => position !== null && position < columns.length);
+  const isAsked = ({ column }: { readonly column: number }) => asked.includes(column);
+  const narrowed = { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
+  const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
+  return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
+}

@@ -1,0 +1,138 @@
+/**
+ * Applies the rule for exclusive sales to all of the owner's datasets that overlap (core/sharing/trade/overlap.ts).
+ * The check before a draft saves needless work. The check before sending is the one that counts, because drafts are not on the chain.
+ */
+import { z } from 'zod';
+import { AppError } from '../../../base/app-error.ts';
+import type { Hex } from '../../../base/bytes.ts';
+import { takeTurnsByKey } from '../../../base/in-turn.ts';
+import { listed, type Sentence, say } from '../../../base/sentence.ts';
+import { datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
+import { type ExclusiveConflict, exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
+import type { RequestTerms } from '../../../sharing/trade/market.ts';
+import { type SaleWork, saleDocument, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
+import type { Footprint } from '../../../sharing/trade/overlap.ts';
+import { endOf, type TradeTools } from '../../../sharing/trade/tools.ts';
+import { lineageOf, lineages } from '../datasets/lineage.ts';
+import { type Overlapping, overlapFinder } from '../datasets/overlaps.ts';
+import type { Participant } from '../home/participant.ts';
+import { tradeTools } from './tools.ts';
+
+type Terms = Pick<RequestTerms, 'exclusiveUntil'>;
+
+/** The trade that stands in the way of an offer. `isSure` is false if it is unknown whether its dataset overlaps the offered one. */
+export interface Obstacle {
+  readonly conflict: ExclusiveConflict;
+  readonly datasetId: Hex;
+  readonly exclusiveUntil: bigint;
+  readonly isSure: boolean;
+}
+
+/** Finds all datasets that overlap the readings, including the dataset that holds them. */
+export async function overlapping(participant: Participant, footprint: Footprint): Promise<Overlapping> {
+  const offered = (await participant.records(saleDocument(''), saleWorkSchema)).map(({ datasetId }) => datasetId);
+  return (await overlapFinder(participant, [...(await lineages(participant)).keys(), ...offered]))(footprint);
+}
+
+/** Returns the gravest obstacle, or null. Changes nothing, so an expired offer counts as open. @throws AppError `CHAIN_UNREACHABLE` */
+export async function obstacleAmong({ trade }: Participant, request: Terms, { yes, unknown }: Overlapping): Promise<Obstacle | null> {
+  const now = await trade.timeSeconds();
+  for (const datasetIds of [yes, unknown]) {
+    const found: Obstacle[] = [];
+    for (const datasetId of datasetIds) {
+      const use = await trade.usageOf(datasetId);
+      const conflict = exclusiveConflict(use, request, now);
+      if (conflict !== null) found.push({ conflict, datasetId, exclusiveUntil: use.exclusiveUntil, isSure: datasetIds === yes });
+    }
+    const [gravest] = ['reserved', 'sold', 'offered'].flatMap((kind) => found.filter(({ conflict }) => conflict === kind));
+    if (gravest !== undefined) return gravest;
+  }
+  return null;
+}
+
+/**
+ * Checks that an offer does not conflict with an exclusive offer or sale. `datasetId` is null for a part that has not been made yet.
+ * @throws AppError `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`, `CHAIN_UNREACHABLE`
+ */
+export async function requireFree(
+  participant: Participant,
+  request: Terms,
+  { datasetId, footprint }: { readonly datasetId: Hex | null; readonly footprint: Footprint },
+  acceptOverlap: boolean,
+): Promise<void> {
+  const { yes, unknown } = await overlapping(participant, footprint);
+  const sure = datasetId === null ? yes : [...new Set([datasetId, ...yes])];
+  await requireNoObstacle(participant, request, datasetId, { yes: sure, unknown: acceptOverlap ? [] : unknown });
+}
+
+const acceptedDocument = (offerId: string) => `overlap-accepted-${offerId}`;
+
+/** Stores the owner's word that the offered data overlaps no exclusive trade, where the home cannot tell. */
+export function acceptOverlapOf({ documents }: Participant, offerId: string): Promise<void> {
+  return documents.save(acceptedDocument(offerId), z.strictObject({ version: z.literal(1) }), { version: 1 });
+}
+
+const inTurnOf = takeTurnsByKey<Participant>();
+
+/** Returns an outbox that sends the offer only if no other dataset stands in the way. The market checks the offered dataset itself. */
+export function guardedOutbox(participant: Participant, outbox: TradeTools['outbox'], request: Terms, work: SaleWork): TradeTools['outbox'] {
+  const { datasetId, offerId } = work;
+  return {
+    ...outbox,
+    performAgain: async (name, account, call, ...rest) => {
+      const send = () => outbox.performAgain(name, account, call, ...rest);
+      if (call.method !== 'offer') return send();
+      const found = await overlapping(participant, await lineageOf(participant, datasetId));
+      const yes = found.yes.filter((other) => other !== datasetId);
+      if (yes.length + found.unknown.length === 0) return send();
+      const isAccepted = (await participant.documents.list(acceptedDocument(offerId))).length > 0;
+      // Offers of overlapping datasets go one at a time, so each check sees the offers before it.
+      return inTurnOf(participant, async () => {
+        await requireNoObstacle(participant, request, datasetId, { yes, unknown: isAccepted ? [] : found.unknown });
+        return send();
+      });
+    },
+  };
+}
+
+async function requireNoObstacle(participant: Participant, request: Terms, datasetId: Hex | null, among: Overlapping): Promise<void> {
+  if ((await obstacleAmong(participant, request, among)) === null) return;
+  // The market treats an expired offer as open until it is settled.
+  for (const other of [...among.yes, ...among.unknown])
+    for (const offer of (await participant.index.offers({ datasetId: other, states: ['open', 'sold'] })).items) {
+      const own = participant.pseudonyms.find(({ address }) => address === offer.owner);
+      if (own !== undefined) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(own.index).account);
+    }
+  const obstacle = await obstacleAmong(participant, request, among);
+  if (obstacle === null) return;
+  const other = obstacle.datasetId;
+  const name = (await participant.documents.load(datasetDocument(other), datasetWorkSchema))?.name ?? other;
+  const consequence = 'Nothing was offered, and no deposit was locked.';
+  const data = { datasetId, overlaps: other };
+  if (!obstacle.isSure)
+    throw new AppError(
+      'OFFER_OVERLAP_UNKNOWN',
+      {
+        what: say`Vouchsafe cannot tell whether this data has readings in common with the dataset "${name}". One of the two trades is exclusive.`,
+        consequence,
+        remedy: 'If they have no readings in common, confirm that and offer again. On the command line, add --accept-overlap.',
+      },
+      { data },
+    );
+  const { what, remedy } = wordsOf(obstacle);
+  const cause = other === datasetId ? [] : [say`This comes from the dataset "${name}", which has some of the same readings.`];
+  throw new AppError('OFFER_EXCLUSIVE', { what: listed([what, ...cause], ' '), consequence, remedy }, { data });
+}
+
+function wordsOf({ conflict, exclusiveUntil }: Obstacle): { readonly what: Sentence; readonly remedy: Sentence } {
+  const remedy = say`Offer another dataset, or answer another request.`;
+  if (conflict === 'sold') return { what: say`This request is exclusive, but the dataset has already been sold.`, remedy };
+  if (conflict === 'offered')
+    return {
+      what: say`This request is exclusive, but the dataset has other open offers.`,
+      remedy: say`Take those offers back first, or offer another dataset.`,
+    };
+  if (exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER))
+    return { what: say`You have sold this dataset exclusively to one buyer, until ${new Date(Number(exclusiveUntil) * 1000)}.`, remedy };
+  return { what: say`You have offered this dataset exclusively to one buyer.`, remedy: say`Take that offer back, or wait until it has ended.` };
+}
