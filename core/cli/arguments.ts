@@ -53,8 +53,8 @@ export function parseCoins(text: string, option = 'this command'): bigint {
 }
 
 /** Parses a date or a time. A date alone means the start or the end of that day. The default zone is UTC. */
-export function timeArgument(text: string, option: string, edge: 'start' | 'end'): TypedTime {
-  return accepted(readTime(text, edge), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
+export function timeArgument(text: string, option: string, edge: 'start' | 'end', zone?: Zone): TypedTime {
+  return accepted(readTime(text, edge, zone), text, option, 'a date or time such as 2027-01-31 or 2027-01-31T08:00+01:00');
 }
 
 /** Parses `--start`. `answers` gives the zone. */

@@ -46,6 +46,7 @@ export function datasetCommand(): Command {
   readAs(homeCommand(dataset, 'import', 'import files; works offline unless you use --for'))
     .argument('<files...>', 'CSV, other text, Excel, Parquet or JSON files; files of the same kind are combined; use - for standard input')
     .option('--columns <names...>', 'import only these columns and the time column')
+    .option('--no-original', 'keep only the table; otherwise buyers of the whole dataset also get the file')
     .option('--preset <name>', 'take the file settings, units and columns from a preset; other options override the preset')
     .option('--save-preset <name>', 'save the file settings, units and columns as a preset for files with the same header')
     .option('--for <requirement>', 'take the units from this request, for columns whose unit the file does not give')
@@ -55,6 +56,17 @@ export function datasetCommand(): Command {
     .option('--name <name>', 'name of the dataset (default: the file name)')
     .option('--pseudonym <index>', 'index of the pseudonym that owns the dataset', '0')
     .action(async (files, options) => (await importActions()).importFiles(files, options));
+  homeCommand(dataset, 'cut', 'make a part: a new dataset with chosen columns and rows, and without the original file')
+    .argument('<dataset>', 'id of the dataset')
+    .option('--columns <names...>', 'names or numbers of the columns to keep; the time column always comes along')
+    .option('--from <time>', 'the start of the period, which is included; a time without a zone is in the zone of the dataset')
+    .option('--to <time>', 'the end of the period, which is not included; a date means the start of that day')
+    .option('--every <length>', 'one row for each interval, counted from midnight, such as 30s, 15min, 1h or 1d; needs --take')
+    .option('--take <which>', 'the value of an interval: mean, min, max or last')
+    .option('--round <column=places...>', 'round a column to this many decimal places; -1 rounds to tens')
+    .option('--rename <old=new...>', 'give a column another name')
+    .option('--name <name>', 'name of the part (default: its columns and days)')
+    .action(async (datasetId, options) => (await import('./cut-action.ts')).cut(datasetId, options));
   homeCommand(dataset, 'publish', 'encrypt, upload and record a dataset, and prove its readings')
     .argument('<dataset>', 'id of the dataset')
     .action(async (datasetId, options) => (await datasetActions()).publish(datasetId, options));

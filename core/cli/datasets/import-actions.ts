@@ -1,5 +1,6 @@
 /** Implements `vouchsafe dataset inspect|import`. */
 
+import { english } from '../../base/sentence.ts';
 import { resolve } from 'node:path';
 import { type InputFile, type Inputs, inputFiles } from '../../adapters/import/input-file.ts';
 import { inspectTable } from '../../adapters/import/inspect.ts';
@@ -11,7 +12,7 @@ import type { ResponseOf } from '../../operations/table.ts';
 import { isPresetName } from '../../services/member/datasets/import-presets.ts';
 import type { Call } from '../../services/member/member.ts';
 import { argumentInvalid, id32, wholeNumber } from '../arguments.ts';
-import { addResult, print, printFields, tell, warnIgnored } from '../output.ts';
+import { addResult, print, printFields, tell, warn, warnIgnored } from '../output.ts';
 import { withStored } from '../stored-answers.ts';
 import { command } from '../turns.ts';
 import { type HomeOptions, withMember } from '../unlock.ts';
@@ -56,6 +57,7 @@ interface ImportOptions extends HomeOptions, AnswerOptions {
   readonly savePreset?: string;
   readonly columns?: readonly string[];
   readonly for?: string;
+  readonly original: boolean;
   readonly name?: string;
   readonly pseudonym: string;
   readonly scale?: readonly string[];
@@ -69,16 +71,28 @@ export async function importFiles(paths: readonly string[], options: ImportOptio
     withFiles(paths, async (files, signal) => call('dataset.import', await requestOf(call, files, options), { signal })),
   );
   const { datasetId, report } = dataset;
-  tell(...readingLines({ decisions: [], questions: [], losses: report.losses }));
-  addResult({ datasetId, ...readingView(report) });
-  print(`dataset ${datasetId}`);
-  printColumns(dataset);
-  tell(...readingLines({ ...report, losses: [] }));
+  printNew(dataset);
+  if (report.beyond.length > 0)
+    warn(
+      'Buyers of this dataset also get the original file, which holds more than the table:',
+      ...report.beyond.map((words) => `  ${english(words)}`),
+      'To prevent that, import the file with --no-original, or make your offers with --only-asked.',
+    );
   if (report.questions.length + report.losses.length > 0)
     print(
       `If you disagree with a line that begins with ? or !, import the file again and run: ${command(`dataset remove ${datasetId}`, options.home)}`,
     );
   print(`It is imported. Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+/** Prints a dataset that was imported or cut. */
+export function printNew(dataset: ResponseOf<'dataset.import'>): void {
+  const { datasetId, report } = dataset;
+  tell(...readingLines({ decisions: [], questions: [], losses: report.losses }));
+  addResult({ datasetId, ...readingView(report) });
+  print(`dataset ${datasetId}`);
+  printColumns(dataset);
+  tell(...readingLines({ ...report, losses: [] }));
 }
 
 async function requestOf(call: Call, files: readonly (string | InputFile)[], options: ImportOptions): Promise<ImportRequest> {
@@ -100,6 +114,7 @@ async function requestOf(call: Call, files: readonly (string | InputFile)[], opt
     name: options.name || undefined,
     columns: options.columns ?? chosen?.columns ?? null,
     units: chosen?.units,
+    original: options.original,
     savePreset: savePreset === undefined ? undefined : { name: savePreset },
   };
 }

@@ -1,5 +1,6 @@
 /** Implements `vouchsafe offer check|make|continue|list`. */
 
+import { hintAtPart, tellContents } from './offer-contents.ts';
 import { formatCoins } from '../../base/coins.ts';
 import type { Sentence } from '../../base/sentence.ts';
 import type { OfferView } from '../../operations/offers.ts';
@@ -23,7 +24,9 @@ import { tellBeforeFirstTrade } from './trust-words.ts';
 
 interface OfferOptions extends HomeOptions {
   readonly columns?: string;
+  readonly onlyAsked?: boolean;
   readonly acceptUnits?: boolean;
+  readonly acceptOverlap?: boolean;
   readonly shortWindows?: boolean;
 }
 
@@ -35,8 +38,9 @@ function chosenColumns(text: string | undefined): number[] | null {
 }
 
 /** Reads the arguments, and checks the dataset against the request. */
-async function tryOffer(call: Call, request: string, dataset: string, { columns, home }: OfferOptions) {
-  const asked = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
+async function tryOffer(call: Call, request: string, dataset: string, { columns, onlyAsked, home }: OfferOptions) {
+  const named = { requestId: id32(request, 'request'), datasetId: await currentId(call, dataset, home), columns: chosenColumns(columns) };
+  const asked = { ...named, ...(onlyAsked && { part: {} }) };
   return { asked, slots: triedSlots(await call('offer.dryRun', asked)) };
 }
 
@@ -60,7 +64,7 @@ function triedSlots({ words, slots, columns }: ResponseOf<'offer.dryRun'>): Trie
 /** Checks locally whether a dataset meets a request. */
 export function check(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
   return withMember(options, async (call) => {
-    const { slots } = await tryOffer(call, requestId, datasetId, options);
+    const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
     const holds = isMet(slots);
     printTrial(slots);
     addResult({ holds, trial: trialView(slots) });
@@ -68,13 +72,13 @@ export function check(requestId: string, datasetId: string, options: OfferOption
     if (holds) print('The data meets the requirement.');
     else if (slots.some(({ doubt }) => doubt !== null)) print('The data is not offered while a unit is in doubt.');
     else print('The data does not meet the requirement, so no proof can be made.');
-    if (holds) await tellBeforeFirstTrade(call);
+    await (holds ? tellBeforeFirstTrade(call) : hintAtPart(call, asked, slots));
   });
 }
 
 /** Proves that a dataset meets a request, and offers the dataset. */
 export function make(requestId: string, datasetId: string, options: OfferOptions): Promise<void> {
-  const { home, acceptUnits = false } = options;
+  const { home, acceptUnits = false, acceptOverlap = false } = options;
   warnIgnored('--short-windows', options.shortWindows, 'you need not act after making the offer');
   return withMember(options, async (call) => {
     const { asked, slots } = await tryOffer(call, requestId, datasetId, options);
@@ -84,8 +88,9 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       printTrial(slots, acceptUnits);
       print('The data does not meet the requirement; nothing was offered.');
       process.exitCode = 1;
-      return;
+      return hintAtPart(call, asked, slots);
     }
+    await tellContents(call, asked);
     await tellBeforeFirstTrade(call);
     const onProgress = (progress: Progress) => {
       const drafted = progress.note?.drafted as Pick<OfferView, 'offerId' | 'deposit'> | undefined;
@@ -97,7 +102,10 @@ export function make(requestId: string, datasetId: string, options: OfferOptions
       tell(`If this is interrupted, go on with: ${command(`offer continue ${offerId}`, home)}`);
       print(`Your deposit is ${deposit} coins. You lose it only if the data differs from what you recorded.`);
     };
-    await printOffer(call, await call('offer.make', { ...asked, acceptUnits }, { onProgress }), home);
+    const offer = await call('offer.make', { ...asked, acceptUnits, acceptOverlap }, { onProgress });
+    if (asked.part !== undefined) print(`The offer holds the dataset ${offer.datasetId}.`);
+    addResult({ datasetId: offer.datasetId });
+    await printOffer(call, offer, home);
   });
 }
 

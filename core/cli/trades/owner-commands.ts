@@ -16,11 +16,14 @@ function offerCommand(): Command {
     .argument('<requirement>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .option('--only-asked', 'check only the requested columns and period')
     .action(async (requestId, datasetId, options) => (await offerActions()).check(requestId, datasetId, options));
   homeCommand(offer, 'make', 'prove that a dataset meets a request, and offer it with a deposit')
     .argument('<requirement>', 'id of the request')
     .argument('<dataset>', 'id of the dataset')
     .option('--columns <numbers>', 'the columns to offer, such as 3,1 (default: those with the requested names)')
+    .option('--only-asked', 'cut out the requested columns and period, record that part, and offer it without the original file')
+    .option('--accept-overlap', 'offer although it is unknown whether an exclusive trade has the same readings')
     .option('--accept-units', 'offer although the check doubts that a unit means what the buyer asked for')
     .option('--short-windows', 'has no effect')
     .action(async (requestId, datasetId, options) => (await offerActions()).make(requestId, datasetId, options));

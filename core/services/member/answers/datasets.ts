@@ -1,5 +1,12 @@
 /** Answers the operations on the profile's datasets. */
 
+import { zoneOf } from '../../../dataset/table/exported.ts';
+import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
+import { underSources } from '../../../sharing/lineage.ts';
+import { knownParts, lineages } from '../datasets/lineage.ts';
+import { makePart, planPart } from '../datasets/parts.ts';
+import { type Caller, watchFor } from '../progress.ts';
+import { contentsView, lossesOf } from './contents.ts';
 import { existsSync } from 'node:fs';
 import type { Hex } from '../../../base/bytes.ts';
 import { mapInTurns } from '../../../base/in-turn.ts';
@@ -7,12 +14,11 @@ import { misreadWords } from '../../../dataset/units/misread.ts';
 import { type DatasetView, goesOnByItself } from '../../../operations/datasets.ts';
 import { matches, type Page, pageOf } from '../../../operations/page.ts';
 import type { RequestOf, ResponseOf } from '../../../operations/table.ts';
-import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import { type DatasetWork, datasetDocument, datasetWorkSchema } from '../../../sharing/dataset-record.ts';
 import type { CallContext } from '../../hosting/link.ts';
 import { copyWithUnits } from '../datasets/copy.ts';
 import { confirmUnits, datasetNamed, datasetOverview, datasets, isRemovable, READS_AT_ONCE, removeDataset } from '../datasets/datasets.ts';
 import { importDataset } from '../datasets/importing.ts';
-import { fileDatasets } from '../datasets/shared-rows.ts';
 import { tableOfDataset } from '../datasets/tables.ts';
 import type { Answers } from '../member.ts';
 import { type Member, obstacleOf, progressOf } from '../member.ts';
@@ -46,6 +52,11 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'
         if (typeof file === 'string') await watched.note(file, work.datasetId);
       return { ...(await viewOf(member, work, 0)), report };
     },
+    'dataset.cut': (request, context) => datasetCut(member, request, context),
+    'dataset.contents': async ({ datasetId, cut }, { signal }) => {
+      const source = await tableOfDataset(participant, datasetId as Hex, { signal });
+      return contentsView(await (await participant.tables).cutContents(source.datasetId, cut));
+    },
     'dataset.copyWithUnits': ({ datasetId, requestId }) => datasetCopy(member, datasetId as Hex, requestId as Hex),
     'dataset.publish': ({ datasetId }, context) => datasetPublish(member, datasetId as Hex, context),
     'dataset.pause': async ({ datasetId }) => {
@@ -70,12 +81,15 @@ export function datasetAnswers(member: Member, watched: WatchedFiles): Answers<'
   };
 }
 
-async function datasetList(member: Member, { search, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
+async function datasetList(member: Member, { search, partsOf, ...page }: RequestOf<'dataset.list'>): Promise<Page<DatasetView>> {
   const { participant } = member;
-  const files = new Map((search ? await fileDatasets(participant) : []).map((dataset) => [dataset.datasetId, dataset]));
-  const found = (await datasetOverview(participant)).newestFirst.filter(({ datasetId, name }) => {
-    const { file, columns = [] } = files.get(datasetId) ?? {};
-    return matches(search, name, file?.name, ...columns.map(({ title }) => title));
+  const known = search ? await lineages(participant) : undefined;
+  const parts = await knownParts(participant);
+  const { newestFirst } = await datasetOverview(participant);
+  const listed = underSources(newestFirst, (datasetId) => parts.get(datasetId)?.sourceId, partsOf as Hex | undefined).map(({ item }) => item);
+  const found = listed.filter(({ datasetId, name }) => {
+    const { file, columns = [] } = known?.get(datasetId) ?? {};
+    return matches(search, name, file?.name, ...columns.filter((title) => title !== null));
   });
   const { items, total } = pageOf(found, page);
   const offered = Map.groupBy(await sales(member.participant), ({ datasetId }) => datasetId);
@@ -103,13 +117,27 @@ async function datasetGet(member: Member, datasetId: Hex): Promise<DatasetView> 
   return viewOf(member, work, (await sales(member.participant)).filter((offer) => offer.datasetId === datasetId).length);
 }
 
+async function datasetCut(member: Member, { datasetId, cut, name }: RequestOf<'dataset.cut'>, caller: Caller): Promise<ResponseOf<'dataset.cut'>> {
+  const { participant } = member;
+  const watch = watchFor(caller, 'cut');
+  const planned = await planPart(participant, await tableOfDataset(participant, datasetId as Hex, watch), cut);
+  const { work, isNew } = await makePart(participant, planned, { name }, watch);
+  member.changed('datasets');
+  const columns = (await (await participant.tables).document(work.datasetId)).columns.map(({ zone: _, ...column }) => column);
+  const report = { decisions: [], questions: [], losses: lossesOf(planned.plan, columns), beyond: [], columns };
+  return { ...(await datasetGet(member, work.datasetId)), report, isNew };
+}
+
 /** Copies a dataset. In the copy, columns without a unit get the unit that the request asks for. */
 async function datasetCopy(member: Member, datasetId: Hex, requestId: Hex): Promise<DatasetView> {
   const { participant, matcher } = member;
   requireUpgraded(participant);
   const { requirement } = await requestNamed(participant, requestId);
   const source = await tableOfDataset(participant, datasetId);
-  const work = await copyWithUnits(participant, source, await matcher.columnsOf(source), requirement);
+  const known = await matcher.columnsOf(source);
+  // If only a part can meet the conditions, the offer of that part checks them.
+  const slots = crossesPeriod(known, askedPeriod(requirement)) ? requirement.slots.map((slot) => ({ ...slot, claims: [] })) : requirement.slots;
+  const work = await copyWithUnits(participant, source, known, { ...requirement, slots });
   member.changed('datasets');
   return viewOf(member, work, 0);
 }
@@ -134,7 +162,9 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
     datasetId,
     name: work.name,
     ...noFile,
+    ...(older && { hasOriginal: true }),
     ...file,
+    part: await partView(member, datasetId),
     state: work.state,
     publishing: entry !== undefined && entry.state !== 'paused',
     // Once a dataset is ready, the program downloads the proving keys. Report no obstacle for a ready dataset, even if that download failed.
@@ -151,10 +181,20 @@ async function viewOf(member: Member, work: DatasetWork, offered: number): Promi
   };
 }
 
-type FileFacts = Pick<DatasetView, 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
+async function partView(member: Member, datasetId: Hex): Promise<DatasetView['part']> {
+  const { participant } = member;
+  const part = (await knownParts(participant)).get(datasetId);
+  if (part === undefined) return null;
+  const { sourceId, forOffer } = part;
+  const source = await participant.documents.load(datasetDocument(sourceId), datasetWorkSchema);
+  const depth = source === undefined ? 0 : 1 + ((await partView(member, sourceId))?.depth ?? 0);
+  return { sourceId, sourceName: source?.name ?? null, depth, forOffer };
+}
+
+type FileFacts = Pick<DatasetView, 'hasOriginal' | 'zone' | 'fileName' | 'fileBytes' | 'fileSha256' | 'rows' | 'columns' | 'misreadUnits'>;
 
 /** The placeholder for a dataset whose files are missing. */
-const noFile: FileFacts = { fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [], misreadUnits: [] };
+const noFile: FileFacts = { hasOriginal: false, zone: null, fileName: '', fileBytes: 0, fileSha256: `0x${'00'.repeat(32)}`, rows: 0, columns: [], misreadUnits: [] };
 
 async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<FileFacts | undefined> {
   const tables = await participant.tables;
@@ -162,7 +202,8 @@ async function fileOfTable({ participant }: Member, datasetId: Hex): Promise<Fil
   const { columns, rows, original } = await tables.document(datasetId);
   const { name: fileName, size: fileBytes, sha256: fileSha256 } = original ?? { name: '', size: 0, sha256: noFile.fileSha256 };
   const misreadUnits = (await tables.misreadUnits(datasetId)).map(misreadWords);
-  return { fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
+  const zone = zoneOf(columns)?.name ?? null;
+  return { hasOriginal: original !== null, zone, fileName, fileBytes, fileSha256, rows, columns: columns.map(tableColumnView), misreadUnits };
 }
 
 const filesMissing: DatasetView['obstacle'] = {

@@ -1,5 +1,7 @@
 /** Answers the operations on offers. Every step that changes a trade runs as a job of the agenda. */
 
+import { partForOffer } from '../trade/offered-data.ts';
+import { offerContents } from './contents.ts';
 import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { OfferView, StatedView, TradeTrustView } from '../../../operations/offers.ts';
@@ -29,12 +31,16 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
   const { participant } = member;
   return {
     'requirement.offers': (asked, caller) => offersForRequest(member, asked, caller),
-    'offer.dryRun': async ({ requestId, datasetId, columns }, caller) => {
+    'offer.dryRun': async ({ requestId, datasetId, columns, part }, caller) => {
       requireUpgraded(participant);
       const { requirement } = await requestNamed(participant, requestId as Hex);
       const table = await tableOfDataset(participant, datasetId as Hex, watchFor(caller, 'check'));
-      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined);
+      const trial = await tryRequest(participant, requestId as Hex, table.datasetId, columns ?? undefined, part);
       return { ...trialView(trial.slots, trial.columns), words: requirement };
+    },
+    'offer.contents': (asked) => {
+      requireUpgraded(participant);
+      return offerContents(participant, asked);
     },
     'offer.make': (asked, caller) => makeOffer(member, asked, caller),
     'offer.continue': async ({ offerId }, caller) => {
@@ -53,17 +59,20 @@ export function offerAnswers(member: Member): Answers<'requirement.offers' | 'of
   };
 }
 
-async function makeOffer(
-  member: Member,
-  { requestId, datasetId, columns, acceptUnits = false }: RequestOf<'offer.make'>,
-  caller: Caller,
-): Promise<OfferView> {
+async function makeOffer(member: Member, asked: RequestOf<'offer.make'>, caller: Caller): Promise<OfferView> {
   const { participant, agenda } = member;
+  const { requestId, datasetId, columns, part, ...accepted } = asked;
   requireUpgraded(participant);
-  const { datasetId: table, state } = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
-  // The window has told the user that the offer records the dataset. A script must ask for that with `dataset publish`.
-  if (state !== 'ready' && !caller.isCommand) await agenda.attend({ kind: 'dataset', id: table }, caller);
-  const { offerId } = await draftSale(participant, requestId as Hex, table, { columns: columns ?? undefined, acceptUnits });
+  const source = await tableOfDataset(participant, datasetId as Hex, { signal: caller.signal });
+  const choices = { ...accepted, columns: columns ?? undefined };
+  const { work, positions } =
+    part === undefined
+      ? { work: source, positions: choices.columns }
+      : await partForOffer(participant, requestId as Hex, source, { ...choices, part }, watchFor(caller, 'cut'));
+  if (work !== source) member.changed('datasets');
+  // The window has told the user that the offer records the dataset. A script asks for that with `dataset publish` or `--only-asked`.
+  if (work.state !== 'ready' && (!caller.isCommand || part !== undefined)) await agenda.attend({ kind: 'dataset', id: work.datasetId }, caller);
+  const { offerId } = await draftSale(participant, requestId as Hex, work.datasetId, { ...choices, columns: positions });
   member.changed('offers', 'datasets');
   const deposit = String(depositOf((await requestNamed(participant, requestId as Hex)).request));
   caller.onProgress({ step: 'drafted', fraction: null, note: { drafted: { offerId, deposit } } });

@@ -61,7 +61,7 @@ export async function requestMatches(member: Member, asked: RequestOf<'requireme
   const matchOf = await member.matcher.matches(known);
   const views = (isOwn(member, known.request.buyer) ? [] : candidates).map((candidate) => {
     const match = matchOf(candidate);
-    return viewOf(candidate, match.columns, uses.verdictOf(known.request, candidate.datasetId, match, now));
+    return viewOf(candidate, match.columns, uses.verdictOf(known, candidate.datasetId, match, now));
   });
   return pageOf(
     views.sort((left, right) => rankOf(left.verdict) - rankOf(right.verdict)),
@@ -82,7 +82,7 @@ export async function wantedCounts(member: Member, datasetIds: readonly string[]
     const matchOf = await member.matcher.matches({ request, requirement });
     for (const candidate of asked) {
       const { datasetId } = candidate;
-      if (isOfferable(request, datasetId, uses.verdictOf(request, datasetId, matchOf(candidate), now), uses))
+      if (isOfferable(request, datasetId, uses.verdictOf({ request, requirement }, datasetId, matchOf(candidate), now).verdict, uses))
         counts.set(datasetId, (counts.get(datasetId) ?? 0) + 1);
     }
   }
@@ -139,7 +139,7 @@ async function rowOf(member: Member, known: KnownRequest, { candidates, uses, no
   for (const candidate of candidates) {
     const match = matchOf(candidate);
     if (only === undefined && rankOf(match.verdict) >= (best ? rankOf(best.verdict) : matchingVerdicts.length)) continue;
-    last = viewOf(candidate, match.columns, uses.verdictOf(request, candidate.datasetId, match, now));
+    last = viewOf(candidate, match.columns, uses.verdictOf(known, candidate.datasetId, match, now));
     if (isOfferable(request, candidate.datasetId, last.verdict, uses)) best = last;
     if (best?.verdict === 'meets') break;
   }
@@ -155,6 +155,6 @@ function isOfferable({ requestId }: KnownRequest['request'], datasetId: Hex, ver
 const ranks = new Map(matchView.shape.verdict.options.map((verdict, rank) => [verdict, rank]));
 const rankOf = (verdict: MatchView['verdict']) => ranks.get(verdict) as number;
 
-function viewOf({ datasetId, datasetName, ready }: Candidate, columns: MatchView['columns'], verdict: MatchView['verdict']): MatchView {
-  return { datasetId, datasetName, ready, columns, verdict };
+function viewOf({ datasetId, datasetName, ready }: Candidate, columns: MatchView['columns'], found: ReturnType<Uses['verdictOf']>): MatchView {
+  return { datasetId, datasetName, ready, columns, ...found };
 }

@@ -1,11 +1,17 @@
 /**
  * Finds out what the user's earlier offers mean for a new one. Two offers of one dataset conflict if either offer is exclusive.
- * Datasets that have rows in common count as one dataset.
+ * Datasets that overlap count as one dataset, and the offer of a part counts as an offer of its source.
  */
+import { lineages } from './lineage.ts';
+import { overlapFinder } from './overlaps.ts';
+import type { KnownRequest } from '../trade/requests-seen.ts';
+import type { Lineage } from '../../../sharing/lineage.ts';
+import type { Footprint } from '../../../sharing/trade/overlap.ts';
+import { type AskedPeriod, askedPeriod } from '../../../proofs/conditions/asked-period.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type MatchView, matchingVerdicts } from '../../../operations/requests.ts';
 import { exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
-import type { DatasetUse, TradeRequest } from '../../../sharing/trade/market.ts';
+import type { DatasetUse } from '../../../sharing/trade/market.ts';
 import { jointUse } from '../../../sharing/trade/markets.ts';
 import type { SaleWork } from '../../../sharing/trade/offer-workflow.ts';
 import type { Participant } from '../home/participant.ts';
@@ -14,7 +20,6 @@ import { remembered, revisionsOf } from '../remembered.ts';
 import type { DatasetMatch } from '../trade/matcher.ts';
 import { sales } from '../trade/selling.ts';
 import { datasets } from './datasets.ts';
-import { fileDatasets, sharedRowsFinder } from './shared-rows.ts';
 
 export interface Uses {
   /** Returns whether the user has an offer for the request, of any dataset or of this one. An offer that ended unsold does not count. */
@@ -23,7 +28,7 @@ export interface Uses {
    * Returns the matcher's verdict, unless an earlier offer stands in the way at the time `now`.
    * The verdict is `answered` if the dataset is offered or sold for the request, or if it lacks a unit and its copy is.
    */
-  verdictOf(request: TradeRequest, datasetId: Hex, match: DatasetMatch, now: bigint): MatchView['verdict'];
+  verdictOf(known: KnownRequest, datasetId: Hex, match: DatasetMatch, now: bigint): Pick<MatchView, 'verdict' | 'onlyAsPart'>;
 }
 
 const uses = remembered<Uses>();
@@ -39,34 +44,47 @@ async function readUses(participant: Participant, all: readonly SaleWork[]): Pro
     all.filter((sale) => sale.state !== 'ended' || sale.outcome !== 'unsold'),
     ({ requestId }) => requestId,
   );
-  const files = new Map((made.size === 0 ? [] : await fileDatasets(participant)).map(({ datasetId, file }) => [datasetId, file.sha256]));
-  const jointUseOf = await jointUseFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
+  const origins = all.length === 0 ? new Map<Hex, Lineage>() : await lineages(participant);
+  const useOf = await useFinder(participant, new Set(all.map(({ datasetId }) => datasetId)));
+  const sourcesOf = ({ datasetId }: SaleWork) => [datasetId, origins.get(datasetId)?.part?.sourceId ?? datasetId];
+  const wholeUses = new Map<Hex, DatasetUse>();
   return {
-    hasOffer: (requestId, datasetId) =>
-      made.get(requestId)?.some((sale) => datasetId === undefined || sale.datasetId === datasetId) ?? false,
-    verdictOf: (request, datasetId, { verdict }, now) => {
+    hasOffer: (requestId, datasetId) => made.get(requestId)?.some((sale) => datasetId === undefined || sourcesOf(sale).includes(datasetId)) ?? false,
+    verdictOf: ({ request, requirement }, datasetId, { columns, ...match }, now) => {
       const offers = made.get(request.requestId) ?? [];
-      const file = verdict === 'no-unit' ? files.get(datasetId) : undefined;
-      const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && files.get(offered) === file);
-      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && isSame(sale.datasetId))) return 'answered';
+      const own = origins.get(datasetId);
+      const file = match.verdict === 'no-unit' ? own?.file?.sha256 : undefined;
+      const isSame = (offered: Hex) => offered === datasetId || (file !== undefined && origins.get(offered)?.file?.sha256 === file);
+      if (offers.some((sale) => (sale.state === 'offered' || sale.state === 'ended') && sourcesOf(sale).some(isSame))) return { verdict: 'answered' };
       // An offer that is being prepared does not conflict with itself.
-      if (!matchingVerdicts.includes(verdict) || offers.some((sale) => sale.datasetId === datasetId)) return verdict;
-      return exclusiveConflict(jointUseOf(datasetId), request, now) ?? verdict;
+      if (own === undefined || !matchingVerdicts.includes(match.verdict) || offers.some((sale) => sourcesOf(sale).includes(datasetId))) return match;
+      const whole = wholeUses.get(datasetId) ?? useOf(own);
+      wholeUses.set(datasetId, whole);
+      if (exclusiveConflict(whole, request, now) === null) return match;
+      const conflict = exclusiveConflict(useOf(askedFootprint(own, columns, askedPeriod(requirement))), request, now);
+      return conflict === null ? { ...match, onlyAsPart: true } : { verdict: conflict };
     },
   };
 }
 
-/** Returns a function that sums up the offers of a dataset and of all datasets that have rows in common with it. */
-async function jointUseFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(datasetId: Hex) => DatasetUse> {
+/** Narrows the readings of a dataset to those that a request asks for, without reading the table. */
+function askedFootprint(whole: Footprint, positions: DatasetMatch['columns'], { fromMs = -Infinity, latestMs = Infinity }: AskedPeriod): Footprint {
+  const { firstMs = -Infinity, lastMs = Infinity } = whole.period ?? {};
+  return {
+    ...whole,
+    hasOriginal: false,
+    columns: whole.columns.filter((_, position) => positions.includes(position)),
+    period: { firstMs: Math.max(firstMs, fromMs), lastMs: Math.min(lastMs, latestMs) },
+  };
+}
+
+/** Returns a function that sums up the offers of all datasets that are known to overlap some readings. */
+async function useFinder(participant: Participant, offered: ReadonlySet<Hex>): Promise<(footprint: Footprint) => DatasetUse> {
   const single = new Map<Hex, DatasetUse>();
   await whileOnline(async () => {
     for (const datasetId of offered) single.set(datasetId, await participant.trade.usageOf(datasetId));
   }, undefined);
-  const sharingRows = single.size === 0 ? () => [] : await sharedRowsFinder(participant);
-  const joint = new Map<Hex, DatasetUse>();
-  return (datasetId) => {
-    const use = joint.get(datasetId) ?? jointUse(sharingRows(datasetId).flatMap((each) => single.get(each) ?? []));
-    joint.set(datasetId, use);
-    return use;
-  };
+  if (single.size === 0) return () => jointUse([]);
+  const overlapping = await overlapFinder(participant, single.keys());
+  return (footprint) => jointUse(overlapping(footprint).yes.flatMap((datasetId) => single.get(datasetId) ?? []));
 }

@@ -1,10 +1,13 @@
 /** Works out the part of a dataset that a request asks for: the columns that answer it, the time column, and the rows of its period. */
+import { columnsAsked } from '../../../proofs/conditions/columns-asked.ts';
+import { encodeSlots } from '../../../proofs/conditions/encoding.ts';
+import { type Match, matchOf } from '../../../proofs/conditions/matching.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import type { CutChoice } from '../../../dataset/table/cut-choice.ts';
 import type { Column } from '../../../dataset/table/table.ts';
 import type { PartChoice } from '../../../operations/parts.ts';
 import { askedPeriod } from '../../../proofs/conditions/asked-period.ts';
-import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
+import { claimTest, type KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { Requirement } from '../../../proofs/conditions/words.ts';
 import type { Participant } from '../home/participant.ts';
 
@@ -39,4 +42,17 @@ export async function askedFacts(
   const narrowed = { ...part, columns: [], round: part.round?.filter(isAsked), rename: part.rename?.filter(isAsked) };
   const cut = asked.length === 0 ? [] : await tables.cutFacts(datasetId, askedCut(requirement, columns, asked, narrowed));
   return columns.map((column, position) => cut.find(({ source }) => source === position) ?? { ...column, facts: [] });
+}
+
+/** Matches the rows within the requested period. Reads only the columns that could answer the request. Errors: see {@link askedFacts}. */
+export async function matchOfPart(participant: Participant, datasetId: Hex, columns: readonly Column[], requirement: Requirement): Promise<Match> {
+  const tables = await participant.tables;
+  const period = askedPeriod(requirement);
+  const named = columnsAsked(requirement, columns);
+  const unnamed = encodeSlots(requirement).filter((_, slot) => named[slot] === null);
+  const filled = (await tables.cutPlan(datasetId, period)).columns;
+  const others = filled.filter(({ column }) => unnamed.some((slot) => claimTest(slot, column) !== null)).map(({ source }) => source);
+  const part = await tables.cutFacts(datasetId, { ...period, columns: [...named.filter((position) => position !== null), ...others] });
+  const { verdict, columns: chosen } = matchOf(requirement, part);
+  return { verdict, columns: chosen.map((position) => part[position ?? -1]?.source ?? null) };
 }

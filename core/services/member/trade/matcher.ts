@@ -1,11 +1,15 @@
 /**
  * Finds out which of the user's datasets meet a request. No data leaves this machine.
+ * A dataset with rows outside the requested period is matched by the part within that period.
  * Requests and datasets never change, so each pair is matched only once.
  */
+import { askedPeriod, crossesPeriod } from '../../../proofs/conditions/asked-period.ts';
+import { knownParts } from '../datasets/lineage.ts';
+import { matchOfPart } from './asked-part.ts';
 import { setImmediate as pause } from 'node:timers/promises';
 import { holdsTable } from '../../../adapters/datasets/table-folder.ts';
 import type { Hex } from '../../../base/bytes.ts';
-import { mapInTurns } from '../../../base/in-turn.ts';
+import { type InTurn, mapInTurns, takeTurns } from '../../../base/in-turn.ts';
 import { type Match, matcherOf } from '../../../proofs/conditions/matching.ts';
 import type { KnownColumn } from '../../../proofs/conditions/trial.ts';
 import type { DatasetWork } from '../../../sharing/dataset-record.ts';
@@ -19,6 +23,8 @@ import type { KnownRequest } from './requests-seen.ts';
 export interface DatasetMatch {
   readonly verdict: Match['verdict'] | 'unchecked' | 'unreadable';
   readonly columns: Match['columns'];
+  /** Set if the whole dataset fails, and the verdict is about its part. */
+  readonly onlyAsPart?: true;
 }
 
 /** One of the user's datasets. `table` is its place among the matcher's tables, or the reason why it has none. */
@@ -35,10 +41,10 @@ export class Matcher {
   readonly #participant: Participant;
   readonly #columns = new Map<Hex, Promise<KnownColumn[]>>();
   /** The tables that were read. The list only grows. Tables with equal `headings` differ only in their values. */
-  readonly #tables: { readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
+  readonly #tables: { readonly datasetId: Hex; readonly headings: string; readonly columns: readonly KnownColumn[] }[] = [];
   readonly #places = new Map<Hex, number>();
-  /** For each request, the matches of the first so many tables. */
-  readonly #matches = new Map<Hex, Match[]>();
+  /** For each request, the matches of the first so many tables, and the queue in which their parts are tried. */
+  readonly #matches = new Map<Hex, { readonly matches: DatasetMatch[]; readonly inTurn: InTurn }>();
   readonly #candidates = remembered<readonly Candidate[]>();
 
   constructor(participant: Participant) {
@@ -48,10 +54,14 @@ export class Matcher {
   /**
    * Lists the datasets, the recorded ones first and then by name. Returns the same array until one of them changes.
    * Skips datasets whose files are missing, and version 1 datasets that were recorded again as version 2.
+   * Also skips the parts that were made for offers, because their sources stand for them.
    */
   async candidates(): Promise<readonly Candidate[]> {
     const works = await datasets(this.#participant);
-    const unread = works.filter(({ datasetId }) => !this.#places.has(datasetId));
+    const parts = await knownParts(this.#participant);
+    const ids = new Set(parts.size === 0 ? [] : works.map(({ datasetId }) => datasetId));
+    const isSkipped = (datasetId: Hex, part = parts.get(datasetId)) => part?.forOffer === true && ids.has(part.sourceId);
+    const unread = works.filter(({ datasetId }) => !this.#places.has(datasetId) && !isSkipped(datasetId));
     const reasons = await mapInTurns(unread, READS_AT_ONCE, (work) => this.#read(work));
     const left = unread.flatMap(({ datasetId }, at) => (reasons[at] ? [[datasetId, reasons[at]] as const] : []));
     return this.#candidates(this.#participant, [works, left, this.#places.size], async () => {
@@ -67,17 +77,24 @@ export class Matcher {
 
   /** Returns a function that gives the match of each dataset that {@link candidates} has listed. */
   async matches({ request, requirement }: KnownRequest): Promise<(candidate: Candidate) => DatasetMatch> {
-    const matches = this.#matches.get(request.requestId) ?? [];
-    this.#matches.set(request.requestId, matches);
+    const { matches, inTurn } = this.#matches.get(request.requestId) ?? { matches: [], inTurn: takeTurns() };
+    this.#matches.set(request.requestId, { matches, inTurn });
     // The first look matches all pairs, which takes seconds in a large home. Other calls must get their turn meanwhile.
     if (matches.length < this.#tables.length) await pause();
     const matchers = new Map<string, ReturnType<typeof matcherOf>>();
-    for (const { headings, columns } of this.#tables.slice(matches.length)) {
+    const period = matches.length < this.#tables.length ? askedPeriod(requirement) : {};
+    for (const { datasetId, headings, columns } of this.#tables.slice(matches.length)) {
       const match = matchers.get(headings) ?? matcherOf(requirement, columns);
       matchers.set(headings, match);
-      matches.push(match(columns));
+      const place = matches.push(match(columns)) - 1;
+      if (matches[place]?.verdict !== 'fails' || !crossesPeriod(columns, period)) continue;
+      inTurn(async () => {
+        const part = await matchOfPart(this.#participant, datasetId, columns, requirement);
+        if (part.verdict !== 'fails' && part.verdict !== 'no-column') matches[place] = { ...part, onlyAsPart: true };
+      }).catch(() => undefined); // If the part is empty or unreadable, the dataset keeps its verdict. A dry run shows the error.
     }
-    return ({ table }) => (typeof table === 'number' ? (matches[table] as Match) : { verdict: table, columns: [] });
+    await inTurn.idle();
+    return ({ table }) => (typeof table === 'number' ? (matches[table] as DatasetMatch) : { verdict: table, columns: [] });
   }
 
   /** Forgets the matches of all other requests. */
@@ -110,7 +127,7 @@ export class Matcher {
     const [read] = await Promise.allSettled([this.columnsOf(work)]);
     if (read.status === 'rejected') return 'unreadable';
     const headings = JSON.stringify(read.value.map(({ kind, title, unit, decimals }) => [kind, title, unit, decimals]));
-    if (!this.#places.has(datasetId)) this.#places.set(datasetId, this.#tables.push({ headings, columns: read.value }) - 1);
+    if (!this.#places.has(datasetId)) this.#places.set(datasetId, this.#tables.push({ datasetId, headings, columns: read.value }) - 1);
     return undefined;
   }
 }

@@ -3,9 +3,15 @@
  * Every action is safe to repeat.
  */
 
+import type { PartChoice } from '../../../operations/parts.ts';
+import type { DatasetWork } from '../../../sharing/dataset-record.ts';
+import { whileOnline } from '../../../sharing/while-online.ts';
+import { lineageOf } from '../datasets/lineage.ts';
+import { askedFacts } from './asked-part.ts';
+import { acceptOverlapOf, guardedOutbox, requireFree } from './exclusive-offers.ts';
 import { loadPoseidon } from '../../../adapters/proving/poseidon.ts';
 import { proveStatement } from '../../../adapters/proving/prove-statement.ts';
-import { AppError, isAppError } from '../../../base/app-error.ts';
+import { AppError } from '../../../base/app-error.ts';
 import type { Hex } from '../../../base/bytes.ts';
 import { type Sentence, say } from '../../../base/sentence.ts';
 import type { Commitment } from '../../../dataset/table/commitment.ts';
@@ -18,17 +24,13 @@ import { requirementStatement } from '../../../proofs/conditions/statements.ts';
 import { isMet, type TriedSlot, tryColumns } from '../../../proofs/conditions/trial.ts';
 import type { ProvedStatement } from '../../../proofs/proof.ts';
 import { requireCurrentJudges } from '../../../sharing/authorities/split.ts';
-import { exclusiveConflict } from '../../../sharing/trade/exclusivity.ts';
-import { jointUse } from '../../../sharing/trade/markets.ts';
 import { type SaleWork, saleDocument, saleMachine, saleWorkSchema } from '../../../sharing/trade/offer-workflow.ts';
 import { roundingOf } from '../../../sharing/trade/stated-rounding.ts';
 import { describedOffer, statedIn } from '../../../sharing/trade/terms-of-use.ts';
-import { endOf } from '../../../sharing/trade/tools.ts';
 import type { Watch } from '../../../sharing/watch.ts';
 import { advance } from '../../../sharing/workflow.ts';
 import { leaveTerms, termsOfDataset } from '../catalogue/terms-of-use.ts';
 import { datasetNamed } from '../datasets/datasets.ts';
-import { sharedRowsFinder } from '../datasets/shared-rows.ts';
 import { proveReadings, readyTable } from '../datasets/tables.ts';
 import type { Participant } from '../home/participant.ts';
 import { requestNamed } from './requests-seen.ts';
@@ -45,62 +47,84 @@ export interface Trial {
 /**
  * Checks on this machine whether the owner's dataset meets a request.
  * `chosen` has one entry for each column that the request asks for. The entry is the position of the dataset's column to use.
- * Without `chosen`, the function matches the columns by their titles.
+ * Without `chosen`, the function matches the columns by their titles. With `part`, it checks the part that the request asks for.
  */
 export async function tryRequest(
   participant: Participant,
   requestId: Hex,
   datasetId: Hex,
   chosen?: readonly (number | null)[],
+  part?: PartChoice,
 ): Promise<Trial> {
   const { requirement } = await requestNamed(participant, requestId);
   const dataset = await datasetNamed(participant, datasetId);
   const tables = await participant.tables;
   const { columns } = await tables.document(datasetId);
-  const facts = await tables.facts(dataset);
-  const known = columns.map((column, position) => ({ ...column, facts: facts[position] ?? [] }));
-  const slots = tryColumns(requirement, known, chosen ?? columnsAsked(requirement, columns));
+  const positions = chosen ?? columnsAsked(requirement, columns);
+  const whole = async () => (await tables.facts(dataset)).map((facts, position) => ({ ...(columns[position] as Column), facts }));
+  const known = await (part === undefined ? whole() : askedFacts(participant, datasetId, requirement, positions, part));
+  const slots = tryColumns(requirement, known, positions);
   return { holds: isMet(slots), slots, columns };
 }
 
+export interface OfferChoices {
+  /** For each requested column, the position of the column to offer. The default is the column with the requested title. */
+  readonly columns?: readonly number[] | undefined;
+  /** Offers a column although its unit is in doubt. */
+  readonly acceptUnits?: boolean | undefined;
+  /** Offers the data although the home cannot tell whether an exclusive trade has the same readings. */
+  readonly acceptOverlap?: boolean | undefined;
+  /** Skips the check for exclusive trades, to show that the market refuses the offer too. */
+  readonly breaksExclusive?: boolean;
+}
+
 /**
- * Drafts the offer of a dataset for a request. An offer that has ended unsold can be made again.
- * A column with a doubtful unit is offered only if `acceptUnits` is set.
- * @throws AppError `OFFER_NOT_MET`, `DATASET_NOT_READY`
+ * Checks that a dataset, or its part, can be offered, and returns the positions of the columns that answer the request.
+ * @throws AppError `OFFER_NOT_MET`, `OFFER_EXCLUSIVE`, `OFFER_OVERLAP_UNKNOWN`
  */
-export async function draftSale(
+export async function requireOfferable(
   participant: Participant,
   requestId: Hex,
-  datasetId: Hex,
-  {
-    columns: chosen,
-    acceptUnits = false,
-    breaksExclusive = false,
-  }: { readonly columns?: readonly number[] | undefined; readonly acceptUnits?: boolean; readonly breaksExclusive?: boolean } = {},
-): Promise<SaleWork> {
+  { datasetId, pseudonymIndex }: DatasetWork,
+  { columns, part, acceptUnits = false, acceptOverlap = false, breaksExclusive }: OfferChoices & { readonly part?: PartChoice | undefined },
+  offered: Parameters<typeof requireFree>[2],
+): Promise<number[]> {
+  const { request } = await requestNamed(participant, requestId);
+  requireCurrentJudges(participant.network, request.market);
+  // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
+  // Both are checked again when the offer is sent.
+  await whileOnline(() => participant.membership.requireLive(pseudonymIndex, 'owner'), undefined);
+  const { slots } = await tryRequest(participant, requestId, datasetId, columns, part);
+  if (!isMet(slots, acceptUnits)) throw notMet(slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt);
+  if (!breaksExclusive) await whileOnline(() => requireFree(participant, request, offered, acceptOverlap), undefined);
+  return slots.map(({ position }) => position as number);
+}
+
+export function notMet(doubt?: Sentence | null): AppError {
+  return new AppError('OFFER_NOT_MET', {
+    what: doubt ?? say`The data does not meet the request.`,
+    consequence: 'Nothing was proved, offered or sent.',
+    remedy: 'Check which condition fails. Choose other columns, other data or another request.',
+  });
+}
+
+/** Loads the record of an offer. Returns undefined if there is none, or if the offer ended unsold and can be made again. */
+export async function standingSale({ documents }: Participant, offerId: string): Promise<SaleWork | undefined> {
+  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
+  return known?.state === 'ended' && known.outcome === 'unsold' ? undefined : known;
+}
+
+/** Drafts the offer of a dataset for a request. @throws AppError `DATASET_NOT_READY`, and the errors of {@link requireOfferable} */
+export async function draftSale(participant: Participant, requestId: Hex, datasetId: Hex, choices: OfferChoices = {}): Promise<SaleWork> {
   const { documents } = participant;
   const dataset = await readyTable(participant, datasetId);
   const offerId = tradeOfferId(requestId, datasetId).toString();
-  const known = await documents.load(saleDocument(offerId), saleWorkSchema);
-  if (known !== undefined && (known.state !== 'ended' || known.outcome !== 'unsold')) return known;
-  const { request, requirement } = await requestNamed(participant, requestId);
-  requireCurrentJudges(participant.network, request.market);
-  // If the chain is unreachable, skip two checks: whether the owner's enrolment is valid, and whether an exclusive offer conflicts.
-  // When the owner submits the offer, the contract still checks the enrolment and the other offers of this dataset.
-  const unlessOffline = (check: Promise<void>) =>
-    check.catch((error: unknown) => {
-      if (!isAppError(error, 'CHAIN_UNREACHABLE')) throw error;
-    });
-  await unlessOffline(participant.membership.requireLive(dataset.pseudonymIndex, 'owner'));
-  const { slots } = await tryRequest(participant, requestId, datasetId, chosen);
-  if (!isMet(slots, acceptUnits))
-    throw new AppError('OFFER_NOT_MET', {
-      what: slots.find(({ doubt }) => doubt !== null && !acceptUnits)?.doubt ?? say`The data does not meet the request.`,
-      consequence: 'Nothing was proved, offered or sent.',
-      remedy: 'Check which condition fails. Choose other columns, other data or another request.',
-    });
-  if (!breaksExclusive) await unlessOffline(requireFree(participant, requestId, datasetId));
-  const positions = slots.map(({ position }) => position as number);
+  if (choices.acceptOverlap) await acceptOverlapOf(participant, offerId);
+  const known = await standingSale(participant, offerId);
+  if (known !== undefined) return known;
+  const { requirement } = await requestNamed(participant, requestId);
+  const footprint = await lineageOf(participant, datasetId);
+  const positions = await requireOfferable(participant, requestId, dataset, choices, { datasetId, footprint });
   // A proof compares texts by their short hashes, and two different texts can have the same hash.
   // Suppose that a text in the data differs from a requested text, but has the same hash.
   // The proof would then be valid, but the judge would find the owner at fault.
@@ -113,43 +137,6 @@ export async function draftSale(
   const work: SaleWork = { version: 2, state: 'drafted', offerId, requestId, datasetId, pseudonymIndex: dataset.pseudonymIndex, positions };
   await documents.save(saleDocument(offerId), saleWorkSchema, work);
   return work;
-}
-
-/**
- * Checks that the offer does not conflict with an exclusive offer or sale.
- * The market contract checks this too, but failing here saves the work of making the proof.
- * @throws AppError `OFFER_EXCLUSIVE`
- */
-async function requireFree(participant: Participant, requestId: Hex, datasetId: Hex): Promise<void> {
-  const { trade } = participant;
-  const [request, now] = [await trade.request(requestId), await trade.timeSeconds()];
-  // Also check the datasets with the same rows, because the market cannot detect that the owner has recorded rows twice.
-  const copies = (await sharedRowsFinder(participant))(datasetId);
-  // First settle the expired offers, which ends them on the chain. The market treats an expired offer as open until it is settled.
-  for (const copy of copies)
-    for (const offer of (await participant.index.offers({ datasetId: copy, states: ['open', 'sold'] })).items) {
-      const own = participant.pseudonyms.find(({ address }) => address === offer.owner);
-      if (own !== undefined) await endOf(tradeTools(participant, {}, offer.market), offer.offerId, participant.keysOf(own.index).account);
-    }
-  const uses = await Promise.all(copies.map((copy) => trade.usageOf(copy)));
-  const use = jointUse(uses);
-  const refuse = (what: Sentence, remedy: Sentence) => {
-    throw new AppError('OFFER_EXCLUSIVE', { what, consequence: 'Nothing was proved, offered or sent.', remedy }, { data: { datasetId } });
-  };
-  const offerOther = say`Offer another dataset, or answer another request.`;
-  const conflict = exclusiveConflict(use, request ?? { exclusiveUntil: 0n }, now);
-  if (conflict === 'reserved') {
-    const until = use.exclusiveUntil < BigInt(Number.MAX_SAFE_INTEGER) ? new Date(Number(use.exclusiveUntil) * 1000) : null;
-    if (until === null)
-      refuse(say`You have offered this dataset exclusively to one buyer.`, say`Take that offer back, or wait until it has ended.`);
-    else refuse(say`You have sold this dataset exclusively to one buyer, until ${until}.`, offerOther);
-  }
-  if (conflict === 'sold') refuse(say`This request is exclusive, but the dataset has already been sold.`, offerOther);
-  if (conflict === 'offered')
-    refuse(
-      say`This request is exclusive, but the dataset has other open offers.`,
-      say`Take those offers back first, or offer another dataset.`,
-    );
 }
 
 /** Lists the user's offers. */
@@ -171,7 +158,9 @@ export async function advanceSale(participant: Participant, offerId: string, wat
   const dataset = await readyTable(participant, work.datasetId);
   const tables = await participant.tables;
   const { request } = await requestNamed(participant, work.requestId);
-  const machine = saleMachine(tradeTools(participant, watch, request.market), {
+  const tools = tradeTools(participant, watch, request.market);
+  const outbox = guardedOutbox(participant, tools.outbox, request, work);
+  const machine = saleMachine({ ...tools, outbox }, {
     dataset,
     request,
     ciphertextPath: tables.ciphertextPath(work.datasetId),

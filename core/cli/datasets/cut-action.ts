@@ -1,0 +1,101 @@
+/** Implements `vouchsafe dataset cut`. */
+import { Zone } from '../../dataset/import/time/zones.ts';
+import { type CutChoice, takes } from '../../dataset/table/cut-choice.ts';
+import { titleList } from '../../dataset/table/cut-plan.ts';
+import { DAY_MS, intervalUnits } from '../../dataset/table/intervals.ts';
+import { decimalsOf } from '../../dataset/table/table.ts';
+import { titleWithoutUnit } from '../../dataset/units/titles.ts';
+import type { ColumnView, DatasetView } from '../../operations/datasets.ts';
+import { argumentInvalid, timeArgument } from '../arguments.ts';
+import { addResult, print } from '../output.ts';
+import { command } from '../turns.ts';
+import { type HomeOptions, withMember } from '../unlock.ts';
+import { currentId } from './dataset-actions.ts';
+import { printNew } from './import-actions.ts';
+
+interface CutOptions extends HomeOptions {
+  readonly columns?: readonly string[];
+  readonly from?: string;
+  readonly to?: string;
+  readonly every?: string;
+  readonly take?: string;
+  readonly round?: readonly string[];
+  readonly rename?: readonly string[];
+  readonly name?: string;
+}
+
+export async function cut(text: string, options: CutOptions): Promise<void> {
+  const every = everyOf(options);
+  const part = await withMember(options, async (call) => {
+    const datasetId = await currentId(call, text, options.home);
+    const choice = { ...choiceOf(await call('dataset.get', { datasetId }), options), every };
+    return call('dataset.cut', { datasetId, cut: choice, name: options.name || undefined });
+  });
+  const { datasetId, name, state, isNew } = part;
+  printNew(part);
+  addResult({ name, partOf: part.part?.sourceId, isNew });
+  print(isNew ? `The part is named "${name}".` : `This part exists already, under the name "${name}".`);
+  if (state !== 'ready') print(`Publish it with: ${command(`dataset publish ${datasetId}`, options.home)}`);
+}
+
+function choiceOf({ columns, zone: zoneName }: DatasetView, options: CutOptions): CutChoice {
+  const zone = Zone.named(zoneName ?? 'UTC') ?? undefined;
+  const timeOf = (text: string | undefined, option: string) => (text === undefined ? text : timeArgument(text, option, 'start', zone).atMs);
+  return {
+    columns: options.columns?.map((name) => positionOf(columns, name, '--columns')),
+    fromMs: timeOf(options.from, '--from'),
+    toMs: timeOf(options.to, '--to'),
+    round: pairsOf(columns, options.round, '--round', 'COLUMN=PLACES').map(([column, places]) => ({ column, places: placesOf(places) })),
+    rename: pairsOf(columns, options.rename, '--rename', 'OLD=NEW').map(([column, title]) => ({ column, title })),
+  };
+}
+
+function everyOf({ every, take }: CutOptions): CutChoice['every'] {
+  if (every === undefined && take === undefined) return undefined;
+  if (every === undefined) throw argumentInvalid('--take needs --every, such as --every 15min');
+  const [, count, unit] = /^(\d{1,8}) ?(ms|s|min|h|d)$/.exec(every.trim()) ?? [];
+  const ms = Number(count) * intervalUnits[unit as keyof typeof intervalUnits];
+  if (!(ms >= 1 && ms <= DAY_MS)) throw argumentInvalid(`--every takes a length from 1ms to 1d, such as 30s, 15min or 1h, not "${every}"`);
+  const which = takes.find((each) => each === take);
+  if (which === undefined) throw argumentInvalid('--every needs --take with one of mean, min, max and last');
+  return { ms, take: which };
+}
+
+function placesOf(text: string): number {
+  const [least, most] = decimalsOf.number;
+  if (/^-?\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+  throw argumentInvalid(`--round takes a number of decimal places from ${least} to ${most}, not "${text}"`);
+}
+
+/** Splits each `COLUMN=VALUE`. Both sides may contain `=`, so the longest beginning that names a column counts. */
+function pairsOf(columns: readonly ColumnView[], texts: readonly string[] = [], option: string, form: string): [number, string][] {
+  const pairs = texts.map((text): [number, string] => {
+    const places = [...text.matchAll(/=/g)].map(({ index }) => index);
+    const place = places.findLast((at) => named(columns, text.slice(0, at)).length > 0) ?? places[0];
+    if (place === undefined) throw argumentInvalid(`${option} takes ${form}, not "${text}"`);
+    return [positionOf(columns, text.slice(0, place), option), text.slice(place + 1)];
+  });
+  const [twice] = pairs.find(([column], place) => pairs.findIndex(([other]) => other === column) < place) ?? [];
+  if (twice !== undefined) throw argumentInvalid(`${option} names the column "${columns[twice]?.name}" twice`);
+  return pairs;
+}
+
+/** Finds columns by their name, by their number, or by their name in any case and without its unit. */
+function named(columns: readonly ColumnView[], text: string): readonly ColumnView[] {
+  const plain = (title: string) => title.normalize('NFC').trim().toLowerCase();
+  const rules: ((column: ColumnView) => boolean)[] = [
+    ({ name }) => name === text,
+    ({ source }) => String(source + 1) === text,
+    ({ name }) => plain(name) === plain(text) || plain(titleWithoutUnit(name)) === plain(text),
+  ];
+  return rules.map((rule) => columns.filter(rule)).find((found) => found.length > 0) ?? [];
+}
+
+function positionOf(columns: readonly ColumnView[], text: string, option: string): number {
+  const [found, ...others] = named(columns, text);
+  if (found === undefined)
+    throw argumentInvalid(`${option} names "${text}", but the dataset has only the columns ${titleList(columns.map(({ name }) => name))}`);
+  if (others.length === 0) return found.source;
+  const numbers = [found, ...others].map(({ source }) => source + 1).join(' and ');
+  throw argumentInvalid(`${option} names "${text}", which fits the columns ${numbers}. Write the number of the column`);
+}

@@ -1,0 +1,39 @@
+/** Tells an owner what the buyer of an offer gets, and how to offer only what was asked. */
+import { english } from '../../base/sentence.ts';
+import { isNoPart, titleList } from '../../dataset/table/cut-plan.ts';
+import type { RequestOf } from '../../operations/table.ts';
+import type { TriedSlot } from '../../proofs/conditions/trial.ts';
+import type { Call } from '../../services/member/member.ts';
+import { timeInWords } from '../arguments.ts';
+import { print, warn } from '../output.ts';
+
+type Offered = RequestOf<'offer.contents'>;
+
+/** Describes a part. For a whole dataset, warns of everything that the buyer gets without having asked for it. */
+export async function tellContents(call: Call, offered: Offered): Promise<void> {
+  const { columns, rows, period, asked, original } = await call('offer.contents', offered);
+  if (offered.part !== undefined) {
+    const times = period === null ? '' : `, from ${timeInWords(period.firstMs)} to ${timeInWords(period.lastMs)}`;
+    return print(`The buyer gets ${rows} rows of ${titleList(columns.map(({ name }) => name))}${times}, and no original file.`);
+  }
+  const unasked = columns.filter(({ source, type }) => type !== 'time' && !asked.includes(source)).map(({ name }) => name);
+  const beyond = original?.beyond.map((words) => `    ${english(words)}`) ?? [];
+  const more = [
+    ...(unasked.length > 0 ? [`  Columns that were not requested: ${titleList(unasked)}.`] : []),
+    ...(original && unasked.length + beyond.length > 0 ? [`  The original file "${original.name}"${beyond.length > 0 ? ', with:' : '.'}`] : []),
+    ...beyond,
+  ];
+  if (more.length > 0) warn('The buyer gets more than was asked for:', ...more, 'To offer only what was asked, use --only-asked.');
+}
+
+/** Names `--only-asked` if a dataset fails by its period, and its part meets the request. */
+export async function hintAtPart(call: Call, offered: Offered, slots: readonly TriedSlot[]): Promise<void> {
+  const failsByTime = slots.some(({ slot, claims }) => slot.kind === 'time' && claims.some(({ holds }) => !holds));
+  if (offered.part !== undefined || !failsByTime) return;
+  try {
+    if ((await call('offer.dryRun', { ...offered, part: {} })).holds)
+      warn('The rows within the requested period meet the requirement. To offer that part, use: offer make --only-asked');
+  } catch (error) {
+    if (!isNoPart(error)) throw error;
+  }
+}
